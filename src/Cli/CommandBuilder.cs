@@ -25,9 +25,9 @@ internal static class CommandBuilder
         return option;
     }
 
-    public static Option<T> WithDefault<T>(this Option<T> option, Func<T> value)
+    public static Option<T> WithDefault<T>(this Option<T> option, Func<T> getDefaultValue)
     {
-        option.DefaultValueFactory = _ => value();
+        option.DefaultValueFactory = _ => getDefaultValue();
         return option;
     }
 

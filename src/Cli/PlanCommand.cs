@@ -85,7 +85,7 @@ internal static class PlanCommand
                 if (parsed.GetValue(revision) is { } proposedRef)
                 {
                     var isLive = !parsed.GetValue(documentsOnly);
-                    using var shards = options.CreateOperatorClient(parsed);
+                    using var shards = options.CreateOperatorShards(parsed);
                     var settings = isLive
                         ? await options.ReadConfigurationAsync(parsed, shards, cancellationToken)
                         : options.ReadConfigurationWithoutOperator(parsed);

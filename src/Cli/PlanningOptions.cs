@@ -29,7 +29,7 @@ internal sealed class PlanningOptions(Command command, ModuleFactory modules)
     /// The operator ID to use if the user did not specify an operator. This operator must run in <c>gitops-operator-system</c>. Null means
     /// the ID <c>default</c>.
     /// </param>
-    public OperatorShards CreateOperatorClient(ParseResult parsed, string? operatorId = null)
+    public OperatorShards CreateOperatorShards(ParseResult parsed, string? operatorId = null)
     {
         if (!HasConfigurationFile(parsed))
         {
@@ -54,7 +54,7 @@ internal sealed class PlanningOptions(Command command, ModuleFactory modules)
     {
         if (HasConfigurationFile(parsed) || _connectionOptions.IsOperatorSpecified(parsed))
         {
-            return [new(CreateOperatorClient(parsed), clusters.ToHashSet())];
+            return [new(CreateOperatorShards(parsed), clusters.ToHashSet())];
         }
 
         using var defaultOperator = _connectionOptions.CreateOperatorShards(parsed);
@@ -72,10 +72,10 @@ internal sealed class PlanningOptions(Command command, ModuleFactory modules)
         var operatorCount = clustersByOperatorId.Count(group => group.Key is not null);
         if (operatorCount <= 1)
         {
-            return [new(CreateOperatorClient(parsed, operatorIdsByCluster.Values.FirstOrDefault()), clusters.ToHashSet())];
+            return [new(CreateOperatorShards(parsed, operatorIdsByCluster.Values.FirstOrDefault()), clusters.ToHashSet())];
         }
 
-        return [.. clustersByOperatorId.Select(group => new OperatorClusters(CreateOperatorClient(parsed, group.Key), group.ToHashSet()))];
+        return [.. clustersByOperatorId.Select(group => new OperatorClusters(CreateOperatorShards(parsed, group.Key), group.ToHashSet()))];
     }
 
     /// <summary>
@@ -84,7 +84,7 @@ internal sealed class PlanningOptions(Command command, ModuleFactory modules)
     /// </summary>
     public async Task AddLatestResultsAsync(ParseResult parsed, CommandResult result, Loss? loss, CancellationToken cancellationToken)
     {
-        using var shards = CreateOperatorClient(parsed);
+        using var shards = CreateOperatorShards(parsed);
         if (!HasConfigurationFile(parsed) && loss is null)
         {
             await OperatorQueries.PollGitAndAddResultsAsync(shards, result, cancellationToken);

@@ -35,7 +35,7 @@ internal static class Modules
     public static (ICheckoutReader<RuleChange> Rules, ICheckoutReader<RouteChange> Routes) CreateCheckoutReaders() =>
         (PrometheusModule.CreateCheckoutReader(), AlertmanagerModule.CreateCheckoutReader());
 
-    public static void ReportUnreadChanges(CheckoutComparison checkout) => new UnreadChanges(checkout).RecordInCheckoutComparison();
+    public static void ReportUnreadChanges(CheckoutComparison checkout) => new UnreadChanges(checkout).RecordUnpreviewedChanges();
 
     public static IChartOutput ReadChartOutput(SourceFile file) => new ChartOutput(AllKinds, file);
 

@@ -20,8 +20,8 @@ public sealed record AlertSourceState(AlertRuleSet? Proposed, AlertRuleSet Activ
 /// <summary>Replays alerting rules on the samples that a server has stored.</summary>
 public interface IRuleReplayer
 {
-    /// <param name="rules">The set that contains the rule.</param>
-    Task<RuleHistory> ReplayAsync(AlertRule rule, AlertRuleSet rules, QueryBudget budget, CancellationToken cancellationToken);
+    /// <param name="ruleSet">The set that contains the rule.</param>
+    Task<RuleHistory> ReplayAsync(AlertRule rule, AlertRuleSet ruleSet, QueryBudget budget, CancellationToken cancellationToken);
 
     /// <summary>Searches for reasons why a rule cannot fire. Call it only after a replay of the rule has returned a count.</summary>
     Task<RuleDiagnosis> DiagnoseAsync(AlertRule rule, bool hasFired, QueryBudget budget, CancellationToken cancellationToken);

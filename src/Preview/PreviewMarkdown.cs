@@ -15,7 +15,7 @@ public static partial class PreviewMarkdown
 
     /// <param name="maxLength">The maximum length. If not even one row fits, the result is empty.</param>
     /// <param name="findUrl">Returns the URL of a line in the reviewed commit, or null if no URL is available.</param>
-    public static string Write(AlertPreview preview, int maxLength, Func<SourceLocation, string?> findUrl)
+    public static string Render(AlertPreview preview, int maxLength, Func<SourceLocation, string?> findUrl)
     {
         if (preview.IsEmpty)
         {

@@ -11,5 +11,5 @@ public interface IReadingMeter
     void TrackMemory(long bytes);
 
     /// <summary>Called when the read is complete, before the reader caches the parsed files.</summary>
-    void Finish(DesiredState state);
+    void FinishReading(DesiredState state);
 }

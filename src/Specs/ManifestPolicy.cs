@@ -65,15 +65,15 @@ public sealed record ManifestPolicy
     /// Returns true if the operator may contact a URL to import data. The URL comes from the <c>importFrom</c> field, or is reported by the
     /// server that this field names.
     /// </summary>
-    /// <param name="isMerged">
+    /// <param name="isManifestMerged">
     /// True if the manifest is on the repository's configured branch. Unmerged manifests are less trusted, because any user who can push a
     /// branch can open a pull request.
     /// </param>
-    public bool AllowsImport(string url, bool isMerged)
+    public bool AllowsImport(string url, bool isManifestMerged)
     {
         if (ImportFrom is not { } patterns)
         {
-            var isAllowedByDefault = isMerged;
+            var isAllowedByDefault = isManifestMerged;
             return isAllowedByDefault;
         }
 
@@ -157,7 +157,7 @@ public sealed record ManifestPolicy
             );
         }
 
-        if (manifest.ImportedServer is var (importField, url) && !AllowsImport(url, isMerged: true))
+        if (manifest.ImportedServer is var (importField, url) && !AllowsImport(url, isManifestMerged: true))
         {
             var allowedServersHint = ImportFrom is { IsEmpty: false } servers ? $"(allowed: {FormatList(servers)})" : "or any other server";
             yield return CreateViolation(

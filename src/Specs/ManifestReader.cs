@@ -88,7 +88,10 @@ public sealed class ManifestReader
 
         // If the last manifest in a file is invalid, the file may be truncated. Keep the resources that the file previously defined.
         string[] truncatedPaths = [.. parsedFiles.Where(file => EndsInInvalidManifest(file.Content)).Select(file => file.CacheKey.Path)];
-        var effectiveContents = DeliverySemantics.RemoveOverriddenManifests(yamlFiles, [.. parsedFiles.Select(file => file.Content)]);
+        var effectiveContents = DeliverySemantics.RemoveOverriddenManifestsInPlace(
+            yamlFiles,
+            [.. parsedFiles.Select(file => file.Content)]
+        );
         var combinedState = CombineFiles(
             effectiveContents,
             findings => FindUnreadFiles(findings, refusedPaths, skippedPaths, truncatedPaths, yamlFiles),
@@ -99,7 +102,7 @@ public sealed class ManifestReader
             ? combinedState.Bytes + parsedFiles.Sum(file => file.Content.Bytes)
             : parsedFiles.Where(file => !cache.ContainsKey(file.CacheKey)).Sum(file => file.Content.Bytes);
         var desiredState = combinedState with { Bytes = estimatedBytes };
-        meter?.Finish(desiredState);
+        meter?.FinishReading(desiredState);
         if (shouldUpdateCache)
         {
             var cacheableFiles = parsedFiles.Where(file => file.CacheKey.BlobId.Length > 0).DistinctBy(file => file.CacheKey);

@@ -243,7 +243,10 @@ internal sealed class ReviewedRepository : IAsyncDisposable
 
     private PullRequestPass NewPass() =>
         new(
-            new("default", Name, "main", [.. Trusted]) { Links = ForgeLinks.FromUrl("https://github.com/acme/clusters.git", kind: null) },
+            new("default", Name, "main", [.. Trusted])
+            {
+                Links = ForgeLinks.FromUrl("https://github.com/acme/clusters.git", kindName: null),
+            },
             NewForge(),
             _mirror,
             new(_mirror, Modules.AllKinds, ManifestPolicy.Everything, Memory),

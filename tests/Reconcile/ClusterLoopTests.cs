@@ -583,7 +583,7 @@ public sealed class ClusterLoopTests
         await Eventually.TrueAsync(() => loop.Plan() is not null, "the cluster was looked at", Token);
 
         Assert.Equal(verdict, loop.Plan()!.Verdict);
-        Assert.Contains(text, PlanText.Write(loop.Plan()!), StringComparison.Ordinal);
+        Assert.Contains(text, PlanText.Render(loop.Plan()!), StringComparison.Ordinal);
     }
 
     /// <summary>After an operator restart, the last accepted state is available only from the record in Kubernetes.</summary>

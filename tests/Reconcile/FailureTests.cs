@@ -101,7 +101,11 @@ public sealed class FailureTests : IAsyncDisposable
         {
             Assert.Equal((PlanVerdict.Unknown, ReconcileBlockers.PlanFailed), (plan.Verdict, plan.Stop?.Kind));
             VerdictAgreement.Check(plan);
-            Assert.DoesNotContain(Secret, PlanText.Write(plan) + PlanMarkdown.Write(plan) + PlanJson.Write(plan), StringComparison.Ordinal);
+            Assert.DoesNotContain(
+                Secret,
+                PlanText.Render(plan) + PlanMarkdown.Render(plan) + PlanJson.Render(plan),
+                StringComparison.Ordinal
+            );
         }
 
         Assert.Contains("[plan-failed]", _domain.Explain(NumberDomain.Cluster, _ => false), StringComparison.Ordinal);
@@ -139,10 +143,10 @@ public sealed class FailureTests : IAsyncDisposable
 
         Assert.EndsWith(
             "internal error (InvalidOperationException)",
-            PlanReview.FindRegression(reviewed, () => throw new InvalidOperationException("a secret value")),
+            PlanReview.DescribeRegressions(reviewed, () => throw new InvalidOperationException("a secret value")),
             StringComparison.Ordinal
         );
-        Assert.NotNull(PlanReview.FindRegression(reviewed, PlanGuard.CreateUnknownPlan(new NumberDesired("3", "c0ffee"), "a bug")));
+        Assert.NotNull(PlanReview.DescribeRegressions(reviewed, PlanGuard.CreateUnknownPlan(new NumberDesired("3", "c0ffee"), "a bug")));
     }
 
     [Fact]

@@ -20,7 +20,7 @@ public sealed class RemainingStepsTests
     [Fact]
     public void Step_matches_the_plan_regardless_of_its_wording()
     {
-        _remaining.TrackPlan(
+        _remaining.TrackPlanAndListMajorSteps(
             Waiting(WaitKind.PodStart, "a pod"),
             [PlannedStep.FromStep(CreateStep("a"), Live, []) with { Sentence = "reworded" }]
         );
@@ -83,7 +83,7 @@ public sealed class RemainingStepsTests
     private static NumberStep CreateStep(string subject) => new(Sentence: subject) { Subject = subject };
 
     private void Begin(NumberPass pass, params string[] steps) =>
-        _remaining.TrackPlan(pass, [.. steps.Select(step => PlannedStep.FromStep(CreateStep(step), Live, []))]);
+        _remaining.TrackPlanAndListMajorSteps(pass, [.. steps.Select(step => PlannedStep.FromStep(CreateStep(step), Live, []))]);
 
     private string? Continue(NumberPass pass) => _remaining.AdvancePlan(pass) is { } steps ? string.Join(' ', steps) : null;
 

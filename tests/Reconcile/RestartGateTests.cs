@@ -116,7 +116,7 @@ public sealed class RestartGateTests : IAsyncLifetime
         Assert.NotEqual(firstTrial, (await FindTrialAsync()).Uid());
 
         RestartOperator();
-        await _gate.DeleteUnusedTrialPodsAsync(_replacement.Cluster, hasConverged: true, Token);
+        await _gate.CleanUpIfChangeIsOverAsync(_replacement.Cluster, hasConverged: true, Token);
         Assert.Null(await FindTrialAsync());
     }
 

@@ -38,8 +38,8 @@ public sealed class RestartRequestsTests
     [Fact]
     public void Manual_restart_requests_are_per_cluster_and_expire()
     {
-        var requested = RestartRequests.Add(null, Orders, Noon.AddDays(-400));
-        requested = RestartRequests.Add(requested, Main, Noon);
+        var requested = RestartRequests.AddAndDropExpired(null, Orders, Noon.AddDays(-400));
+        requested = RestartRequests.AddAndDropExpired(requested, Main, Noon);
         var requests = new RestartRequests(() => requested, _time);
 
         Assert.Equal("prometheus/monitoring/main=2026-12-24T12:00:00Z", requested);
@@ -50,7 +50,7 @@ public sealed class RestartRequestsTests
     [Fact]
     public void Request_that_waits_for_a_quarterly_window_survives_a_later_request()
     {
-        var requested = RestartRequests.Add(RestartRequests.Add(null, Orders, Noon.AddDays(-90)), Main, Noon);
+        var requested = RestartRequests.AddAndDropExpired(RestartRequests.AddAndDropExpired(null, Orders, Noon.AddDays(-90)), Main, Noon);
 
         Assert.True(new RestartRequests(() => requested, _time).IsRestartDue(Orders, null, Noon.UtcDateTime.AddDays(-91)));
     }

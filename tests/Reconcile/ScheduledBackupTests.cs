@@ -103,7 +103,7 @@ public sealed class ScheduledBackupTests
         }
 
         var file = new BackupFile(volume.FullName, "shop/carts", "uid", Noon, ".rdb", Keep: 2);
-        var stored = await file.StoreAsync(store: null, TestContext.Current.CancellationToken);
+        var stored = await file.StoreAndPruneAsync(store: null, TestContext.Current.CancellationToken);
         var remaining = volume
             .GetFiles("*", SearchOption.AllDirectories)
             .Select(entry => Path.GetRelativePath(volume.FullName, entry.FullName));

@@ -51,7 +51,7 @@ public sealed class StepTimesTests
         new('~', "Restart", member, $"restart {member}", [new("tolerates", 1, 0)], "", RiskClass.Availability, "restart it", false);
 
     private static string Comment(StepTimes times) =>
-        ReviewMarkdown.Write(
+        ReviewMarkdown.Render(
             new()
             {
                 Head = "c0ffee",

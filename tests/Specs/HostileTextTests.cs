@@ -57,7 +57,7 @@ public sealed class HostileTextTests
         ["a template"] = text =>
         {
             Template.Explain(text);
-            Template.ExplainAt(text, 0);
+            Template.ExplainExpressionAt(text, 0);
             Template.FindNearSyntaxError(text, 3);
         },
     };
@@ -70,7 +70,7 @@ public sealed class HostileTextTests
         ["a host"] = text => HostName.Normalize(text),
         ["a name"] = text => MetadataStyle.Object.IsValidName(text),
         ["a label"] = text => KubernetesText.IsLabelValue(text),
-        ["a message"] = text => Assert.InRange(DisplayText.Shorten(text).Length, 0, 100),
+        ["a message"] = text => Assert.InRange(DisplayText.EscapeAndShorten(text).Length, 0, 100),
     };
 
     private static readonly string[] ValuePieces = ["1", "0", ".", "-", "m", "s", "Gi", "a", "A", ":", "##vso[", " ", "\n", "\u202e", "é"];

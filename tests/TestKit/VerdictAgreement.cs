@@ -27,7 +27,7 @@ public static class VerdictAgreement
     {
         if (ListViolations(review).FirstOrDefault() is { } violation)
         {
-            Assert.Fail($"{violation} ({review.Verdict}, exit code {review.ExitCode}):\n{ReviewMarkdown.Write(review, 10_000)}");
+            Assert.Fail($"{violation} ({review.Verdict}, exit code {review.ExitCode}):\n{ReviewMarkdown.Render(review, 10_000)}");
         }
     }
 

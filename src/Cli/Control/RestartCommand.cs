@@ -60,7 +60,7 @@ internal static class RestartCommand
             .GetConfigMap(status)
             .UpdateAnnotationAsync(
                 ClusterManifest.RestartAnnotation,
-                requests => RestartRequests.Add(requests, cluster, now),
+                requests => RestartRequests.AddAndDropExpired(requests, cluster, now),
                 cancellationToken
             );
         terminal.Print($"{cluster}: pods created before {RestartTime.Write(now)} will be restarted one at a time");

@@ -85,7 +85,7 @@ internal sealed class PreviewResult(CheckoutComparison checkout, AlertPreview pr
         }
 
         var bulletList = string.Concat(lines.Select(line => $"\n- {line}"));
-        var details = ShowsPreview ? PreviewMarkdown.Write(preview, MaxPreviewLength, FindUrl) : "";
+        var details = ShowsPreview ? PreviewMarkdown.Render(preview, MaxPreviewLength, FindUrl) : "";
         return $"**{Escape(summary.Text)}**\n{bulletList}\n{details}";
     }
 

@@ -18,7 +18,7 @@ internal static class ResultPrinter
         {
             // The review already lists its own problems.
             var asOf = review.MissingLiveStateReason is null ? TimeProvider.System.GetUtcNow() : (DateTimeOffset?)null;
-            terminal.PrintText(ReviewMarkdown.Write(review with { AsOf = asOf }, MaxReviewLength));
+            terminal.PrintText(ReviewMarkdown.Render(review with { AsOf = asOf }, MaxReviewLength));
             terminal.Warn(result.Findings.Except(review.Findings).Select(finding => finding.ToString()));
             return result.Verdict;
         }
@@ -63,7 +63,7 @@ internal static class ResultPrinter
 
     private static string FormatAlerts(AlertPreview alerts, bool isMarkdown) =>
         isMarkdown
-            ? PreviewMarkdown.Write(alerts, MaxReviewLength, ReviewLinks.None.GetFileUrl).TrimStart('\n')
+            ? PreviewMarkdown.Render(alerts, MaxReviewLength, ReviewLinks.None.GetFileUrl).TrimStart('\n')
             : PreviewText.Write(alerts);
 
     private static string FormatJson(CommandResult result)

@@ -39,7 +39,7 @@ public sealed partial class EtcdDomain
             return null;
         }
 
-        return new(externalCluster, url => manifest.Policy.AllowsImport(url, isMerged: !revision.IsProposal));
+        return new(externalCluster, url => manifest.Policy.AllowsImport(url, isManifestMerged: !revision.IsProposal));
     }
 
     protected override EtcdDesired BuildDesired(ClusterManifest manifest, ManifestRevision manifestRevision, EtcdDesired? previousDesired)

@@ -154,7 +154,14 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
             .. await DriftDetector.DetectAsync(ListExpectedObjects(desired, live), cancellationToken),
             .. new ValkeyStateDrift(desired, live, record, _roles.GetOrAdd(live.Cluster, _ => new())).Detect(),
         ];
-        return await new SecretsObserver(Services, View).AddFactsAsync(live with { Drifts = drifts }, record.Spec, cancellationToken);
+        return await new SecretsObserver(Services, View).AddPasswordAndCertificateStateAsync(
+            live with
+            {
+                Drifts = drifts,
+            },
+            record.Spec,
+            cancellationToken
+        );
     }
 
     private async Task<PodCheck?> RunManifestPreflightAsync(

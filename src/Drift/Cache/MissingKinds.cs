@@ -12,12 +12,12 @@ public sealed partial class MissingKinds(ILogger logger)
     private readonly ILogger _logger = logger;
     private readonly ConcurrentDictionary<ApiResource, bool> _missingResources = [];
 
-    /// <param name="pause">The delay before the kind is requested again.</param>
-    internal void ReportMissing(ApiResource resource, TimeSpan pause)
+    /// <param name="retryDelay">The delay before the kind is requested again.</param>
+    internal void ReportMissing(ApiResource resource, TimeSpan retryDelay)
     {
         if (_missingResources.TryAdd(resource, true))
         {
-            LogMissing(resource.Kind, resource.Group, pause.TotalMinutes);
+            LogMissing(resource.Kind, resource.Group, retryDelay.TotalMinutes);
         }
     }
 

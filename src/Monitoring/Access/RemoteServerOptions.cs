@@ -42,7 +42,7 @@ public sealed class RemoteServerOptions(string prefix, string description)
 
     /// <returns>Null if the URL is not set.</returns>
     /// <exception cref="CommandException">A flag is invalid.</exception>
-    public RemoteServer? Connect(ParseResult parseResult)
+    public RemoteServer? CreateServerIfConfigured(ParseResult parseResult)
     {
         var urlText = parseResult.GetValue(_url);
         if (urlText is null)

@@ -9,7 +9,7 @@ namespace GitOpsOperator.Monitoring.Access;
 internal sealed class ResponseMemoryLimiter(TimeProvider time)
 {
     /// <summary>The number of bytes that a session may always read immediately. These bytes do not count against a memory quota.</summary>
-    public const int FreeBytes = 64 << 10;
+    public const int QuotaExemptBytes = 64 << 10;
 
     /// <summary>
     /// The maximum number of bytes that one session may use from the quota of its service account. This is several times the size of a
@@ -58,7 +58,7 @@ internal sealed class ResponseMemoryLimiter(TimeProvider time)
     /// </summary>
     public async Task ReserveAsync(Reservation reservation, long bytes, CancellationToken cancellationToken)
     {
-        if (bytes <= FreeBytes)
+        if (bytes <= QuotaExemptBytes)
         {
             return;
         }

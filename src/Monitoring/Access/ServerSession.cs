@@ -79,7 +79,7 @@ public sealed class ServerSession
     }
 
     /// <returns>False if the server rejects the request.</returns>
-    public async Task<bool> PostJsonAsync(string path, string json, CancellationToken cancellationToken)
+    public async Task<bool> TryPostJsonAsync(string path, string json, CancellationToken cancellationToken)
     {
         using var request = new HttpRequestMessage(HttpMethod.Post, new Uri(_root, path));
         request.Content = new StringContent(json, Encoding.UTF8, "application/json");

@@ -129,7 +129,7 @@ public static class HealthCanary
     {
         var canaryResult = comparison.Result;
         var hasLessWork = !desired.OnEachNode && comparison.Baselines.Exists(baseline => baseline.KindsOfWork > canaryResult.KindsOfWork);
-        var lossDescription = (canaryResult with { HasVerdict = true }).FindUnreportedLoss(hasLessWork);
+        var lossDescription = (canaryResult with { HasVerdict = true }).DescribeSilentFailure(hasLessWork);
         if (lossDescription is null)
         {
             return comparison;

@@ -40,7 +40,7 @@ public sealed record RejectedFiles([property: JsonPropertyName("Digest")] string
     /// Returns a copy in which <c>IsRetryDue</c> shows whether a retry is due at the given time. The retry delay doubles after each
     /// attempt.
     /// </summary>
-    public RejectedFiles WithRetryState(DateTimeOffset now) =>
+    public RejectedFiles WithRetryDueFlag(DateTimeOffset now) =>
         this with
         {
             IsRetryDue = RejectedAt is { } rejectedAt && now - rejectedAt >= RetryBackoff.GetDelay(RepeatCount + 1),

@@ -145,7 +145,7 @@ public abstract record ServersLive
     /// Returns the reason why a selected resource keeps its last known good version, or null if the resource is not held back.
     /// </summary>
     /// <param name="digest">The digest of the resource as rendered from Git.</param>
-    public string? GetPostponementReason(string resource, string digest)
+    public string? FindHoldBackReason(string resource, string digest)
     {
         var suspect = Suspects.ByName.GetValueOrDefault(resource);
         if (suspect is null || suspect.IsReleased || !suspect.MatchesDigest(digest))

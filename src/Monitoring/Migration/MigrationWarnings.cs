@@ -25,7 +25,7 @@ internal static class MigrationWarnings
             .. FindCredentialWarnings(release),
         ];
 
-    public static IEnumerable<string> FindRepositoryWarnings(OperatorValues values, TargetRepository? repository, string manifests)
+    public static IEnumerable<string> FindRepositoryWarnings(OperatorValues values, TargetRepository? repository, string manifestFolder)
     {
         if (repository is not null)
         {
@@ -37,7 +37,7 @@ internal static class MigrationWarnings
         var privilegesClause = values.Privileges.IsEmpty
             ? ""
             : $", and its allow.privileges must include {string.Join(", ", values.Privileges)}";
-        yield return $"the values configure no repository. One of the operator's repositories must include {manifests}. Its "
+        yield return $"the values configure no repository. One of the operator's repositories must include {manifestFolder}. Its "
             + $"allow.namespaces must include every namespace that has monitors or rules{privilegesClause}. "
             + "For a new operator, use --repository";
         yield return "the values enable objectsFromCluster for every server that the operator manages. If it already manages servers that "
@@ -75,9 +75,9 @@ internal static class MigrationWarnings
                 + $"servers, run convert without a file and with --release {release.Name}";
         }
 
-        foreach (var (flag, effect) in UnsupportedFlags.Where(entry => release.FindOperatorFlag(entry.Flag) is { Length: > 0 }))
+        foreach (var (flag, effect) in UnsupportedFlags.Where(entry => release.FindOperatorFlagValue(entry.Flag) is { Length: > 0 }))
         {
-            yield return $"prometheus-operator's flag --{flag}={release.FindOperatorFlag(flag)} has no equivalent. {effect}";
+            yield return $"prometheus-operator's flag --{flag}={release.FindOperatorFlagValue(flag)} has no equivalent. {effect}";
         }
     }
 

@@ -11,7 +11,7 @@ internal sealed class OperatorValues(StackRelease release)
 
     /// <summary>The namespaces to which prometheus-operator was restricted. Empty if it selected resources from all namespaces.</summary>
     public ImmutableArray<string> Namespaces { get; } =
-        release.FindOperatorFlag("namespaces") is { Length: > 0 } namespaceList
+        release.FindOperatorFlagValue("namespaces") is { Length: > 0 } namespaceList
             ? [.. namespaceList.Split(',').Union(release.Servers.Select(server => server.Namespace))]
             : [];
 
@@ -25,7 +25,7 @@ internal sealed class OperatorValues(StackRelease release)
         }
 
         // The kubelet Service has no owner, so it outlives prometheus-operator. Using another name would scrape each kubelet twice.
-        if (release.RemovesOperator && release.FindOperatorFlag("kubelet-service") is { Length: > 0 } service)
+        if (release.RemovesOperator && release.FindOperatorFlagValue("kubelet-service") is { Length: > 0 } service)
         {
             config["prometheus"] ??= new JsonObject { ["enabled"] = true };
             config["prometheus"]!["kubeletService"] = service;

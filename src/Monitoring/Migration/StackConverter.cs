@@ -132,7 +132,9 @@ public sealed class StackConverter(ImmutableArray<ManifestKind> kinds, ISilenceA
         var desiredState = new ManifestReader(kinds).Read([new(path, "", Encoding.UTF8.GetBytes(yaml))]);
         if (desiredState.Manifests is [{ AwaitsSpec: true } manifest])
         {
-            desiredState = ObjectSpec.Read(kinds.First(kind => kind.Name == server.Kind), manifest, server.SpecJson).ToDesiredState();
+            desiredState = ObjectSpec
+                .ReadIgnoringPaused(kinds.First(kind => kind.Name == server.Kind), manifest, server.SpecJson)
+                .ToDesiredState();
         }
 
         return new(new OutputFile(path, yaml), desiredState);

@@ -47,7 +47,7 @@ internal sealed partial record StackRelease(
     {
         var thanos = server.Spec["thanos"];
         var usesDefaultImage = thanos.IsMapping && thanos["image"].NonEmptyText is null;
-        return usesDefaultImage ? FindOperatorFlag("thanos-default-base-image") : null;
+        return usesDefaultImage ? FindOperatorFlagValue("thanos-default-base-image") : null;
     }
 
     /// <param name="requestedName">The release that the user named, or null if the input must contain exactly one release.</param>
@@ -88,7 +88,7 @@ internal sealed partial record StackRelease(
     }
 
     /// <summary>Returns the value of a prometheus-operator flag, or null if the flag is not set.</summary>
-    public string? FindOperatorFlag(string flag)
+    public string? FindOperatorFlagValue(string flag)
     {
         var prefix = $"--{flag}=";
         var arguments = Operator is null ? [] : ListArguments(Operator);

@@ -10,8 +10,8 @@ namespace GitOpsOperator.Monitoring.Observing;
 public sealed record AssumedServer(string Version, bool HasLoaded, TimeSpan ReadyFor)
 {
     /// <summary>Infers the state from the pod's status. Returns null unless the kubelet reports the server as ready.</summary>
-    /// <param name="writtenAt">The time at which the operator last wrote any of the files, or null if no files exist.</param>
-    public static AssumedServer? Infer(V1Pod pod, ReplicaLive replica, DateTime? writtenAt, DateTimeOffset now)
+    /// <param name="filesWrittenAt">The time at which the operator last wrote any of the files, or null if no files exist.</param>
+    public static AssumedServer? Infer(V1Pod pod, ReplicaLive replica, DateTime? filesWrittenAt, DateTimeOffset now)
     {
         if (replica is not { Running: true, Ready: true, Terminating: false })
         {
@@ -22,7 +22,7 @@ public sealed record AssumedServer(string Version, bool HasLoaded, TimeSpan Read
 
         // A pod that another operator created does not mount the files that this operator wrote.
         var isOwnPod = replica.TemplateHash is not null;
-        var hasLoadedFiles = isOwnPod && LocalServer.HasHadTimeToLoadFiles(pod, writtenAt, now);
+        var hasLoadedFiles = isOwnPod && LocalServer.HasHadTimeToLoadFiles(pod, filesWrittenAt, now);
         return new(pod.GetLabel("app.kubernetes.io/version") ?? "unknown", hasLoadedFiles, (now - readySince) ?? TimeSpan.Zero);
     }
 }

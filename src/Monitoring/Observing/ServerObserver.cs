@@ -75,7 +75,7 @@ public sealed class ServerObserver<TLive>(
         return live with
         {
             UsesSeparateFileNames = names.UsesSeparateFileNames,
-            Rejected = live.Rejected?.WithRetryState(now),
+            Rejected = live.Rejected?.WithRetryDueFlag(now),
             Suspects = SuspectResources.Parse(secret?.Data?.AsReadOnly().GetValueOrDefault(SuspectResources.SecretKey)).WithoutExpired(now),
             ReachedHash = secret?.GetAnnotation(ObjectLabels.DesiredHashAnnotation),
             HeldChange = HeldChange.Parse(secret?.GetAnnotation(HeldChange.Annotation)),

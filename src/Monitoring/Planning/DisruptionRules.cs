@@ -12,7 +12,7 @@ internal static class DisruptionRules
     /// replica's node can be drained. The operator also creates no budget if a third-party budget already selects the pods, because a
     /// second budget would block all evictions.
     /// </summary>
-    public static Act? DecideDisruptionBudget(ServerComparison context) =>
+    public static Act? DecideDisruptionBudgetChange(ServerComparison context) =>
         context
             .Pods.ShardsWithWorkload.Where(shard => !shard.Set!.IsUpstream && !shard.Replicas.IsEmpty)
             .Select(shard => DecideShardBudgetChange(context, shard))

@@ -52,7 +52,7 @@ internal static class FileRules
         return filePlan.IsRejected || hasObsoleteRejectedFiles ? CreatePublishAction(context, rollbackFiles, PublishReason.RollBack) : null;
     }
 
-    public static Act? DecideRejectionRecord(ServerComparison context)
+    public static Act? DecideRejectionRecording(ServerComparison context)
     {
         if (context.Live.Confirmed is not { } confirmedFiles)
         {

@@ -30,7 +30,7 @@ public sealed class ServerPlanner<TContext>
             // Roll out or roll back the configuration on the running servers, even if a pod rollout is pending.
             new("first-files", FileRules.DecideInitialPublish),
             new("hold-back", SuspectRules.DecideSuspectHoldBack),
-            new("reject", FileRules.DecideRejectionRecord),
+            new("reject", FileRules.DecideRejectionRecording),
             new("roll-back", FileRules.DecideRollback),
             new("publish", FileRules.DecideFilePublish),
             new("revert-files", context => context.Files.RenderingError is null ? DriftRules.DecideFileRevert(context) : null),
@@ -41,7 +41,7 @@ public sealed class ServerPlanner<TContext>
             new("rendering-refused", SafetyRules.DecideRenderingErrorRefusal),
             new("refused-by-server", FileRules.DecideBlockWithoutRollback),
             new("start-again", ReplicaRules.DecideCrashedPodRestart),
-            new("disruption-budget", DisruptionRules.DecideDisruptionBudget),
+            new("disruption-budget", DisruptionRules.DecideDisruptionBudgetChange),
             // Create or update the pods and the objects that they depend on.
             .. domainRules.BeforePods,
             new("storage-change", StorageRules.DecideStorageChangeRefusal),
@@ -51,7 +51,7 @@ public sealed class ServerPlanner<TContext>
                 context => ReviewRules.DecideHoldIfWorseThanReviewed(context, () => _computePlan(context))
             ),
             new(ReconcileBlockers.NeedsApproval.Id, LossRules.DecideLossApproval),
-            new("governing-service", SetRules.DecideGoverningService),
+            new("governing-service", SetRules.DecideGoverningServiceUpdate),
             new("statefulset-ending", StorageRules.DecideWaitForSetDeletion),
             new("revert-drift", DriftRules.DecideObjectRevert),
             new(ReconcileBlockers.WriteRefused.Id, SetRules.DecideInvalidPodRefusal),

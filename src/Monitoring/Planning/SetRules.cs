@@ -11,7 +11,7 @@ internal static class SetRules
     public static Refused? DecideInvalidPodRefusal(ServerComparison context) =>
         context.Live.PodCheck?.Rejection is { } rejection ? new(rejection) : null;
 
-    public static Act? DecideGoverningService(ServerComparison context)
+    public static Act? DecideGoverningServiceUpdate(ServerComparison context)
     {
         if (context.Live.IsServiceUpstream || context.Live.ServiceHash == context.Pods.ServiceHash)
         {

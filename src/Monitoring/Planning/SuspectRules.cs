@@ -110,7 +110,7 @@ internal static class SuspectRules
         foreach (var (name, digest) in context.Files.GetResourceDigests(files))
         {
             var hasChanged = confirmedDigestsByName?.GetValueOrDefault(name) != digest;
-            if (hasChanged && context.Live.GetPostponementReason(name, digest) is null)
+            if (hasChanged && context.Live.FindHoldBackReason(name, digest) is null)
             {
                 changedResources.Add(new(name, digest));
             }

@@ -37,7 +37,7 @@ public sealed partial class WebPortNames
     }
 
     /// <summary>Returns a Service port for each name. The first custom name gets the server's own port number.</summary>
-    public IEnumerable<V1ServicePort> ToPorts(int port, IntOrString targetPort)
+    public IEnumerable<V1ServicePort> RenderServicePorts(int port, IntOrString targetPort)
     {
         foreach (var (index, portName) in _customNames.Append(Default).Index())
         {

@@ -14,7 +14,7 @@ internal sealed partial class FileValues(CheckoutFile outerFile)
     private readonly List<string> _comparedFields = [];
 
     /// <summary>Describes the keys and objects around the compared rules and routes, which decide whether a server loads them.</summary>
-    public IEnumerable<string> ListPlacements()
+    public IEnumerable<string> ListComparedNodeLocations()
     {
         if (outerFile.ComparedNodes.Count == 0)
         {
@@ -72,7 +72,10 @@ internal sealed partial class FileValues(CheckoutFile outerFile)
             YamlSequence { Items.Count: > 0 } sequence => sequence.Items.SelectMany(item =>
                 ListValuesAndRecordComparedFields(file, item, field, isAlerting)
             ),
-            YamlScalar scalar when !isAlerting && file.FindEmbeddedFile(scalar) is { } embeddedFile => ListFileValues(embeddedFile, field),
+            YamlScalar scalar when !isAlerting && file.GetOrParseEmbeddedFile(scalar) is { } embeddedFile => ListFileValues(
+                embeddedFile,
+                field
+            ),
             _ => [new(field, (node as YamlScalar)?.Text ?? node.Description, isAlerting)],
         };
     }

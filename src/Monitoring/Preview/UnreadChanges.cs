@@ -32,7 +32,7 @@ public sealed partial class UnreadChanges
         _mounts = new(alertingPaths.FindAll(ExistsInBothVersions), files.Select(file => file.Path).Except(alertingPaths));
     }
 
-    public void RecordInCheckoutComparison()
+    public void RecordUnpreviewedChanges()
     {
         _checkout.HasAlertingFiles |= _alertingFiles.Count > 0;
         foreach (var path in _checkout.ChangedPaths.Where(path => !AlertingText.IsNeverDeployed(path)))
@@ -102,13 +102,13 @@ public sealed partial class UnreadChanges
 
     private static string FormatFieldList(List<string> fields)
     {
-        var listedFields = string.Join(", ", fields.Take(MaxFields).Select(field => DisplayText.Shorten(field, MaxFieldLength)));
+        var listedFields = string.Join(", ", fields.Take(MaxFields).Select(field => DisplayText.EscapeAndShorten(field, MaxFieldLength)));
         return fields.Count > MaxFields ? $"{listedFields} and {fields.Count - MaxFields} more" : listedFields;
     }
 
     private static bool ChangesRulePlacement(List<CheckoutFile> versions)
     {
-        var placementsByVersion = versions.ConvertAll(file => new FileValues(file).ListPlacements().ToHashSet());
+        var placementsByVersion = versions.ConvertAll(file => new FileValues(file).ListComparedNodeLocations().ToHashSet());
         if (placementsByVersion is not [var oldPlacements, var newPlacements])
         {
             return false;

@@ -100,8 +100,8 @@ public static class ServerObjects
     /// Renders the headless Service that provides a DNS name for every replica, without its hash. All servers of one kind in a namespace
     /// share the Service, so the Service has no instance-specific metadata.
     /// </summary>
-    /// <param name="label">The label that prometheus-operator sets on the Service, such as <c>operated-prometheus</c>.</param>
-    public static V1Service RenderGoverningService(ServersDesired desired, string label, IList<V1ServicePort> ports) =>
+    /// <param name="markerLabelKey">The label that prometheus-operator sets on the Service, such as <c>operated-prometheus</c>.</param>
+    public static V1Service RenderGoverningService(ServersDesired desired, string markerLabelKey, IList<V1ServicePort> ports) =>
         new()
         {
             ApiVersion = "v1",
@@ -113,7 +113,7 @@ public static class ServerObjects
                 Labels = new Dictionary<string, string>
                 {
                     ["managed-by"] = ObjectLabels.FieldManager,
-                    [label] = "true",
+                    [markerLabelKey] = "true",
                     [ObjectLabels.Owner] = desired.Owner.Label,
                 },
                 Annotations = new Dictionary<string, string>(),

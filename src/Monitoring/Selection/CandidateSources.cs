@@ -22,7 +22,7 @@ public sealed class CandidateSources(ClusterManifest server, ISelectableObjects?
     public required UnreadFiles Unread { get; init; }
 
     /// <summary>Lists the resources of the last known good configuration, each with its <see cref="Candidate.Path"/>.</summary>
-    public required Func<IReadOnlyDictionary<ClusterKey, string?>> ListLoadedResources { get; init; }
+    public required Func<IReadOnlyDictionary<ClusterKey, string?>> GetLoadedPathsByKey { get; init; }
 
     /// <summary>Returns the kind of a resource, or null if the server cannot select that kind.</summary>
     public required Func<ClusterKey, string?> FindKind { get; init; }
@@ -75,7 +75,7 @@ public sealed class CandidateSources(ClusterManifest server, ISelectableObjects?
             yield break;
         }
 
-        var loadedPathsByKey = ListLoadedResources();
+        var loadedPathsByKey = GetLoadedPathsByKey();
         var loadedPaths = loadedPathsByKey.Values.OfType<string>().ToHashSet();
         bool IsUnreadable(ClusterKey key, string? path) => invalidKeys.Contains(key) || Unread.MayContain(path, loadedPaths);
 

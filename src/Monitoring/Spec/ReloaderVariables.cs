@@ -64,7 +64,7 @@ public sealed partial class ReloaderVariables
         );
 
     public static string DescribeProblem(string name, string problem) =>
-        $"variable $({DisplayText.Shorten(name)}) is not expanded, because {problem}";
+        $"variable $({DisplayText.EscapeAndShorten(name)}) is not expanded, because {problem}";
 
     /// <summary>Returns why a variable is not expanded and how to fix that, or null if the variable is expanded.</summary>
     /// <param name="serverDescription">The server's kind and name, as they appear in the message.</param>

@@ -46,7 +46,7 @@ public abstract partial record ServerStep
         protected abstract RiskClass GetRisk(ServersLive liveBefore);
 
         /// <summary>Returns the best availability among the shard's other replicas, or null if the shard has no other replica.</summary>
-        protected Availability? GetPeerAvailability(ServersLive liveBefore) =>
+        protected Availability? GetBestPeerAvailability(ServersLive liveBefore) =>
             liveBefore
                 .FindShard(Shard)!
                 .Replicas.Where(replica => replica.PodUid != PodUid)

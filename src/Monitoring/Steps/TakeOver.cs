@@ -46,13 +46,23 @@ public abstract partial record ServerStep
             var key = execution.GetKey(shardName);
             if (OnEachNode)
             {
-                await objects.AdoptPodsAsync(objects.Kinds.DaemonSets, key, Uid, set => set.Spec.Selector, labels, cancellationToken);
+                await objects.AdoptPodsAndDeleteWorkloadAsync(
+                    objects.Kinds.DaemonSets,
+                    key,
+                    Uid,
+                    set => set.Spec.Selector,
+                    labels,
+                    cancellationToken
+                );
             }
             else
             {
                 var replicaCount = execution.Live.FindShard(Shard)?.Set?.Replicas ?? 0;
-                await objects.DryRunReplacementAsync(execution.Rendering.RenderStatefulSet(Shard, replicaCount), cancellationToken);
-                await objects.AdoptPodsAsync(
+                await objects.RenameAndDryRunReplacementAsync(
+                    execution.Rendering.RenderStatefulSet(Shard, replicaCount),
+                    cancellationToken
+                );
+                await objects.AdoptPodsAndDeleteWorkloadAsync(
                     objects.Kinds.StatefulSets,
                     key,
                     Uid,

@@ -12,7 +12,7 @@ namespace GitOpsOperator.Monitoring.Upstream;
 public sealed record ObjectSpec(ClusterManifest? Manifest, ImmutableArray<Finding> Findings)
 {
     /// <summary>The object's <c>paused</c> field only stops prometheus-operator, so the manifest decides whether to pause.</summary>
-    public static ObjectSpec Read(ManifestKind kind, ClusterManifest manifest, string? specJson)
+    public static ObjectSpec ReadIgnoringPaused(ManifestKind kind, ClusterManifest manifest, string? specJson)
     {
         var spec = JsonNode.Parse(specJson ?? "{}") as JsonObject ?? [];
         spec.Remove("paused");
@@ -42,10 +42,10 @@ public sealed record ObjectSpec(ClusterManifest? Manifest, ImmutableArray<Findin
         return new(manifestWithSpec, [.. findings]);
     }
 
-    /// <summary>Works like <see cref="Read"/>, and also warns if prometheus-operator would reconcile the object too.</summary>
+    /// <summary>Works like <see cref="ReadIgnoringPaused"/>, and also warns if prometheus-operator would reconcile the object too.</summary>
     public static ObjectSpec ReadFollowed(ManifestKind kind, ClusterManifest manifest, string? specJson)
     {
-        var spec = Read(kind, manifest, specJson);
+        var spec = ReadIgnoringPaused(kind, manifest, specJson);
         var isPaused = SpecNode.Parse(specJson ?? "{}")["paused"].Boolean == true;
         if (isPaused)
         {

@@ -19,11 +19,11 @@ internal sealed class SpecFollower(IKubernetes client, ManifestKind kind)
 {
     private readonly ConditionalWeakTable<ServersDesired, ResolvedSpec> _resolvedSpecs = [];
 
-    /// <param name="readAccepted">Returns the manifest that the operator last stored, or null.</param>
+    /// <param name="readAcceptedManifest">Returns the manifest that the operator last stored, or null.</param>
     /// <exception cref="MissingSpecException">Neither the object nor the stored spec is usable.</exception>
     public async Task<ServersDesired> ResolveSpecAsync(
         ServersDesired desiredFromGit,
-        Func<StoredManifest?> readAccepted,
+        Func<StoredManifest?> readAcceptedManifest,
         CancellationToken cancellationToken
     )
     {
@@ -42,7 +42,7 @@ internal sealed class SpecFollower(IKubernetes client, ManifestKind kind)
         }
         else
         {
-            var acceptedManifest = readAccepted();
+            var acceptedManifest = readAcceptedManifest();
             var rejectionReason = readError ?? spec!.DescribeFindings(FindingSeverity.Error).First();
             desired = UseAcceptedSpec(desiredFromGit, acceptedManifest, rejectionReason);
         }

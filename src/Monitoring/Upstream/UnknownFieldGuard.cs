@@ -21,15 +21,15 @@ public sealed class UnknownFieldGuard(ManifestKind kind)
     private readonly ConditionalWeakTable<ServersDesired, ServersDesired> _heldStates = [];
 
     /// <summary>Returns the desired state, with the last accepted spec if the new spec needs an approval.</summary>
-    /// <param name="readAccepted">Returns the manifest that the operator last stored, or null for a new server.</param>
-    public ServersDesired ChooseSpec(ServersDesired desired, Func<StoredManifest?> readAccepted)
+    /// <param name="readAcceptedManifest">Returns the manifest that the operator last stored, or null for a new server.</param>
+    public ServersDesired ChooseSpec(ServersDesired desired, Func<StoredManifest?> readAcceptedManifest)
     {
         if (desired.Source.UnknownFields.IsEmpty || desired.Paused)
         {
             return desired;
         }
 
-        if (readAccepted() is { } acceptedManifest && FindMisspelledKeyBlocker(desired, acceptedManifest) is { } blocker)
+        if (readAcceptedManifest() is { } acceptedManifest && FindMisspelledKeyBlocker(desired, acceptedManifest) is { } blocker)
         {
             return _heldStates.GetValue(desired, _ => AcceptedSpec.Restore(kind, desired, acceptedManifest, blocker));
         }
@@ -51,7 +51,7 @@ public sealed class UnknownFieldGuard(ManifestKind kind)
         }
 
         // The same change may need another approval for a data loss, so the advice keeps the existing digests.
-        var approvals = DisplayText.Shorten(string.Join(' ', manifest.Approvals.Prepend(digest)), int.MaxValue);
+        var approvals = DisplayText.EscapeAndShorten(string.Join(' ', manifest.Approvals.Prepend(digest)), int.MaxValue);
         return new(
             ReconcileBlockers.NeedsApproval,
             $"a key may be misspelled: the change removes {FormatFields(removedFields)} and adds the unknown {FormatFields(addedFields)}. "
@@ -83,7 +83,7 @@ public sealed class UnknownFieldGuard(ManifestKind kind)
         foreach (var (fieldName, oldField) in oldNode.Fields)
         {
             removedPaths.AddRange(
-                FindRemovedFieldPaths($"{path}.{DisplayText.Shorten(fieldName)}", oldField, newNode[fieldName], manifest)
+                FindRemovedFieldPaths($"{path}.{DisplayText.EscapeAndShorten(fieldName)}", oldField, newNode[fieldName], manifest)
             );
         }
 

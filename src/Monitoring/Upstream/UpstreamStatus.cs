@@ -108,7 +108,7 @@ internal sealed class UpstreamStatus(ManifestKind kind, ServersDesired desired, 
 
     private string[] ListIgnoredFields()
     {
-        if (ObjectSpec.Read(kind, desired.Source, resource.Spec?.ToJsonString()).Manifest is not { } manifest)
+        if (ObjectSpec.ReadIgnoringPaused(kind, desired.Source, resource.Spec?.ToJsonString()).Manifest is not { } manifest)
         {
             return ["spec"];
         }

@@ -36,9 +36,9 @@ internal sealed class DisruptionLimiter(int limit, ChangeSignal changes, TimePro
         }
     }
 
-    /// <param name="urgent">True if the step repairs a degraded cluster.</param>
+    /// <param name="isUrgent">True if the step repairs a degraded cluster.</param>
     /// <returns>Null if the cluster now holds a slot. Otherwise, the reason why it must wait.</returns>
-    public string? AcquireOrExplainWait(ClusterKey cluster, bool urgent)
+    public string? AcquireOrExplainWait(ClusterKey cluster, bool isUrgent)
     {
         lock (_lock)
         {
@@ -46,7 +46,7 @@ internal sealed class DisruptionLimiter(int limit, ChangeSignal changes, TimePro
             RemoveExpiredEntries(now);
 
             var heldSlot = _holders.GetValueOrDefault(cluster);
-            var isRepairComplete = heldSlot is { IsUrgent: true } && !urgent;
+            var isRepairComplete = heldSlot is { IsUrgent: true } && !isUrgent;
             if (isRepairComplete)
             {
                 // The cluster must queue for a slot in the pool for planned changes.
@@ -58,17 +58,17 @@ internal sealed class DisruptionLimiter(int limit, ChangeSignal changes, TimePro
             }
 
             var waitingSince = _waiters.GetValueOrDefault(cluster)?.Since ?? now;
-            _waiters[cluster] = new(waitingSince, now, urgent);
-            var competingHolders = _holders.Where(entry => entry.Value.IsUrgent == urgent).Select(entry => entry.Key).Order().ToList();
+            _waiters[cluster] = new(waitingSince, now, isUrgent);
+            var competingHolders = _holders.Where(entry => entry.Value.IsUrgent == isUrgent).Select(entry => entry.Key).Order().ToList();
             var freeSlotCount = limit - competingHolders.Count;
-            if (GetQueuePosition(cluster, urgent) < freeSlotCount)
+            if (GetQueuePosition(cluster, isUrgent) < freeSlotCount)
             {
                 _waiters.Remove(cluster);
-                _holders[cluster] = new(now, urgent);
+                _holders[cluster] = new(now, isUrgent);
                 return null;
             }
 
-            var verb = urgent ? "repaired" : "changed";
+            var verb = isUrgent ? "repaired" : "changed";
             var holdersSuffix = competingHolders.Count > 0 ? $" (in progress: {string.Join(", ", competingHolders)})" : "";
             return $"its turn: only {Plural.Format(limit, "cluster")} can be {verb} at a time{holdersSuffix}";
         }
@@ -114,9 +114,9 @@ internal sealed class DisruptionLimiter(int limit, ChangeSignal changes, TimePro
         }
     }
 
-    private int GetQueuePosition(ClusterKey cluster, bool urgent) =>
+    private int GetQueuePosition(ClusterKey cluster, bool isUrgent) =>
         _waiters
-            .Where(waiter => waiter.Value.IsUrgent == urgent)
+            .Where(waiter => waiter.Value.IsUrgent == isUrgent)
             .OrderBy(waiter => waiter.Value.Since)
             .ThenBy(waiter => waiter.Key)
             .TakeWhile(waiter => waiter.Key != cluster)

@@ -63,7 +63,7 @@ internal sealed class ClusterSupervisor(
             if (origin is not null && origin != managedCluster.Origin)
             {
                 managedCluster.Origin = origin;
-                managedCluster.Start(token => _domains[manifest.Key.Domain].TakeOverAsync(manifest.Key, origin, token));
+                managedCluster.StartBackgroundTask(token => _domains[manifest.Key.Domain].TakeOverAsync(manifest.Key, origin, token));
             }
 
             var hasChanged = managedCluster.Control.SetDesired(manifest, manifestRevision);
@@ -374,7 +374,7 @@ internal sealed class ClusterSupervisor(
         managedCluster = new(key, repository, control, scopes.FindServiceAccount(repository), new());
         _clusters[key] = managedCluster;
         reports.MarkManagedAndRemoveOldReports(repository, key);
-        managedCluster.Start(control.RunAsync);
+        managedCluster.StartBackgroundTask(control.RunAsync);
         return managedCluster;
     }
 

@@ -36,7 +36,7 @@ internal sealed class ManagedCluster(
     /// <summary>
     /// Starts a task that impersonates the repository's service account. The task is canceled by <see cref="StopAsync"/>.
     /// </summary>
-    public void Start(Func<CancellationToken, Task> work)
+    public void StartBackgroundTask(Func<CancellationToken, Task> work)
     {
         var token = _stop.Token;
         _loop = Task.WhenAll(_loop, Task.Run(() => Impersonation.RunAsync(account, () => work(token)), CancellationToken.None));

@@ -72,7 +72,7 @@ internal sealed class ConfigurationBinder
             else if (_isStrict)
             {
                 var hint = FormatUnknownOptionHint(key.Text, optionsByName, validKeys);
-                _errors.Add($"{key.Location}: unknown option '{DisplayText.Shorten(key.Text)}'{hint}");
+                _errors.Add($"{key.Location}: unknown option '{DisplayText.EscapeAndShorten(key.Text)}'{hint}");
             }
         }
 
@@ -155,7 +155,7 @@ internal sealed class ConfigurationBinder
                 : AddError(
                     node,
                     optionPath,
-                    $"invalid duration '{DisplayText.Shorten(text)}'. Use a value such as 500ms, 10s, 5m or 1h30m"
+                    $"invalid duration '{DisplayText.EscapeAndShorten(text)}'. Use a value such as 500ms, 10s, 5m or 1h30m"
                 );
         }
 

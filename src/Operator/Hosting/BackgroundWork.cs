@@ -38,7 +38,7 @@ internal sealed class BackgroundWork(
             .. writers.Values.Select(Func<CancellationToken, Task> (writer) => writer.RunAsync),
         ];
 
-    public async Task WaitSyncedAsync(CancellationToken cancellationToken)
+    public async Task WaitForSyncAndMarkStateKnownAsync(CancellationToken cancellationToken)
     {
         await Task.WhenAll([
             stopSwitch.WaitSyncedAsync(cancellationToken),
@@ -51,7 +51,7 @@ internal sealed class BackgroundWork(
     public async Task StartAndWaitForSyncAsync(IEnumerable<Func<CancellationToken, Task>> tasks, CancellationToken cancellationToken)
     {
         _runningTasks.AddRange(tasks.Select(runTask => Task.Run(() => runTask(_lifetime.Token), CancellationToken.None)));
-        var firstCompleted = await Task.WhenAny([WaitSyncedAsync(cancellationToken), .. _runningTasks]);
+        var firstCompleted = await Task.WhenAny([WaitForSyncAndMarkStateKnownAsync(cancellationToken), .. _runningTasks]);
         await firstCompleted;
     }
 

@@ -55,7 +55,7 @@ internal sealed partial class LeaderService(
     protected override async Task RunAsync(CancellationToken cancellationToken)
     {
         await startReport.Connected.WaitAsync(cancellationToken);
-        await backgroundWork.WaitSyncedAsync(cancellationToken);
+        await backgroundWork.WaitForSyncAndMarkStateKnownAsync(cancellationToken);
 
         // The address is available because the host starts the HTTP endpoints before this service.
         elections.OwnElection?.PageUrl = http.PageAddress;

@@ -125,7 +125,7 @@ internal static class RepositoryServices
 
         return async cancellationToken =>
         {
-            var statusFiles = await memory.ReadStatusesAsync(chargeBytes =>
+            var statusFiles = await memory.ReadStatusesAndReserveMemoryAsync(chargeBytes =>
                 statusBranch.ReadAsync("status", chargeBytes, cancellationToken)
             );
             return RecordedStatusReader.ReadStatuses(statusFiles);

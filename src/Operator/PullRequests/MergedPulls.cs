@@ -138,7 +138,7 @@ internal sealed class MergedPulls(
         await comments.UpsertIfChangedAsync(
             number,
             cache,
-            comments.Render(maxLength => ProgressMarkdown.Write(progress, cache.ReviewText, maxLength)),
+            comments.Render(maxLength => ProgressMarkdown.Render(progress, cache.ReviewText, maxLength)),
             createIfMissing: true,
             cancellationToken
         );

@@ -48,7 +48,7 @@ internal sealed partial class ReviewPublisher(
     )
     {
         var links = new ReviewLinks(location => settings.Links?.GetLineUrl(pull.Head, location.Path, location.Line), settings.PageUrl);
-        var comment = comments.Render(maxLength => ReviewMarkdown.Write(review, maxLength, links));
+        var comment = comments.Render(maxLength => ReviewMarkdown.Render(review, maxLength, links));
         var status = CreateStatus(review, cache);
         var canSkipComment = comment.Digest == cache.CommentDigest || _commentAttempts.IsPaused(pull);
         if (canSkipComment && IsStatusPublished(pull, cache, status))

@@ -34,9 +34,9 @@ internal sealed class WaveReviewer(
 
     public bool HasWaves => !waves.IsEmpty;
 
-    /// <param name="usesLiveState">False if the review must not reveal the state of the clusters.</param>
+    /// <param name="canUseLiveState">False if the review must not reveal the state of the clusters.</param>
     /// <exception cref="IOException">The API server does not respond, or the local Git mirror is damaged.</exception>
-    public async Task<RolloutForecast> ForecastRolloutAsync(Proposal proposal, bool usesLiveState, CancellationToken cancellationToken)
+    public async Task<RolloutForecast> ForecastRolloutAsync(Proposal proposal, bool canUseLiveState, CancellationToken cancellationToken)
     {
         var affectsNoCluster = proposal.Changes.IsEmpty && proposal.InvalidClusters.IsEmpty;
         if (waves.IsEmpty || affectsNoCluster)
@@ -50,7 +50,7 @@ internal sealed class WaveReviewer(
             _manifestsByRevision.Clear();
         }
 
-        var liveRollout = usesLiveState ? currentRollout : null;
+        var liveRollout = canUseLiveState ? currentRollout : null;
         var mergeTarget = CreateTarget(proposal, liveRollout);
         var liveInput = liveRollout is null ? null : await liveRollout.CreateInputAsync(mergeTarget, cancellationToken);
         if (liveInput is { Rollout.Base: not null })

@@ -65,7 +65,7 @@ internal sealed class ReadingMeter(string subject, BudgetAccount account) : IRea
         }
     }
 
-    public void Finish(DesiredState state)
+    public void FinishReading(DesiredState state)
     {
         if (ReserveMemory is not null)
         {

@@ -236,6 +236,6 @@ internal sealed class RenderChoice(
     {
         public void TrackMemory(long bytes) => inner.TrackMemory(bytes);
 
-        public void Finish(DesiredState state) { }
+        public void FinishReading(DesiredState state) { }
     }
 }

@@ -126,9 +126,9 @@ internal sealed class RepositoryManifests(
     public bool WasOrphaned(ClusterKey cluster) => _statuses.FindReport(cluster) is { Phase: ClusterPhase.Orphaned };
 
     /// <summary>Returns the manifests of an earlier revision. The result is empty if the revision is missing or unreadable.</summary>
-    public IReadOnlyDictionary<ClusterKey, SourcedManifest> ReadManifests(string revision, RenderMode? render = null)
+    public IReadOnlyDictionary<ClusterKey, SourcedManifest> ReadManifests(string revision, RenderMode? renderMode = null)
     {
-        if (mirror.HasCommit(revision) && mirror.ReadFiles(revision, mode: render) is RevisionFiles.Read files)
+        if (mirror.HasCommit(revision) && mirror.ReadFiles(revision, mode: renderMode) is RevisionFiles.Read files)
         {
             return ParseManifests(revision, files).Manifests.ToDictionary(manifest => manifest.Cluster);
         }

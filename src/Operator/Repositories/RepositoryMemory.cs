@@ -113,7 +113,7 @@ internal sealed class RepositoryMemory(
     }
 
     /// <exception cref="OverBudgetException">The status branch exceeds the budget.</exception>
-    public async Task<T> ReadStatusesAsync<T>(Func<Action<long>, Task<T>> read)
+    public async Task<T> ReadStatusesAndReserveMemoryAsync<T>(Func<Action<long>, Task<T>> read)
     {
         using var meter = new ReadingMeter("The status branch", account) { CreditBytes = _statusClaim.Bytes };
         var statuses = await read(meter.TrackMemory);

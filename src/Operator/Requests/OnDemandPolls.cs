@@ -10,12 +10,12 @@ internal sealed class OnDemandPolls(PollHints hints, RepositorySnapshots reposit
 {
     /// <summary>Waits until each repository has completed a poll that started after this call.</summary>
     /// <param name="repositoryNames">The repository names from the configuration.</param>
-    /// <param name="elapsed">How long the caller has already waited. A poll that started within this period also counts.</param>
-    public async Task PollAsync(ImmutableArray<string> repositoryNames, TimeSpan elapsed, CancellationToken cancellationToken)
+    /// <param name="timeAlreadyWaited">How long the caller has already waited. A poll that started within this period also counts.</param>
+    public async Task PollAsync(ImmutableArray<string> repositoryNames, TimeSpan timeAlreadyWaited, CancellationToken cancellationToken)
     {
         var pollSignal = new ChangeSignal();
         void Notify(string repository) => pollSignal.Notify();
-        var elapsedTicks = (long)(elapsed.TotalSeconds * time.TimestampFrequency);
+        var elapsedTicks = (long)(timeAlreadyWaited.TotalSeconds * time.TimestampFrequency);
         var requestedAt = time.GetTimestamp() - elapsedTicks;
         repositories.Polled += Notify;
         try

@@ -58,7 +58,7 @@ internal sealed partial class ReconcileRequests(
         using var linkedSource = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         try
         {
-            await polls.PollAsync(repositories, elapsed: TimeSpan.Zero, linkedSource.Token);
+            await polls.PollAsync(repositories, timeAlreadyWaited: TimeSpan.Zero, linkedSource.Token);
             if (cluster is { } targetKey)
             {
                 await clusters.ReconcileNowAsync(targetKey).WaitAsync(linkedSource.Token);

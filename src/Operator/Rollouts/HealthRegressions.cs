@@ -140,7 +140,7 @@ internal sealed class HealthRegressions
         {
             // A check has no result if the change has deleted its section of the manifest.
             var checkResult = _scope.CanAlterServerWorkload ? _comparableResults.Find(healthResult => healthResult.Check == check) : null;
-            var lossMessage = checkResult?.FindUnreportedLoss(_hasServerChanged && _baseline.HadMoreWork(checkResult));
+            var lossMessage = checkResult?.DescribeSilentFailure(_hasServerChanged && _baseline.HadMoreWork(checkResult));
             if (lossMessage is not null)
             {
                 return new(check, lossMessage);

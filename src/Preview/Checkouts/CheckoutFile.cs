@@ -62,7 +62,7 @@ public sealed class CheckoutFile(string path, string? text)
     public int LineOffset { get; private init; }
 
     /// <summary>Returns the file that a string holds, as in a ConfigMap or a Secret. Returns null for an ordinary value.</summary>
-    public CheckoutFile? FindEmbeddedFile(YamlScalar scalar)
+    public CheckoutFile? GetOrParseEmbeddedFile(YamlScalar scalar)
     {
         if (_embeddedFilesByScalar.TryGetValue(scalar, out var cachedFile))
         {

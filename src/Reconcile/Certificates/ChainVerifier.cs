@@ -29,7 +29,7 @@ public sealed class ChainVerifier : IDisposable
 
     /// <summary>Returns the CAs from the certificate's issuer to its root, or null if the certificate is not trusted.</summary>
     /// <param name="chainPem">A certificate in PEM format, followed by any intermediate CAs.</param>
-    public string[]? FindIssuers(string? chainPem)
+    public string[]? FindIssuersIfTrusted(string? chainPem)
     {
         var presentedCertificates = LoadCertificates(chainPem);
         _certificatesToDispose.AddRange(presentedCertificates);

@@ -35,7 +35,7 @@ public static class ServerCertificateValidator
         verifier.Policy.VerificationFlags = X509VerificationFlags.NoFlag;
         verifier.Policy.VerificationTime = now.UtcDateTime;
         var chainPem = CertificateSecret.ReadText(secret, CertificateSecret.CertificateKey);
-        var isTrusted = verifier.FindIssuers(chainPem) is not null;
+        var isTrusted = verifier.FindIssuersIfTrusted(chainPem) is not null;
         return isTrusted
             ? null
             : $"{subject} needs the usage \"server auth\", and a chain to a valid root CA in the key {CertificateSecret.TrustKey}";

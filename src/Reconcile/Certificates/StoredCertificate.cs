@@ -29,7 +29,7 @@ public sealed record StoredCertificate(
     public static StoredCertificate? Read(V1Secret secret) => Cache.GetValue(secret, uncached => new(Parse(uncached))).Value;
 
     /// <summary>Returns the subject alternative names in the format of <see cref="LeafRequest.AllNames"/>.</summary>
-    public static string GetAlternativeNames(X509Certificate2 certificate)
+    public static string FormatAlternativeNames(X509Certificate2 certificate)
     {
         var extension = certificate.Extensions.OfType<X509SubjectAlternativeNameExtension>().FirstOrDefault();
         if (extension is null)
@@ -53,8 +53,8 @@ public sealed record StoredCertificate(
         var trustBundle = CertificateSecret.ReadText(secret, CertificateSecret.TrustKey);
         return new(
             certificate.SerialNumber,
-            TrustBundle.FindIssuerKeyId(certificate, trustBundle),
-            GetAlternativeNames(certificate),
+            TrustBundle.GetIssuerKeyIdOrEmpty(certificate, trustBundle),
+            FormatAlternativeNames(certificate),
             new([.. TrustBundle.Read(trustBundle).Select(authority => authority.KeyId)]),
             certificate.NotBefore,
             certificate.NotAfter

@@ -43,7 +43,7 @@ public static class TrustBundle
     /// <param name="trustBundle">
     /// The trust bundle. If the certificate has no authority key identifier, the issuer is looked up by name in this bundle.
     /// </param>
-    public static string FindIssuerKeyId(X509Certificate2 certificate, string? trustBundle)
+    public static string GetIssuerKeyIdOrEmpty(X509Certificate2 certificate, string? trustBundle)
     {
         if (certificate.Extensions.OfType<X509AuthorityKeyIdentifierExtension>().FirstOrDefault()?.KeyIdentifier is { } id)
         {

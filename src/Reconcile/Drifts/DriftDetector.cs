@@ -139,7 +139,7 @@ public sealed class DriftDetector(IKubernetes client, KubernetesView view, TimeP
         var needsStoredTemplate = facts.Any(fact => fact is { IsNotChecked: true, Path: "spec" });
         if (needsStoredTemplate)
         {
-            var storedTemplate = await _templates.ReadTemplateAsync(revision, cancellationToken);
+            var storedTemplate = await _templates.GetOrFetchTemplateAsync(revision, cancellationToken);
             facts = ComparePodWithTemplate(expected, workload, revision, storedTemplate);
         }
 

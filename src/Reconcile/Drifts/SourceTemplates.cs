@@ -36,7 +36,7 @@ internal sealed class SourceTemplates(IKubernetes client, KubernetesView view, T
         return FindCacheEntry(revision)?.Template ?? default;
     }
 
-    public async Task<SourceTemplate> ReadTemplateAsync(PodRevision revision, CancellationToken cancellationToken)
+    public async Task<SourceTemplate> GetOrFetchTemplateAsync(PodRevision revision, CancellationToken cancellationToken)
     {
         if (FindCacheEntry(revision) is { } cacheEntry && time.GetElapsedTime(cacheEntry.StoredAt) < RetryDelay)
         {

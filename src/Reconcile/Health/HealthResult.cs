@@ -39,7 +39,7 @@ public sealed record HealthResult(HealthCheck Check, ImmutableArray<HealthProble
 
     /// <summary>Describes how a check that was observable before a change fails without any problem, or returns null.</summary>
     /// <param name="hasLostWorkingItems">True if <see cref="KindsOfWork"/> was higher before the change.</param>
-    public string? FindUnreportedLoss(bool hasLostWorkingItems)
+    public string? DescribeSilentFailure(bool hasLostWorkingItems)
     {
         if (IsPending || IsAssumed)
         {

@@ -9,7 +9,7 @@ public sealed class ConditionTimer<TKey>
     /// <summary>Records an observation, and returns the time since the condition was first observed.</summary>
     /// <param name="condition">A value that identifies the condition, such as a pod's UID. A different value restarts the timer.</param>
     /// <returns>Null if <paramref name="condition"/> is null, which means that the condition does not hold.</returns>
-    public TimeSpan? Measure(TKey key, object? condition, TimeProvider time)
+    public TimeSpan? ObserveAndGetDuration(TKey key, object? condition, TimeProvider time)
     {
         if (condition is null)
         {
@@ -35,8 +35,8 @@ public sealed class ConditionTimer
 {
     private readonly ConditionTimer<bool> _timer = new();
 
-    /// <inheritdoc cref="ConditionTimer{TKey}.Measure"/>
-    public TimeSpan? Measure(object? condition, TimeProvider time) => _timer.Measure(true, condition, time);
+    /// <inheritdoc cref="ConditionTimer{TKey}.ObserveAndGetDuration"/>
+    public TimeSpan? ObserveAndGetDuration(object? condition, TimeProvider time) => _timer.ObserveAndGetDuration(true, condition, time);
 }
 
 public static class DictionaryPruning

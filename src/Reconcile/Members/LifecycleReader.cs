@@ -16,7 +16,7 @@ public static class LifecycleReader
             _ => null,
         };
 
-    public static bool ReadMayBeDeleted(SpecSection spec, Metadata? metadata)
+    public static bool ReadAndValidateMayBeDeleted(SpecSection spec, Metadata? metadata)
     {
         var policy = spec["deletionPolicy"].Text;
         var hasTombstone = metadata is not null && metadata.Annotations.ContainsKey(ClusterManifest.TombstoneAnnotation);

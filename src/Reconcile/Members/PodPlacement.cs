@@ -39,15 +39,15 @@ public static class PodPlacement
     /// Adds a preference for different zones. The scheduler's built-in zone spreading has no effect, because it counts only the pods of one
     /// StatefulSet. The preference is omitted if the manifest has its own rule for zones, or if it disables pod anti-affinity.
     /// </summary>
-    public static void SpreadAcrossZones(Dictionary<string, string> selector, V1PodSpec pod)
+    public static void SpreadAcrossZones(Dictionary<string, string> selector, V1PodSpec podSpec)
     {
-        var hasAntiAffinity = ListAntiAffinityTerms(pod).Any();
-        if (!hasAntiAffinity || HasZoneRule(pod))
+        var hasAntiAffinity = ListAntiAffinityTerms(podSpec).Any();
+        if (!hasAntiAffinity || HasZoneRule(podSpec))
         {
             return;
         }
 
-        var antiAffinity = pod.Affinity!.PodAntiAffinity;
+        var antiAffinity = podSpec.Affinity!.PodAntiAffinity;
         antiAffinity.PreferredDuringSchedulingIgnoredDuringExecution =
         [
             .. antiAffinity.PreferredDuringSchedulingIgnoredDuringExecution ?? [],
@@ -55,24 +55,24 @@ public static class PodPlacement
         ];
     }
 
-    private static bool HasZoneRule(V1PodSpec pod)
+    private static bool HasZoneRule(V1PodSpec podSpec)
     {
-        var affinity = pod.Affinity?.PodAffinity;
+        var affinity = podSpec.Affinity?.PodAffinity;
         var affinityTerms = ListTerms(
             affinity?.RequiredDuringSchedulingIgnoredDuringExecution,
             affinity?.PreferredDuringSchedulingIgnoredDuringExecution
         );
-        var termKeys = affinityTerms.Concat(ListAntiAffinityTerms(pod)).Select(term => term.TopologyKey);
-        var spreadKeys = (pod.TopologySpreadConstraints ?? []).Select(constraint => constraint.TopologyKey);
+        var termKeys = affinityTerms.Concat(ListAntiAffinityTerms(podSpec)).Select(term => term.TopologyKey);
+        var spreadKeys = (podSpec.TopologySpreadConstraints ?? []).Select(constraint => constraint.TopologyKey);
         return termKeys
             .Concat(spreadKeys)
             .Any(topologyKey => topologyKey is not null && topologyKey.EndsWith("/zone", StringComparison.Ordinal));
     }
 
-    public static IEnumerable<V1PodAffinityTerm> ListAntiAffinityTerms(V1PodSpec pod) =>
+    public static IEnumerable<V1PodAffinityTerm> ListAntiAffinityTerms(V1PodSpec podSpec) =>
         ListTerms(
-            pod.Affinity?.PodAntiAffinity?.RequiredDuringSchedulingIgnoredDuringExecution,
-            pod.Affinity?.PodAntiAffinity?.PreferredDuringSchedulingIgnoredDuringExecution
+            podSpec.Affinity?.PodAntiAffinity?.RequiredDuringSchedulingIgnoredDuringExecution,
+            podSpec.Affinity?.PodAntiAffinity?.PreferredDuringSchedulingIgnoredDuringExecution
         );
 
     private static IEnumerable<V1PodAffinityTerm> ListTerms(

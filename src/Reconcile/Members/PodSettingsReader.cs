@@ -24,13 +24,13 @@ public static class PodSettingsReader
         var (template, images) = templateReader.Read(spec);
         var podFieldsJson = ReadPodFields(spec, table);
         KubernetesValue.ValidateFieldsAs<V1PodSpec>(spec, podFieldsJson);
-        var labels = ReadMetadata(spec, Labels, isLabel: true);
-        var annotations = ReadMetadata(spec, Annotations, isLabel: false);
+        var labels = ReadAndValidateMetadata(spec, Labels, isLabel: true);
+        var annotations = ReadAndValidateMetadata(spec, Annotations, isLabel: false);
         return new(podFieldsJson, labels, annotations) { Template = template, AdditionalImages = images };
     }
 
     /// <summary>Validates labels or annotations by the Kubernetes rules and returns them as a JSON object.</summary>
-    public static string ReadMetadata(SpecSection spec, string fieldName, bool isLabel)
+    public static string ReadAndValidateMetadata(SpecSection spec, string fieldName, bool isLabel)
     {
         if (spec.Mapping[fieldName] is YamlMapping mapping)
         {

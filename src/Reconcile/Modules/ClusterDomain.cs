@@ -254,7 +254,7 @@ public abstract class ClusterDomain<TDesired, TLive, TStep>(DomainServices servi
     protected internal virtual string Explain(TDesired desired, TLive live, Predicate<string> omitsWarning)
     {
         var plan = Forecaster.ComputeDetailedPlan(desired, live);
-        return PlanText.Write(plan with { Warnings = plan.Warnings.RemoveAll(omitsWarning) });
+        return PlanText.Render(plan with { Warnings = plan.Warnings.RemoveAll(omitsWarning) });
     }
 
     /// <summary>
@@ -334,7 +334,7 @@ public abstract class ClusterDomain<TDesired, TLive, TStep>(DomainServices servi
 
     public string? Explain(ClusterKey cluster, Predicate<string> omitsWarning) => FindLoop(cluster)?.Explain(omitsWarning);
 
-    public PlanForecast? Plan(ClusterKey cluster) => FindLoop(cluster)?.Plan();
+    public PlanForecast? Plan(ClusterKey cluster) => FindLoop(cluster)?.PlanRemainingSteps();
 
     /// <summary>Observes the cluster for a manifest that may not be merged yet, without computing a plan.</summary>
     protected Task<(TDesired Desired, TLive Live)> ObserveProposalAsync(ClusterManifest manifest, CancellationToken cancellationToken) =>

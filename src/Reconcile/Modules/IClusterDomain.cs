@@ -70,7 +70,7 @@ public interface IClusterDomain
     ) => Task.FromResult(ImmutableArray<PlanForecast>.Empty);
 
     async Task<string> ExplainAsync(ClusterManifest manifest, ManifestRevision manifestRevision, CancellationToken cancellationToken) =>
-        PlanText.Write((await PlanAsync(manifest, manifestRevision, cancellationToken)).Plan);
+        PlanText.Render((await PlanAsync(manifest, manifestRevision, cancellationToken)).Plan);
 
     /// <summary>
     /// Returns the same explanation as <see cref="ExplainAsync"/>, based on the cluster's last reconcile pass. Returns null if no pass is

@@ -4,7 +4,7 @@ namespace GitOpsOperator.Reconcile.Modules;
 /// Tracks requests to restart pods. Users make these requests in a manifest or send them directly to the running operator. A request
 /// applies only to pods that are older than the request. Each pod therefore restarts once, even if the request is never removed.
 /// </summary>
-/// <param name="readRequests">Returns the direct requests in the format of <see cref="Add"/>, or null if there are no requests.</param>
+/// <param name="readRequests">Returns the direct requests in the format of <see cref="AddAndDropExpired"/>, or null if there are no requests.</param>
 public sealed class RestartRequests(Func<string?> readRequests, TimeProvider time)
 {
     /// <summary>A request can wait for a rare maintenance window, so only a much later request removes it.</summary>
@@ -28,9 +28,9 @@ public sealed class RestartRequests(Func<string?> readRequests, TimeProvider tim
 
     /// <summary>Adds a request to an operator's existing requests and drops the expired requests.</summary>
     /// <returns>A space-separated list of requests in the format <c>KIND/NAMESPACE/NAME=TIME</c>.</returns>
-    public static string Add(string? requests, ClusterKey cluster, DateTimeOffset now)
+    public static string AddAndDropExpired(string? requestsText, ClusterKey cluster, DateTimeOffset now)
     {
-        var timesByCluster = ParseRequests(requests).SetItem(cluster, now);
+        var timesByCluster = ParseRequests(requestsText).SetItem(cluster, now);
         var unexpiredRequests = new List<string>();
         foreach (var (requestedCluster, requestedAt) in timesByCluster)
         {
@@ -46,10 +46,10 @@ public sealed class RestartRequests(Func<string?> readRequests, TimeProvider tim
     private DateTimeOffset? FindDirectRequestTime(ClusterKey cluster) =>
         ParseRequests(readRequests()).TryGetValue(cluster, out var requestedAt) ? requestedAt : null;
 
-    private static ImmutableSortedDictionary<ClusterKey, DateTimeOffset> ParseRequests(string? requests)
+    private static ImmutableSortedDictionary<ClusterKey, DateTimeOffset> ParseRequests(string? requestsText)
     {
         var timesByCluster = ImmutableSortedDictionary.CreateBuilder<ClusterKey, DateTimeOffset>();
-        foreach (var request in (requests ?? "").Split(' ', StringSplitOptions.RemoveEmptyEntries))
+        foreach (var request in (requestsText ?? "").Split(' ', StringSplitOptions.RemoveEmptyEntries))
         {
             if (
                 request.Split('=') is [var clusterText, var timestamp]

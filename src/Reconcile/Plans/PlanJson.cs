@@ -19,7 +19,7 @@ public static class PlanJson
     /// <summary>Renders the result for a cluster that has no plan because its manifest was removed.</summary>
     public static string WriteUnmanaged(ClusterKey cluster) => Serialize(new { cluster = ToJsonModel(cluster), verdict = "unmanaged" });
 
-    public static string Write(PlanForecast plan)
+    public static string Render(PlanForecast plan)
     {
         var stop = plan.Stop is null ? null : ToJsonModel(plan.Stop);
         var planModel = new

@@ -8,7 +8,7 @@ namespace GitOpsOperator.Reconcile.Plans;
 /// </summary>
 public static class PlanMarkdown
 {
-    public static string Write(PlanForecast plan)
+    public static string Render(PlanForecast plan)
     {
         var text = new StringBuilder();
         text.Append($"### {Escape(plan.Cluster.ToString())}\n\n{Escape(PlanText.FormatOrigin(plan))}\n\n");

@@ -7,7 +7,7 @@ public static class PlanText
 {
     /// <summary>Renders a plan, with the fault analysis reduced to its conclusion by default.</summary>
     /// <param name="verbose">Whether to include the details of the fault analysis, such as the numbers of states and faults.</param>
-    public static string Write(PlanForecast plan, bool verbose = false)
+    public static string Render(PlanForecast plan, bool verbose = false)
     {
         var text = new StringBuilder();
         text.Append($"{plan.Cluster}  ({ToPrintable(FormatOrigin(plan))})\n");

@@ -24,7 +24,7 @@ public sealed record KubernetesFieldError(string Path, string Cause)
         {
             // Prefer the inner exception's message. The outer message is less specific and repeats the path.
             var cause = exception.InnerException?.Message ?? exception.Message.Split(" Path: ")[0];
-            return new(DisplayText.Shorten(exception.Path?.TrimStart('$') ?? "", MaxLength), FormatCause(cause));
+            return new(DisplayText.EscapeAndShorten(exception.Path?.TrimStart('$') ?? "", MaxLength), FormatCause(cause));
         }
         catch (Exception exception)
             when (exception
@@ -40,5 +40,5 @@ public sealed record KubernetesFieldError(string Path, string Cause)
         }
     }
 
-    private static string FormatCause(string message) => DisplayText.Shorten(message, MaxLength).TrimEnd('.');
+    private static string FormatCause(string message) => DisplayText.EscapeAndShorten(message, MaxLength).TrimEnd('.');
 }

@@ -22,7 +22,12 @@ public sealed record Incident(string Member, DateTimeOffset Lost, string Because
     /// Updates the cluster's last incident with a new observation. Returns the same instance if the incident is unchanged.
     /// </summary>
     /// <param name="isConverged">Whether the cluster has converged, which means that a removed member will not be replaced.</param>
-    internal static Incident? Update(Incident? lastIncident, ImmutableArray<MemberReport> members, bool isConverged, DateTimeOffset now)
+    internal static Incident? OpenOrCloseIfNeeded(
+        Incident? lastIncident,
+        ImmutableArray<MemberReport> members,
+        bool isConverged,
+        DateTimeOffset now
+    )
     {
         if (lastIncident is { Ended: null })
         {

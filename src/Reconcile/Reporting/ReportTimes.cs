@@ -37,7 +37,7 @@ public static class ReportTimes
             ],
             Members = members,
             Progress = StepProgress.Compute(previousReport, report),
-            LastIncident = Incident.Update(previousReport?.LastIncident, members, isConverged, nowInWholeSeconds),
+            LastIncident = Incident.OpenOrCloseIfNeeded(previousReport?.LastIncident, members, isConverged, nowInWholeSeconds),
         };
     }
 

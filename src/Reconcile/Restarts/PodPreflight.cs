@@ -27,16 +27,16 @@ public sealed class PodPreflight(IKubernetes client, TimeProvider time, Proposed
     /// Checks the pod of a manifest that is not accepted yet, so that no part of an invalid manifest is applied. A missing object is only a
     /// warning, because another tool may create it from the same commit. Returns null if the pod passes.
     /// </summary>
-    /// <param name="pod">Null if the manifest needs no new pod.</param>
+    /// <param name="proposedPod">Null if the manifest needs no new pod.</param>
     /// <param name="maxWait">A slower check continues in the background, and a later call returns its result.</param>
-    public Task<PodCheck?> CheckManifestAsync(ProposedPod? pod, CancellationToken cancellationToken, TimeSpan? maxWait = null)
+    public Task<PodCheck?> CheckManifestAsync(ProposedPod? proposedPod, CancellationToken cancellationToken, TimeSpan? maxWait = null)
     {
-        if (pod is null)
+        if (proposedPod is null)
         {
             return Task.FromResult<PodCheck?>(null);
         }
 
-        var (newPod, currentSet) = pod;
+        var (newPod, currentSet) = proposedPod;
         var currentPod = currentSet?.Spec is null ? null : NewPod.Render(currentSet);
         var cacheInputs = KubernetesJson.Serialize(
             new object?[] { newPod.Set.Spec.VolumeClaimTemplates, NewPod.Render(newPod.Set), currentPod }
@@ -58,7 +58,7 @@ public sealed class PodPreflight(IKubernetes client, TimeProvider time, Proposed
             problems.Add(dryRunProblem);
         }
 
-        problems.AddRange(await _requiredObjects.FindMissingObjectsAsync(newPod, currentPod));
+        problems.AddRange(await _requiredObjects.ListReferenceProblemsAsync(newPod, currentPod));
         if (currentPod?.Spec is not { } currentPodSpec)
         {
             return problems;

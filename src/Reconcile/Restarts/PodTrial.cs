@@ -151,7 +151,7 @@ internal sealed class PodTrial(IKubernetes client, KubernetesView view, OwnedObj
         var pod = TrialPod.Render(replacement, currentPod);
         pod.SetAnnotation(ObjectLabels.SpecHashAnnotation, ComputeTrialDigest(replacement, currentPod));
         pod.SetAnnotation(MovedAnnotation, nodeChoice.IsCurrentNode ? null : nodeChoice.SkippedCheck);
-        TrialPlacement.IgnoreCurrentPod(pod.Spec, replacement.PodName);
+        TrialPlacement.RelaxSpreadingAroundCurrentPod(pod.Spec, replacement.PodName);
         nodeChoice.Selectors.ForEach(selector => TrialPlacement.RestrictToNodes(pod.Spec, selector));
         return pod;
     }

@@ -11,7 +11,7 @@ namespace GitOpsOperator.Reconcile.Restarts;
 internal sealed class RequiredObjects(IKubernetes client, ProposedObjects proposed)
 {
     /// <param name="currentPod">The pod to replace, or null if there is none.</param>
-    public async Task<List<PodProblem>> FindMissingObjectsAsync(NewPod newPod, V1Pod? currentPod)
+    public async Task<List<PodProblem>> ListReferenceProblemsAsync(NewPod newPod, V1Pod? currentPod)
     {
         var podSpec = newPod.Set.Spec.Template.Spec;
         var requiredReferences = PodReference.List(podSpec).Where(reference => !newPod.IsGenerated(reference.Name)).ToList();

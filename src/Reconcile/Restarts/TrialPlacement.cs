@@ -5,7 +5,7 @@ namespace GitOpsOperator.Reconcile.Restarts;
 /// <summary>Adjusts a trial pod so that the scheduler treats it like the replacement after the current pod has stopped.</summary>
 internal static class TrialPlacement
 {
-    public static void IgnoreCurrentPod(V1PodSpec trialPodSpec, string podName)
+    public static void RelaxSpreadingAroundCurrentPod(V1PodSpec trialPodSpec, string podName)
     {
         var terms = trialPodSpec.Affinity?.PodAntiAffinity?.RequiredDuringSchedulingIgnoredDuringExecution ?? [];
         foreach (var selector in terms.Select(term => term.LabelSelector).OfType<V1LabelSelector>())
@@ -38,7 +38,7 @@ internal static class TrialPlacement
     }
 
     /// <summary>The terms of a selector are alternatives, so each existing term is combined with each new term.</summary>
-    public static void RestrictToNodes(V1PodSpec trialPodSpec, V1NodeSelector nodes)
+    public static void RestrictToNodes(V1PodSpec trialPodSpec, V1NodeSelector nodeSelector)
     {
         trialPodSpec.Affinity ??= new();
         trialPodSpec.Affinity.NodeAffinity ??= new();
@@ -47,7 +47,7 @@ internal static class TrialPlacement
         var combinedTerms = new List<V1NodeSelectorTerm>();
         foreach (var existingTerm in existingTerms)
         {
-            combinedTerms.AddRange(nodes.NodeSelectorTerms.Select(addedTerm => CombineTerms(existingTerm, addedTerm)));
+            combinedTerms.AddRange(nodeSelector.NodeSelectorTerms.Select(addedTerm => CombineTerms(existingTerm, addedTerm)));
         }
 
         nodeAffinity.RequiredDuringSchedulingIgnoredDuringExecution = new() { NodeSelectorTerms = combinedTerms };

@@ -24,7 +24,7 @@ internal static class TrialPod
     public static string GetName(PodReplacement replacement) => $"{replacement.Next.Set.Name()}-check";
 
     /// <summary>Renders the pod with the server as its first container. The resources and the placement are still the template's.</summary>
-    public static V1Pod Render(PodReplacement replacement, V1Pod? current)
+    public static V1Pod Render(PodReplacement replacement, V1Pod? currentPod)
     {
         var pod = NewPod.Render(replacement.Next.Set);
         var spec = pod.Spec;
@@ -32,7 +32,7 @@ internal static class TrialPod
         var sidecars = spec.Containers.Concat(spec.InitContainers ?? []).Where(container => container != server);
         var testCommands = replacement.Test?.Commands ?? [];
 
-        pod.Metadata = RenderMetadata(replacement, pod, current);
+        pod.Metadata = RenderMetadata(replacement, pod, currentPod);
         spec.Volumes = [.. spec.Volumes.Where(volume => ShouldMountInTrial(volume, replacement))];
         spec.Containers =
         [
@@ -50,7 +50,7 @@ internal static class TrialPod
         spec.ReadinessGates = [new() { ConditionType = OperatorKeyPrefix + "never-ready" }];
 
         // With a higher priority, the trial could preempt the pod that it protects.
-        spec.PriorityClassName = current?.Spec.PriorityClassName;
+        spec.PriorityClassName = currentPod?.Spec.PriorityClassName;
         return pod;
     }
 

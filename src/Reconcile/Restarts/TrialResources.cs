@@ -21,8 +21,8 @@ internal sealed record TrialResources(string CpuRequest, string MemoryRequest, s
     /// Requests only the resources that the replacement needs beyond those that the current pod releases. If the trial fits the node and
     /// the quota, so does the replacement.
     /// </summary>
-    /// <param name="releasedPod">The current pod, or null to request the resources of the whole replacement.</param>
-    public void ApplyTo(V1PodSpec trialPodSpec, V1PodSpec newPodSpec, V1PodSpec? releasedPod)
+    /// <param name="releasedPodSpec">The current pod, or null to request the resources of the whole replacement.</param>
+    public void ApplyTo(V1PodSpec trialPodSpec, V1PodSpec newPodSpec, V1PodSpec? releasedPodSpec)
     {
         foreach (var container in trialPodSpec.Containers)
         {
@@ -38,19 +38,23 @@ internal sealed record TrialResources(string CpuRequest, string MemoryRequest, s
         var serverResources = trialPodSpec.Containers[0].Resources;
         foreach (var (resourceName, _) in ListAllContainers(newPodSpec).SelectMany(ListRequests))
         {
-            var requestIncrease = ComputeIncrease(newPodSpec, releasedPod, container => GetAmount(ListRequests(container), resourceName));
-            var limitIncrease = ComputeIncrease(newPodSpec, releasedPod, container => GetAmount(ListLimits(container), resourceName));
+            var requestIncrease = ComputeIncrease(
+                newPodSpec,
+                releasedPodSpec,
+                container => GetAmount(ListRequests(container), resourceName)
+            );
+            var limitIncrease = ComputeIncrease(newPodSpec, releasedPodSpec, container => GetAmount(ListLimits(container), resourceName));
             RaiseToMinimum(serverResources.Requests, resourceName, requestIncrease);
             RaiseToMinimum(serverResources.Limits, resourceName, Math.Max(requestIncrease, limitIncrease));
         }
     }
 
-    private static decimal ComputeIncrease(V1PodSpec newPodSpec, V1PodSpec? releasedPod, Func<V1Container, decimal> getAmount)
+    private static decimal ComputeIncrease(V1PodSpec newPodSpec, V1PodSpec? releasedPodSpec, Func<V1Container, decimal> getAmount)
     {
         // A container that a webhook has injected into the current pod is also injected into its replacement.
         var newContainerNames = ListAllContainers(newPodSpec).Select(container => container.Name).ToHashSet();
         var releasedAmount = ComputePodTotal(
-            releasedPod,
+            releasedPodSpec,
             container => newContainerNames.Contains(container.Name) ? getAmount(container) : 0
         );
         return ComputePodTotal(newPodSpec, getAmount) - releasedAmount;

@@ -10,21 +10,23 @@ internal static class TrialResult
     private const int MaxErrorLength = 1000;
 
     /// <summary>Returns null if the trial has passed. Ignores injected sidecars, which never exit.</summary>
-    public static PodProblem? FindProblem(V1Pod pod, PodReplacement replacement)
+    public static PodProblem? FindProblem(V1Pod trialPod, PodReplacement replacement)
     {
-        if (FindSchedulingError(pod) is { } error)
+        if (FindSchedulingError(trialPod) is { } error)
         {
             return CreateUnschedulableProblem(error, replacement.Next.Set.Spec.Template.Spec);
         }
 
         // A pod has a reason if the kubelet has rejected or stopped it.
-        if (pod.Status?.Reason is { Length: > 0 } reason)
+        if (trialPod.Status?.Reason is { Length: > 0 } reason)
         {
-            return new(PodVerdict.MayFail, $"Kubernetes stopped trial pod {pod.Name()} ({reason})", SuggestInspection(pod));
+            return new(PodVerdict.MayFail, $"Kubernetes stopped trial pod {trialPod.Name()} ({reason})", SuggestInspection(trialPod));
         }
 
-        var expectedContainers = TrialPod.Render(replacement, current: null).Spec.Containers;
-        var problems = expectedContainers.Select(container => FindContainerProblem(pod, container, replacement.Test)).OfType<PodProblem>();
+        var expectedContainers = TrialPod.Render(replacement, currentPod: null).Spec.Containers;
+        var problems = expectedContainers
+            .Select(container => FindContainerProblem(trialPod, container, replacement.Test))
+            .OfType<PodProblem>();
         var mostSevereProblem = problems.MinBy(problem => problem.Verdict);
         return mostSevereProblem;
     }

@@ -17,20 +17,20 @@ internal static class ClusterReviewMarkdown
     private const int MaxItemsInRow = 3;
     private const int MaxListedClusters = 200;
 
-    public static string RenderRow(IdenticalChangeGroup clusters, ReviewLinks links) =>
-        $"| {RenderNames(clusters, links)} | {DescribeChange(clusters.First)} | {RiskMessages.Describe(clusters.First)} |\n";
+    public static string RenderRow(IdenticalChangeGroup group, ReviewLinks links) =>
+        $"| {RenderNames(group, links)} | {DescribeChange(group.First)} | {RiskMessages.Describe(group.First)} |\n";
 
     /// <param name="overallVerdict">The verdict on the whole pull request.</param>
-    public static string RenderDetails(IdenticalChangeGroup clusters, ReviewVerdict overallVerdict)
+    public static string RenderDetails(IdenticalChangeGroup group, ReviewVerdict overallVerdict)
     {
-        var review = clusters.First;
-        var othersSuffix = clusters.Others.Length == 0 ? "" : $" and {Plural.Format(clusters.Others.Length, "other")}";
+        var review = group.First;
+        var othersSuffix = group.Others.Length == 0 ? "" : $" and {Plural.Format(group.Others.Length, "other")}";
         var title = $"{review.Cluster}{othersSuffix}: {Summarize(review)}";
         var text = new StringBuilder($"\n<details><summary>{EscapeHtml(title)}</summary>\n");
-        if (clusters.Others.Length > 0)
+        if (group.Others.Length > 0)
         {
-            var names = string.Join(", ", clusters.Others.Take(MaxListedClusters).Select(otherReview => otherReview.Cluster.ToString()));
-            var omittedNote = clusters.Others.Length > MaxListedClusters ? $" and {clusters.Others.Length - MaxListedClusters} more" : "";
+            var names = string.Join(", ", group.Others.Take(MaxListedClusters).Select(otherReview => otherReview.Cluster.ToString()));
+            var omittedNote = group.Others.Length > MaxListedClusters ? $" and {group.Others.Length - MaxListedClusters} more" : "";
             text.Append($"\nThe same plan applies to {Escape(names)}{omittedNote}.\n");
         }
 
@@ -54,14 +54,14 @@ internal static class ClusterReviewMarkdown
         return text.Append($"\n**Next steps**\n\n{AdviceMessages.DescribeNextSteps(review, overallVerdict)}\n\n</details>\n").ToString();
     }
 
-    private static string RenderNames(IdenticalChangeGroup clusters, ReviewLinks links)
+    private static string RenderNames(IdenticalChangeGroup group, ReviewLinks links)
     {
-        if (clusters.Others.IsEmpty)
+        if (group.Others.IsEmpty)
         {
-            return RenderLinkedName(clusters.First, links);
+            return RenderLinkedName(group.First, links);
         }
 
-        ClusterReview[] reviews = [clusters.First, .. clusters.Others];
+        ClusterReview[] reviews = [group.First, .. group.Others];
         var names = string.Join(", ", reviews.Take(MaxItemsInRow).Select(review => review.Cluster.ToString()));
         var ellipsis = reviews.Length > MaxItemsInRow ? " …" : "";
         return $"**{reviews.Length} clusters**: {Escape(names)}{ellipsis}";

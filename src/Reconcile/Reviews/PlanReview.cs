@@ -32,11 +32,11 @@ public static class PlanReview
     /// Computes the current plan and compares it with the reviewed plan. A plan that cannot be computed counts as worse. The change is
     /// therefore held, and the planner can still decide on repairs.
     /// </summary>
-    public static string? FindRegression(ReviewedPlan reviewedPlan, Func<PlanForecast> computePlan)
+    public static string? DescribeRegressions(ReviewedPlan reviewedPlan, Func<PlanForecast> computePlan)
     {
         try
         {
-            return FindRegression(reviewedPlan, computePlan());
+            return DescribeRegressions(reviewedPlan, computePlan());
         }
         catch (Exception error) when (error is not OperationCanceledException)
         {
@@ -49,7 +49,7 @@ public static class PlanReview
     /// Returns the reason why the current plan is worse than the reviewed plan, or null if the current plan is not worse. The text has no
     /// trailing period.
     /// </summary>
-    public static string? FindRegression(ReviewedPlan reviewedPlan, PlanForecast plan)
+    public static string? DescribeRegressions(ReviewedPlan reviewedPlan, PlanForecast plan)
     {
         var currentPlan = Summarize(plan, reviewedPlan.ReviewedIn);
         if (plan.FollowsNodes)

@@ -29,7 +29,7 @@ public static class ProgressMarkdown
     /// <param name="reviewedPlan">
     /// The reviewed plan, which is appended in a collapsible section if it fits. Null if the plan is unknown.
     /// </param>
-    public static string Write(MergeProgress progress, string? reviewedPlan, int maxLength)
+    public static string Render(MergeProgress progress, string? reviewedPlan, int maxLength)
     {
         var prefix = progress.Done ? DonePrefix : "**";
         var text = new StringBuilder($"{prefix}{Summarize(progress)}**{MergedAs}{PlanText.ShortenCommit(progress.MergeCommit)})\n");

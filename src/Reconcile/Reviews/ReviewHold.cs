@@ -26,7 +26,7 @@ public sealed record ReviewHold(ReviewedPlan Reviewed, string Regressions)
             return null;
         }
 
-        var regressions = PlanReview.FindRegression(reviewedPlan, computePlan);
+        var regressions = PlanReview.DescribeRegressions(reviewedPlan, computePlan);
         return regressions is null ? null : new(reviewedPlan, regressions);
     }
 }

@@ -23,7 +23,7 @@ public static class ReviewMarkdown
     private const int ReservedLength = 600;
 
     /// <param name="maxLength">The maximum length. The least important content is omitted first, and a note reports the omission.</param>
-    public static string Write(Review review, int maxLength, ReviewLinks? links = null)
+    public static string Render(Review review, int maxLength, ReviewLinks? links = null)
     {
         links ??= ReviewLinks.None;
         var text = new StringBuilder();
@@ -53,7 +53,7 @@ public static class ReviewMarkdown
 
         // The advisory preview gets at most a third of the remaining space.
         var maxPreviewLength = (maxLength - text.Length) / 3;
-        text.Append(PreviewMarkdown.Write(review.Alerts, maxPreviewLength, links.GetFileUrl));
+        text.Append(PreviewMarkdown.Render(review.Alerts, maxPreviewLength, links.GetFileUrl));
         WriteClusters(text, review, maxLength, links);
         if (review.AsOf is { } observedAt && review.Clusters.Any(cluster => cluster.Plan is not null))
         {

@@ -88,7 +88,7 @@ public sealed partial class OwnedObjects
                 return null;
             }
 
-            var conditionalPatch = new V1Patch(WithResourceVersion(liveObject, patch), type);
+            var conditionalPatch = new V1Patch(SerializePatchWithResourceVersion(liveObject, patch), type);
             return await SendWriteAsync(operation, () => kind.PatchAsync(key, conditionalPatch, force: null, cancellationToken));
         }
 
@@ -102,7 +102,7 @@ public sealed partial class OwnedObjects
     }
 
     /// <summary>Adds the object's resource version to a patch, so that a concurrent update causes a conflict.</summary>
-    private static string WithResourceVersion<T>(T liveObject, object patch)
+    private static string SerializePatchWithResourceVersion<T>(T liveObject, object patch)
         where T : IKubernetesObject<V1ObjectMeta>
     {
         var patchJson = JsonNode.Parse(KubernetesJson.Serialize(patch))!;

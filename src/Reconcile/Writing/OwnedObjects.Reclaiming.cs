@@ -43,7 +43,7 @@ public sealed partial class OwnedObjects
         }
 
         var managersPatch = new { metadata = new { managedFields = RestoredObject.ListManagersAsBeforeBackup(desired, live) } };
-        var conditionalPatch = new V1Patch(WithResourceVersion(live, managersPatch), V1Patch.PatchType.MergePatch);
+        var conditionalPatch = new V1Patch(SerializePatchWithResourceVersion(live, managersPatch), V1Patch.PatchType.MergePatch);
         return await SendPatchAsync(kind, key, conditionalPatch, cancellationToken);
     }
 

@@ -12,7 +12,7 @@ public sealed partial class OwnedObjects
     /// Has no effect if the workload does not exist.
     /// </summary>
     /// <param name="uid">The UID of the other operator's StatefulSet or DaemonSet.</param>
-    public async Task AdoptPodsAsync<T>(
+    public async Task AdoptPodsAndDeleteWorkloadAsync<T>(
         WritableKind<T> kind,
         ObjectKey workloadKey,
         string uid,

@@ -18,7 +18,7 @@ public sealed partial class OwnedObjects
     public async Task OrphanStatefulSetAsync(V1StatefulSet replacement, string uid, OwnerId owner, CancellationToken cancellationToken)
     {
         var key = ObjectKey.From(replacement);
-        await DryRunReplacementAsync(replacement, cancellationToken);
+        await RenameAndDryRunReplacementAsync(replacement, cancellationToken);
         for (var ordinal = 0; ordinal < replacement.Spec.Replicas; ordinal++)
         {
             await ProtectPodFromPruningAsync(new(key.Namespace, $"{key.Name}-{ordinal}"), owner, cancellationToken);
@@ -34,7 +34,7 @@ public sealed partial class OwnedObjects
     /// <exception cref="KubernetesCallException">
     /// The API server would reject the replacement, so the current StatefulSet must be kept.
     /// </exception>
-    public async Task DryRunReplacementAsync(V1StatefulSet replacement, CancellationToken cancellationToken)
+    public async Task RenameAndDryRunReplacementAsync(V1StatefulSet replacement, CancellationToken cancellationToken)
     {
         var key = ObjectKey.From(replacement);
         replacement.Metadata.Name += "-next";

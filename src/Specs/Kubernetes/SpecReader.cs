@@ -31,7 +31,7 @@ public sealed partial class SpecReader(
     /// <summary>The project and release that define the fields, for kinds of other projects.</summary>
     public string? Schema { get; init; }
 
-    public SpecNode Read(YamlMapping spec, string type) => BuildNode(json => WriteStructure(json, spec, type, "spec"));
+    public SpecNode Read(YamlMapping spec, string type) => BuildNode(json => ValidateAndWriteStructure(json, spec, type, "spec"));
 
     private static SpecNode BuildNode(Action<Utf8JsonWriter> write)
     {
@@ -45,7 +45,7 @@ public sealed partial class SpecReader(
         return new(document.RootElement.Clone());
     }
 
-    private void WriteStructure(Utf8JsonWriter json, YamlMapping mapping, string type, string path)
+    private void ValidateAndWriteStructure(Utf8JsonWriter json, YamlMapping mapping, string type, string path)
     {
         var fields = table.GetFields(type);
         json.WriteStartObject();
@@ -122,7 +122,7 @@ public sealed partial class SpecReader(
         switch (type, node)
         {
             case (FieldType.Structure structure, YamlMapping mapping):
-                WriteStructure(json, mapping, structure.Name, path);
+                ValidateAndWriteStructure(json, mapping, structure.Name, path);
                 break;
             case (FieldType.MapType map, YamlMapping mapping):
                 WriteMap(json, mapping, map, path);
@@ -249,13 +249,13 @@ public sealed partial class SpecReader(
     private bool ValidateFormattedText(YamlScalar scalar, TextFormat format, string path)
     {
         bool IsAllowedEmpty(string text) => text.Length == 0 && format.AllowsEmpty;
-        return ValidateText(scalar, path, text => IsAllowedEmpty(text) || format.IsValid(text), format.Advice);
+        return ExpectAllowedText(scalar, path, text => IsAllowedEmpty(text) || format.IsValid(text), format.Advice);
     }
 
     private bool ValidateChoice(YamlScalar scalar, ImmutableArray<string> choices, string path)
     {
         var advice = $"use one of {string.Join(", ", choices.Where(choice => choice.Length > 0))}";
-        return ValidateText(scalar, path, text => choices.IsEmpty || choices.Contains(text), advice);
+        return ExpectAllowedText(scalar, path, text => choices.IsEmpty || choices.Contains(text), advice);
     }
 
     private bool ValidateQuantity(YamlScalar scalar, string path)
@@ -276,7 +276,7 @@ public sealed partial class SpecReader(
         return findings.ExpectType(isTextOrNumber, scalar, path, "specify a string or an integer");
     }
 
-    private bool ValidateText(YamlScalar scalar, string path, Func<string, bool> isAllowed, string advice)
+    private bool ExpectAllowedText(YamlScalar scalar, string path, Func<string, bool> isAllowed, string advice)
     {
         var wrongTypeAdvice = FindTextHint?.Invoke(path) ?? "to specify a string, put the value in quotes";
         var text = findings.ReadText(scalar, path, wrongTypeAdvice);

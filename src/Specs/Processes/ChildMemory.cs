@@ -131,7 +131,7 @@ public sealed class ChildMemory(long limitBytes, long shareBytes, string optionN
 
     private List<Usage> MeasureChildren() => _children.ConvertAll(child => new Usage(child, ProcessMemory.MeasureTree(child.ProcessId)));
 
-    private static long GetTotalBytes(List<Usage> usages) => SumBytes(usages) + ProcessMemory.Measure(Environment.ProcessId);
+    private static long GetTotalBytes(List<Usage> usages) => SumBytes(usages) + ProcessMemory.MeasureAnonymousBytes(Environment.ProcessId);
 
     private static long SumBytes(IEnumerable<Usage> usages) => usages.Sum(usage => usage.Bytes);
 

@@ -4,7 +4,7 @@ namespace GitOpsOperator.Specs.Processes;
 internal static class ProcessMemory
 {
     /// <summary>Returns the memory usage of one process in bytes, or 0 if the process has exited.</summary>
-    public static long Measure(int processId)
+    public static long MeasureAnonymousBytes(int processId)
     {
         // The second field counts resident pages, and the third counts resident file-backed pages. See proc_pid_statm(5).
         return ReadNumbers($"/proc/{processId}/statm") is [_, var residentPages, var fileBackedPages, ..]
@@ -14,7 +14,8 @@ internal static class ProcessMemory
 
     /// <summary>Returns bytes. A child process is counted only if the main thread of its parent started it.</summary>
     public static long MeasureTree(int processId) =>
-        Measure(processId) + ReadNumbers($"/proc/{processId}/task/{processId}/children").Sum(childId => MeasureTree((int)childId));
+        MeasureAnonymousBytes(processId)
+        + ReadNumbers($"/proc/{processId}/task/{processId}/children").Sum(childId => MeasureTree((int)childId));
 
     private static long[] ReadNumbers(string path)
     {

@@ -38,7 +38,7 @@ internal static class DeliverySemantics
 
     /// <summary>Keeps only the last definition of each resource within an Application.</summary>
     /// <param name="contents">The content of each file. The method replaces entries of this array.</param>
-    public static FileContent[] RemoveOverriddenManifests(SourceFile[] files, FileContent[] contents)
+    public static FileContent[] RemoveOverriddenManifestsInPlace(SourceFile[] files, FileContent[] contents)
     {
         var argoFilesLastFirst = ListArgoFiles(files)
             .OrderByDescending(argoFile => argoFile.SourceIndex)

@@ -47,7 +47,7 @@ public sealed class FileReader(ImmutableArray<ManifestKind> kinds, ReadingLimits
         if (file.Path.EnumerateRunes().Any(rune => !DisplayText.IsVisible(rune)))
         {
             return CreateRejection(
-                new(DisplayText.Shorten(file.Path), Line: 1, Column: 1),
+                new(DisplayText.EscapeAndShorten(file.Path), Line: 1, Column: 1),
                 "the file path contains invisible characters. Rename the file",
                 ManifestRules.FileName
             );

@@ -23,7 +23,7 @@ public static class ManifestFields
             case YamlMapping { Entries.Count: > 0 } mapping:
                 foreach (var entry in mapping.Entries)
                 {
-                    AddLeafFields(valuesByPath, $"{path}.{DisplayText.Shorten(entry.Key.Text)}", entry.Value);
+                    AddLeafFields(valuesByPath, $"{path}.{DisplayText.EscapeAndShorten(entry.Key.Text)}", entry.Value);
                 }
 
                 break;

@@ -70,14 +70,14 @@ public sealed partial class ManifestFilter
 
     private bool IsOwnManifestRoot(YamlMapping root, bool isDocumentComplete)
     {
-        if (_recognizer.IsForeign(root, needsKind: true))
+        if (_recognizer.IsForeign(root, requiresKindToDecide: true))
         {
             return _recognizer.FindIgnoredManifestWarning(root) is not null;
         }
 
         if (_recognizer.IsList(root) && root["items"] is YamlSequence list && isDocumentComplete)
         {
-            return list.Items.OfType<YamlMapping>().Any(item => !_recognizer.IsForeign(item, needsKind: false));
+            return list.Items.OfType<YamlMapping>().Any(item => !_recognizer.IsForeign(item, requiresKindToDecide: false));
         }
 
         var hasTypeField = root["apiVersion"] is not null || root["kind"] is not null;

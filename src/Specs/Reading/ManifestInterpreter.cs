@@ -65,7 +65,7 @@ public sealed class ManifestInterpreter(
         {
             var nextItem = items.ElementAtOrDefault(index + 1);
             var itemFindings = findings.ExtractFindingsInRange(item.Location, nextItem?.Location);
-            if (item is YamlMapping itemRoot && !recognizer.IsForeign(itemRoot, needsKind: false))
+            if (item is YamlMapping itemRoot && !recognizer.IsForeign(itemRoot, requiresKindToDecide: false))
             {
                 manifests.Add((ParseManifest(itemRoot, itemFindings, blobId), itemFindings));
             }
@@ -98,7 +98,7 @@ public sealed class ManifestInterpreter(
 
         if (rendering is not { IsSubstituted: true })
         {
-            UnresolvedVariables.Warn(root, findings);
+            UnresolvedVariables.AddWarnings(root, findings);
         }
 
         return new(key, root.Location, manifest with { Origin = rendering?.Origin }) { IsRequest = kind.IsRequest };
@@ -167,7 +167,7 @@ public sealed class ManifestInterpreter(
                 manifest.GetLocation("spec"),
                 manifest.GetPath("spec"),
                 $"internal error while reading the manifest: {exception.GetType().Name}: "
-                    + $"{DisplayText.Shorten(exception.Message, MaxErrorLength)}. "
+                    + $"{DisplayText.EscapeAndShorten(exception.Message, MaxErrorLength)}. "
                     + "Revert the last change to this manifest, and report this bug to the operator's maintainers",
                 ManifestRules.ReaderFailed
             );

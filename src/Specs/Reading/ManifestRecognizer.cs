@@ -43,8 +43,8 @@ public sealed partial class ManifestRecognizer(ImmutableArray<ManifestKind> kind
     /// Returns true if the fields that were parsed so far show that the manifest belongs to another tool. In a third-party API group, such
     /// as <c>monitoring.coreos.com</c>, unsupported kinds count as belonging to another tool.
     /// </summary>
-    /// <param name="needsKind">The result of <see cref="NeedsKind"/> for the manifest's text.</param>
-    public bool IsForeign(YamlMapping root, bool needsKind)
+    /// <param name="requiresKindToDecide">The result of <see cref="NeedsKind"/> for the manifest's text.</param>
+    public bool IsForeign(YamlMapping root, bool requiresKindToDecide)
     {
         var apiVersion = (root["apiVersion"] as YamlScalar)?.Text;
         if (apiVersion is null || IsOwnGroup(apiVersion))
@@ -63,7 +63,7 @@ public sealed partial class ManifestRecognizer(ImmutableArray<ManifestKind> kind
         var kindName = (root["kind"] as YamlScalar)?.Text;
         if (kindName is null)
         {
-            var dependsOnKind = needsKind || isKnownGroup;
+            var dependsOnKind = requiresKindToDecide || isKnownGroup;
             return !dependsOnKind;
         }
 
@@ -123,7 +123,7 @@ public sealed partial class ManifestRecognizer(ImmutableArray<ManifestKind> kind
         if (_ownKindNames.Contains(kindName))
         {
             var message =
-                $"{kindName} in API group {DisplayText.Shorten(group)} belongs to another operator and is ignored. "
+                $"{kindName} in API group {DisplayText.EscapeAndShorten(group)} belongs to another operator and is ignored. "
                 + $"This operator uses apiVersion {GetApiVersion(kindName)}";
             return (message, ManifestRules.OtherOperator);
         }

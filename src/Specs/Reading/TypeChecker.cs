@@ -25,7 +25,7 @@ internal static class TypeChecker
     public static string? ReadText(this FindingList findings, YamlScalar scalar, string field, string advice)
     {
         var variableAdvice = scalar.Expression is { } expression
-            ? $"Kustomize removes the quotes around variables. Write ${{quote}}{DisplayText.Shorten(expression)}${{quote}}, "
+            ? $"Kustomize removes the quotes around variables. Write ${{quote}}{DisplayText.EscapeAndShorten(expression)}${{quote}}, "
                 + "and add quote: '\"' to postBuild.substitute"
             : null;
         var isAmbiguous = findings.ReportIfAmbiguous(scalar, field, variableAdvice ?? "put the value in quotes");
@@ -71,7 +71,7 @@ internal static class TypeChecker
             return false;
         }
 
-        var message = $"the unquoted value {DisplayText.Shorten(scalar.Text)} has different meanings in YAML 1.1 and 1.2";
+        var message = $"the unquoted value {DisplayText.EscapeAndShorten(scalar.Text)} has different meanings in YAML 1.1 and 1.2";
         findings.AddError(scalar.Location, field, $"{message}. {DisplayText.AsSentence(advice)}", ManifestRules.AmbiguousValue);
         return true;
     }

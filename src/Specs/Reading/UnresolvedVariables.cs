@@ -18,7 +18,7 @@ internal static partial class UnresolvedVariables
     /// <summary>Not checked, because Kubernetes and shells expand their own variables in these fields.</summary>
     private static readonly string[] ContainerFields = ["command", "args", "env"];
 
-    public static void Warn(YamlMapping manifest, FindingList findings)
+    public static void AddWarnings(YamlMapping manifest, FindingList findings)
     {
         var scalars = YamlScalars.Find(manifest["spec"], "spec", text => text.Contains("${", StringComparison.Ordinal), ContainerFields);
         foreach (var (field, scalar) in scalars.Take(MaxChecked))
@@ -32,7 +32,7 @@ internal static partial class UnresolvedVariables
                 findings.Warn(
                     scalar.Location,
                     field,
-                    $"unresolved variable {DisplayText.Shorten(unresolvedVariable.Value)} is treated as literal text, "
+                    $"unresolved variable {DisplayText.EscapeAndShorten(unresolvedVariable.Value)} is treated as literal text, "
                         + "because no Flux Kustomization defines it. Replace the variable with its value, "
                         + "or point the operator to the folder that contains the Flux Kustomization",
                     ManifestRules.UnresolvedVariable

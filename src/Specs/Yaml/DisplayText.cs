@@ -8,7 +8,7 @@ namespace GitOpsOperator.Specs.Yaml;
 /// </summary>
 public static class DisplayText
 {
-    public static string Quote(string text) => $"\"{Shorten(text)}\"";
+    public static string Quote(string text) => $"\"{EscapeAndShorten(text)}\"";
 
     /// <summary>
     /// Capitalizes a suggested fix so that it can start a sentence. A leading identifier, such as <c>spec.size</c>, keeps its case.
@@ -20,9 +20,9 @@ public static class DisplayText
         return isPlainWord ? $"{char.ToUpperInvariant(advice[0])}{advice[1..]}" : advice;
     }
 
-    public static string EscapeInvisible(string text) => Shorten(text, maxLength: int.MaxValue);
+    public static string EscapeInvisible(string text) => EscapeAndShorten(text, maxLength: int.MaxValue);
 
-    public static string Shorten(string text, int maxLength = 60)
+    public static string EscapeAndShorten(string text, int maxLength = 60)
     {
         var output = new StringBuilder();
         foreach (var rune in text.EnumerateRunes())

@@ -15,13 +15,15 @@ public static partial class Template
 
     /// <summary>Returns an error message for the first template expression in the value, or null if the value has no expression.</summary>
     public static string? Explain(string value) =>
-        ExpressionPattern().Match(value) is { Success: true } match ? $"{DisplayText.Shorten(match.Value)} is {Explanation}" : null;
+        ExpressionPattern().Match(value) is { Success: true } match
+            ? $"{DisplayText.EscapeAndShorten(match.Value)} is {Explanation}"
+            : null;
 
     /// <summary>
     /// Like <c>Explain</c>, but checks the unparsed text at <paramref name="start"/>. The parsed value cannot be used, because YAML parses
     /// an unquoted <c>{{ … }}</c> expression as nested mappings.
     /// </summary>
-    public static string? ExplainAt(string text, int start)
+    public static string? ExplainExpressionAt(string text, int start)
     {
         // This method runs for every mapping on a line, so the length limit avoids quadratic time on long lines.
         var remainingText = text.AsSpan(start, Math.Min(MaxLength, text.Length - start));
@@ -44,7 +46,7 @@ public static partial class Template
             if (UnquotedPattern().Match(lineText) is { Success: true } match)
             {
                 var expression = match.Groups["template"];
-                var explanation = Explain(expression.Value) ?? $"{DisplayText.Shorten(expression.Value)} is {Explanation}";
+                var explanation = Explain(expression.Value) ?? $"{DisplayText.EscapeAndShorten(expression.Value)} is {Explanation}";
                 lastMatch = (lineNumber, expression.Index + 1, explanation);
             }
         }

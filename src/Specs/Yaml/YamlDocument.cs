@@ -109,7 +109,7 @@ public sealed class YamlDocument
 
         ReportError(
             ToLocation(errorPosition),
-            $"invalid YAML: {DisplayText.Shorten(exception.Message.TrimEnd('.'), maxLength: 200)}. The rest of this {Noun} was not read",
+            $"invalid YAML: {DisplayText.EscapeAndShorten(exception.Message.TrimEnd('.'), maxLength: 200)}. The rest of this {Noun} was not read",
             ManifestRules.BrokenYaml
         );
     }
@@ -222,7 +222,7 @@ public sealed class YamlDocument
                 return isRefused ? new YamlRefused(location) : CreateScalarNode(scalar, location);
             case SequenceStart:
                 return ReadSequence(depth, location, attachToParent);
-            case MappingStart when Template.ExplainAt(_text, checked((int)currentEvent.Start.Index)) is { } explanation:
+            case MappingStart when Template.ExplainExpressionAt(_text, checked((int)currentEvent.Start.Index)) is { } explanation:
                 ReportTemplateErrorOncePerLine(location, explanation);
                 _events.SkipStructure();
                 return new YamlRefused(location);
@@ -250,7 +250,7 @@ public sealed class YamlDocument
         {
             ReportError(
                 location,
-                $"the alias *{DisplayText.Shorten(name)} has no matching anchor &{DisplayText.Shorten(name)} earlier in this {Noun}. "
+                $"the alias *{DisplayText.EscapeAndShorten(name)} has no matching anchor &{DisplayText.EscapeAndShorten(name)} earlier in this {Noun}. "
                     + "Replace the alias with its value",
                 ManifestRules.YamlAlias
             );
@@ -290,7 +290,11 @@ public sealed class YamlDocument
         var isStandardTag = tag is "!" or "!!str" or "!!int" or "!!float" or "!!bool" or "!!map" or "!!seq";
         if (_isManifest || !isStandardTag)
         {
-            ReportErrorOrConfigWarning(location, $"unsupported YAML tag {DisplayText.Shorten(tag)}. Remove the tag", ManifestRules.YamlTag);
+            ReportErrorOrConfigWarning(
+                location,
+                $"unsupported YAML tag {DisplayText.EscapeAndShorten(tag)}. Remove the tag",
+                ManifestRules.YamlTag
+            );
         }
     }
 

@@ -34,9 +34,9 @@ public sealed class YamlScalar(SourceLocation location, string text, bool plain)
         Type switch
         {
             ScalarType.Null => "no value",
-            ScalarType.Boolean => $"the boolean {DisplayText.Shorten(Text)}",
-            ScalarType.Integer => $"the integer {DisplayText.Shorten(Text)}",
-            ScalarType.Number => $"the number {DisplayText.Shorten(Text)}",
+            ScalarType.Boolean => $"the boolean {DisplayText.EscapeAndShorten(Text)}",
+            ScalarType.Integer => $"the integer {DisplayText.EscapeAndShorten(Text)}",
+            ScalarType.Number => $"the number {DisplayText.EscapeAndShorten(Text)}",
             _ => $"the string {DisplayText.Quote(Text)}",
         };
 }

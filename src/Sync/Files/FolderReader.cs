@@ -36,7 +36,7 @@ internal sealed class FolderReader(Repository repository, RepositoryLimits limit
 
     public Func<string, bool> ReadsFolder { get; init; } = _ => true;
 
-    public Func<string, bool> KeepsJson { get; init; } = _ => false;
+    public Func<string, bool> IsForeignJsonNeeded { get; init; } = _ => false;
 
     public Func<ReadOnlySpan<byte>, string> Decode { get; init; } = Encoding.UTF8.GetString;
 
@@ -271,7 +271,7 @@ internal sealed class FolderReader(Repository repository, RepositoryLimits limit
             }
 
             var isWithinSizeLimit = size <= limits.MaxFileBytes;
-            return isWithinSizeLimit && KeepsJson(text);
+            return isWithinSizeLimit && IsForeignJsonNeeded(text);
         }
 
         var message = $"skipped this JSON file because it is too large to check for manifests ({size} bytes). Add it to .gitopsignore";

@@ -66,11 +66,11 @@ public abstract record RevisionFiles
     /// </summary>
     public sealed record TooLarge(string Message) : Unusable(Message)
     {
-        /// <param name="name">The revision's name, which starts the error message.</param>
+        /// <param name="treeName">The revision's name, which starts the error message.</param>
         /// <param name="limitViolation">The text that follows the name in the message, such as "holds more than 10 files".</param>
-        internal static TooLarge Create(string name, string limitViolation) =>
+        internal static TooLarge Create(string treeName, string limitViolation) =>
             new(
-                $"{char.ToUpperInvariant(name[0])}{name[1..]} {limitViolation}. No changes are applied. "
+                $"{char.ToUpperInvariant(treeName[0])}{treeName[1..]} {limitViolation}. No changes are applied. "
                     + "Reduce the size of the repository, or raise the limit."
             );
     }

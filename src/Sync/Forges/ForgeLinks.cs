@@ -5,12 +5,12 @@ namespace GitOpsOperator.Sync.Forges;
 /// <param name="repository">The URL of the repository's home page, without a trailing slash.</param>
 public sealed class ForgeLinks(string repository, ForgePages pages)
 {
-    /// <param name="kind">The configured type of Git provider, or null. The type is required for self-hosted servers.</param>
+    /// <param name="kindName">The configured type of Git provider, or null. The type is required for self-hosted servers.</param>
     /// <returns>
     /// The link builder, or null if links cannot be built. Links are unavailable for a local folder, an unknown provider and an SSH URL of
     /// a self-hosted server.
     /// </returns>
-    public static ForgeLinks? FromUrl(string repositoryUrl, string? kind)
+    public static ForgeLinks? FromUrl(string repositoryUrl, string? kindName)
     {
         if (!Uri.TryCreate(RepositoryUrl.Normalize(repositoryUrl), UriKind.Absolute, out var url) || url.IsFile)
         {
@@ -24,7 +24,7 @@ public sealed class ForgeLinks(string repository, ForgePages pages)
             return new($"https://{url.Host}/{path}", publicKind.Pages);
         }
 
-        var configuredKind = ForgeFactory.Kinds.FirstOrDefault(forgeKind => forgeKind.Name == kind);
+        var configuredKind = ForgeFactory.Kinds.FirstOrDefault(forgeKind => forgeKind.Name == kindName);
         var isWebUrl = url.Scheme is "https" or "http";
         return isWebUrl && configuredKind is not null ? new($"{url.Scheme}://{url.Authority}/{path}", configuredKind.Pages) : null;
     }

@@ -45,10 +45,10 @@ public interface IForge
     Task<ForgeComment> PostCommentAsync(int number, string body, CancellationToken cancellationToken);
 
     /// <returns>The current version of the comment, or null if the comment was deleted.</returns>
-    Task<ForgeComment?> ReadCommentAsync(int number, long comment, CancellationToken cancellationToken);
+    Task<ForgeComment?> ReadCommentAsync(int number, long commentId, CancellationToken cancellationToken);
 
     /// <returns>The updated comment, or null if the comment was deleted.</returns>
-    Task<ForgeComment?> EditCommentAsync(int number, long comment, string body, CancellationToken cancellationToken);
+    Task<ForgeComment?> EditCommentAsync(int number, long commentId, string body, CancellationToken cancellationToken);
 
     /// <summary>Sets a status on the head commit that was reviewed.</summary>
     /// <returns>

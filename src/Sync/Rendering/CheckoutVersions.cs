@@ -20,9 +20,9 @@ public sealed record FolderVersions(FolderVersion Before, FolderVersion After, I
 public sealed class CheckoutVersions(string root, string path, ManifestRenderer renderer, RenderMode mode, RepositoryIdentity identity)
 {
     /// <summary>Reads the commit at which HEAD left the base, so that later commits on the base do not appear as changes.</summary>
-    /// <param name="scratch">An empty folder for temporary files.</param>
+    /// <param name="scratchFolder">An empty folder for temporary files.</param>
     /// <exception cref="IOException">The checkout cannot be read, or does not have the base.</exception>
-    public FolderVersions Read(string baseRef, string scratch)
+    public FolderVersions Read(string baseRef, string scratchFolder)
     {
         LibGit2.IgnoreHostConfiguration();
         try
@@ -31,8 +31,8 @@ public sealed class CheckoutVersions(string root, string path, ManifestRenderer 
             var baseTree = FindMergeBase(checkout, baseRef).Tree;
             var changedPaths = ListChangedPaths(checkout, baseTree);
             return new(
-                Read(new GitRoot(checkout, baseTree), "the base commit", Path.Combine(scratch, "base"), changedPaths),
-                Read(OpenWorkingCopy(checkout), "the checkout", Path.Combine(scratch, "head"), changedPaths),
+                Read(new GitRoot(checkout, baseTree), "the base commit", Path.Combine(scratchFolder, "base"), changedPaths),
+                Read(OpenWorkingCopy(checkout), "the checkout", Path.Combine(scratchFolder, "head"), changedPaths),
                 changedPaths
             );
         }
@@ -74,9 +74,9 @@ public sealed class CheckoutVersions(string root, string path, ManifestRenderer 
         );
     }
 
-    private FolderVersion Read(SourceEntry rootEntry, string name, string scratch, HashSet<string> changedPaths)
+    private FolderVersion Read(SourceEntry rootEntry, string name, string scratchFolder, HashSet<string> changedPaths)
     {
-        using var repository = new Repository(Repository.Init(scratch, isBare: true));
+        using var repository = new Repository(Repository.Init(scratchFolder, isBare: true));
         var rootWithoutCharts = new FilteredEntry(rootEntry, isHidden: entryPath => IsChartTemplates(rootEntry, entryPath));
         var renderResult = renderer.Render(CreateTree(rootWithoutCharts), repository, new(name, path, mode, identity));
         var renderedFiles = renderResult as RevisionFiles.Read;

@@ -81,7 +81,7 @@ internal sealed class FolderRenderer(
         var walk = new SourceWalk(tree, sourceRenderer, identity, _claims, previousWalk, IsSkipped);
         walk.FollowAllSources(directSources, includedEntryPoints.Select(entryPoint => (entryPoint.Source, entryPoint.Path)));
 
-        var hasNewVariableSources = sourceRenderer.AddVariableSources(walk.Catalog.VariableSourceNames);
+        var hasNewVariableSources = sourceRenderer.TryAddVariableSourcesAndClearCache(walk.Catalog.VariableSourceNames);
         var hasChangedIncludedFiles = UpdateIncludedFilesAndDetectChange(walk, entryPoints.Select(entryPoint => entryPoint.Path));
         var hasNewClaims = _claims.Count != previousClaimCount;
         var followsSameSources = walk

@@ -102,6 +102,6 @@ internal sealed class FolderScanner(SourceTree tree, Repository repository, stri
             Decode = tree.Decode,
             ReadsFile = readsFile,
             ReadsFolder = readsFolder,
-            KeepsJson = text => DeliveryManifests.MayContain(text, tree.Filter),
+            IsForeignJsonNeeded = text => DeliveryManifests.MayContain(text, tree.Filter),
         }.Read(tree.Root, name, path);
 }

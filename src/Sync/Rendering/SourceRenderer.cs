@@ -21,7 +21,7 @@ internal sealed class SourceRenderer(SourceTree tree, FolderScanner scanner, Bui
     /// Registers the names of the ConfigMaps and Secrets that provide Flux variables, so that rendering searches for those objects. Returns
     /// true if any name is new. In that case, the folders must be rendered again.
     /// </summary>
-    public bool AddVariableSources(IReadOnlySet<string> names)
+    public bool TryAddVariableSourcesAndClearCache(IReadOnlySet<string> names)
     {
         if (names.IsSubsetOf(relevance.VariableSourceNames))
         {
@@ -74,7 +74,12 @@ internal sealed class SourceRenderer(SourceTree tree, FolderScanner scanner, Bui
         var deliveryManifests = new List<DeliveryManifest>();
         foreach (var part in DocumentSplitter.Split(text).Where(part => MayDefineSourceOrVariables(part.Text)))
         {
-            var root = DeliveryManifests.Parse(tree.ToDisplay(file.Path), part, isTemplate, readsApplicationSets: !tree.IsKustomizeV1);
+            var root = DeliveryManifests.ParseOrWrapTemplate(
+                tree.ToDisplay(file.Path),
+                part,
+                isTemplate,
+                readsApplicationSets: !tree.IsKustomizeV1
+            );
             foreach (var manifest in YamlTrees.ListManifests(root).Where(DefinesSourceOrVariables))
             {
                 deliveryManifests.Add(

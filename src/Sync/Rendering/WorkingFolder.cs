@@ -35,15 +35,15 @@ public sealed class WorkingFolder(string folder, string? root, ManifestRenderer 
             : throw new IOException($"{file}: the file is too large ({entry.Size} bytes). The limit is {maxBytes} bytes");
     }
 
-    /// <param name="scratch">An empty folder for temporary files.</param>
+    /// <param name="scratchFolder">An empty folder for temporary files.</param>
     /// <param name="renderPath">
     /// The path to render, relative to the root of the working copy. If null, the folder that the user specified is rendered.
     /// </param>
     /// <exception cref="IOException">The folder cannot be read.</exception>
-    public RevisionFiles Read(string scratch, RenderMode mode, RepositoryIdentity identity, string? renderPath = null)
+    public RevisionFiles Read(string scratchFolder, RenderMode mode, RepositoryIdentity identity, string? renderPath = null)
     {
         LibGit2.IgnoreHostConfiguration();
-        using var repository = new Repository(Repository.Init(scratch, isBare: true));
+        using var repository = new Repository(Repository.Init(scratchFolder, isBare: true));
         var tree = OpenTree();
         return renderer.Render(tree, repository, new(folder, renderPath ?? tree.DisplayRoot, mode, identity));
     }

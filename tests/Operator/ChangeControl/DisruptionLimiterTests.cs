@@ -143,7 +143,7 @@ public sealed class DisruptionLimiterTests
                 limiter.Release(cluster);
                 inside.Remove(cluster);
             }
-            else if (limiter.AcquireOrExplainWait(cluster, urgent: false) is null && inside.Add(cluster))
+            else if (limiter.AcquireOrExplainWait(cluster, isUrgent: false) is null && inside.Add(cluster))
             {
                 turns[cluster]++;
             }

@@ -44,7 +44,7 @@ public sealed class ForeignTextTests
             Warnings = [Orders],
         };
 
-        AssertHarmless(PlanText.Write(plan), times: 3);
+        AssertHarmless(PlanText.Render(plan), times: 3);
     }
 
     [Theory]

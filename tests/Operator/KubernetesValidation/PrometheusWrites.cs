@@ -54,7 +54,7 @@ internal static class PrometheusWrites
             .. files.Rules.Select((_, index) => PrometheusRendering.RenderRules(desired, files, index, "generation")),
             .. shards.Select(shard => PrometheusRendering.RenderConfiguration(desired, files, shard, "generation")),
             .. shards.SelectMany(shard =>
-                files.GetJobs(shard).Select((_, index) => PrometheusRendering.RenderJobs(desired, files, shard, index))
+                files.GetJobs(shard).Select((_, index) => PrometheusRendering.RenderJobSecret(desired, files, shard, index))
             ),
             .. shards.Select(shard => PrometheusRendering.RenderDisruptionBudget(desired, shard)),
             .. shards.Select(shard => Set(desired, shard)),

@@ -71,7 +71,7 @@ public sealed class PreviewPageTests
             Alerts = await builder.BuildAsync(TestContext.Current.CancellationToken),
         };
 
-        var quoted = ReviewMarkdown.Write(review, 65_000).TrimEnd('\n').Split('\n').Select(line => $"> {line}".TrimEnd() + "\n");
+        var quoted = ReviewMarkdown.Render(review, 65_000).TrimEnd('\n').Split('\n').Select(line => $"> {line}".TrimEnd() + "\n");
         GeneratedPage.PartMatches($"\n{string.Concat(quoted)}\n", "docs", "monitoring", "alert-preview.md");
     }
 

@@ -117,7 +117,7 @@ public sealed class RuleChangeTests : IAsyncLifetime
         Assert.Equal(differs, PreviewText.Write(preview).Contains("(before:", StringComparison.Ordinal));
     }
 
-    private static string WriteComment(AlertPreview preview) => PreviewMarkdown.Write(preview, 65_000, _ => null);
+    private static string WriteComment(AlertPreview preview) => PreviewMarkdown.Render(preview, 65_000, _ => null);
 
     private Task<AlertPreview> PreviewAsync(string[] before, string[] after) =>
         RemotePreview.RunAsync($"http://127.0.0.1:{_mock.Port}", before, after, new TeamRoutes());

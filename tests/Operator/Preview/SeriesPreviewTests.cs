@@ -208,7 +208,7 @@ public sealed class SeriesPreviewTests : IAsyncLifetime
 
         Assert.Contains("|---|\n| @\u200ball\\|&lt;b&gt; | new |", Comment(preview), StringComparison.Ordinal);
         Assert.Contains("Omitted lines: 6.", Comment(preview), StringComparison.Ordinal);
-        Assert.InRange(PreviewMarkdown.Write(preview, 900, _ => null).Length, 1, 900);
+        Assert.InRange(PreviewMarkdown.Render(preview, 900, _ => null).Length, 1, 900);
     }
 
     [Theory]
@@ -280,7 +280,7 @@ public sealed class SeriesPreviewTests : IAsyncLifetime
     }
 
     private static string Comment(AlertPreview preview) =>
-        ReviewMarkdown.Write(
+        ReviewMarkdown.Render(
             new()
             {
                 Head = "c0ffee05",

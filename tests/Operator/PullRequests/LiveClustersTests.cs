@@ -104,7 +104,7 @@ public sealed class LiveClustersTests
             null
         );
 
-        var comment = ReviewMarkdown.Write(await reviewer.ReviewAsync(proposal, null, TestContext.Current.CancellationToken), 10_000);
+        var comment = ReviewMarkdown.Render(await reviewer.ReviewAsync(proposal, null, TestContext.Current.CancellationToken), 10_000);
 
         Assert.Equal(!shard.Contains(document.Key), comment.Contains("Not checked: whether this repository may", StringComparison.Ordinal));
     }

@@ -23,8 +23,8 @@ public sealed class FreshPollsTests
         EndPoll(began: time.GetTimestamp());
         time.Advance(TimeSpan.FromSeconds(10));
 
-        var first = polls.PollAsync(["platform"], elapsed: TimeSpan.Zero, Token);
-        await polls.PollAsync(["platform"], elapsed: TimeSpan.FromSeconds(11), Token);
+        var first = polls.PollAsync(["platform"], timeAlreadyWaited: TimeSpan.Zero, Token);
+        await polls.PollAsync(["platform"], timeAlreadyWaited: TimeSpan.FromSeconds(11), Token);
 
         Assert.False(first.IsCompleted);
         EndPoll(began: time.GetTimestamp());

@@ -170,7 +170,7 @@ internal sealed class TestFleet
             revision => _revisions[revision].ToDictionary(entry => entry.Key, entry => entry.Value.Manifest),
             new((target, _) => Task.FromResult(CreateInput(target)), _ => false)
         );
-        return reviewer.ForecastRolloutAsync(proposal, usesLiveState: true, TestContext.Current.CancellationToken);
+        return reviewer.ForecastRolloutAsync(proposal, canUseLiveState: true, TestContext.Current.CancellationToken);
     }
 
     /// <summary>Lets the given clusters become healthy. If none is given, all clusters that have no report do.</summary>

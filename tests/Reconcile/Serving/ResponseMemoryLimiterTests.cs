@@ -24,7 +24,7 @@ public sealed class ResponseMemoryLimiterTests : IDisposable
         var ofA = Enumerable.Range(0, 100).Select(_ => Grow("a", Usual)).ToList();
 
         Assert.Equal((ResponseMemoryLimiter.ShareBytes / Usual) + 1, ofA.Count(request => request.Granted.IsCompleted));
-        Assert.True(Grow("a", ResponseMemoryLimiter.FreeBytes).Granted.IsCompleted);
+        Assert.True(Grow("a", ResponseMemoryLimiter.QuotaExemptBytes).Granted.IsCompleted);
         Assert.True(Grow("b", Usual).Granted.IsCompleted);
 
         _memory.Release(ofA[0].Claim);

@@ -20,7 +20,7 @@ internal sealed class AlertmanagerLedger(AlertmanagerManifest manifest, Configur
     /// <summary>Adds every AlertmanagerConfig that the Alertmanager can select, and renders the selected ones.</summary>
     public async Task SelectAndRenderConfigsAsync(
         ISelectableObjects? cluster,
-        AlertmanagerConfigRendering rendering,
+        AlertmanagerConfigRendering renderer,
         ReferencedContents contents,
         CancellationToken cancellationToken
     )
@@ -31,7 +31,7 @@ internal sealed class AlertmanagerLedger(AlertmanagerManifest manifest, Configur
             GitManifests = manifest.Configs,
             InvalidKeys = manifest.BrokenConfigs,
             Unread = manifest.Unread,
-            ListLoadedResources = () => _recoveredConfigs.PathsByConfig,
+            GetLoadedPathsByKey = () => _recoveredConfigs.PathsByConfig,
             FindKind = key => key.Domain == AlertmanagerConfigKind.DomainName ? AlertmanagerConfigKind.KindName : null,
         };
 
@@ -47,7 +47,7 @@ internal sealed class AlertmanagerLedger(AlertmanagerManifest manifest, Configur
         );
         foreach (var resource in ListConfigs(ResourceForm.Current))
         {
-            var configRendering = await rendering.RenderAsync((AlertmanagerConfigManifest)resource.Manifest!, cancellationToken);
+            var configRendering = await renderer.RenderAsync((AlertmanagerConfigManifest)resource.Manifest!, cancellationToken);
             _currentRenderingsByName[resource.Name] = configRendering;
             TrackReferencesAndRejectIfMissing(resource.Name, FindUnreadableOrMissingReference(configRendering, contents));
             if (configRendering is { Route: null, Error: { } error } && GetForm(resource.Name) == ResourceForm.Current)
@@ -74,7 +74,7 @@ internal sealed class AlertmanagerLedger(AlertmanagerManifest manifest, Configur
             ? _recoveredConfigs.RecoverConfigs([config.Config.Key], @base, [])[0]
             : null;
 
-    public ImmutableSortedDictionary<string, ConfigSource> ListSources(IEnumerable<ConfigRendering> mergedConfigs)
+    public ImmutableSortedDictionary<string, ConfigSource> GetSourcesByConfigName(IEnumerable<ConfigRendering> mergedConfigs)
     {
         var resourcesByKey = ListConfigs(ResourceForm.Current, ResourceForm.LastKnownGood).ToLookup(resource => resource.Key);
         var sourcesByName = ImmutableSortedDictionary.CreateBuilder<string, ConfigSource>(StringComparer.Ordinal);

@@ -30,25 +30,25 @@ internal sealed class ConfigurationVariables(AlertmanagerManifest manifest, Refe
     private string DescribeUnexpandedVariable(string name) =>
         ReloaderVariables.DescribeProblem(name, _variables.FindExpansionProblem(name, "the Alertmanager manifest", allowSecrets: true)!);
 
-    public async Task<ConfigRendering> ExpandAsync(ConfigRendering config, CancellationToken cancellationToken)
+    public async Task<ConfigRendering> ExpandAsync(ConfigRendering rendering, CancellationToken cancellationToken)
     {
         if (_variables.IsEmpty)
         {
-            return config;
+            return rendering;
         }
 
-        ConfigMapping[] sections = [config.Route ?? [], .. config.Receivers, .. config.Intervals, .. config.Inhibitions];
+        ConfigMapping[] sections = [rendering.Route ?? [], .. rendering.Receivers, .. rendering.Intervals, .. rendering.Inhibitions];
         var (expansion, references, missingKeys) = await PrepareExpansionAsync(sections, allowSecrets: false, cancellationToken);
-        var expandedRendering = config with
+        var expandedRendering = rendering with
         {
-            Route = config.Route is null ? null : expansion.Expand(config.Route),
-            Receivers = [.. config.Receivers.Select(expansion.Expand)],
-            Intervals = [.. config.Intervals.Select(expansion.Expand)],
-            Inhibitions = [.. config.Inhibitions.Select(expansion.Expand)],
-            References = config.References.Union(references).ToHashSet(),
-            MissingKeys = [.. config.MissingKeys, .. missingKeys],
+            Route = rendering.Route is null ? null : expansion.Expand(rendering.Route),
+            Receivers = [.. rendering.Receivers.Select(expansion.Expand)],
+            Intervals = [.. rendering.Intervals.Select(expansion.Expand)],
+            Inhibitions = [.. rendering.Inhibitions.Select(expansion.Expand)],
+            References = rendering.References.Union(references).ToHashSet(),
+            MissingKeys = [.. rendering.MissingKeys, .. missingKeys],
         };
-        return expansion.SizeError is { } error ? config with { Notes = [.. config.Notes, error] } : expandedRendering;
+        return expansion.SizeError is { } error ? rendering with { Notes = [.. rendering.Notes, error] } : expandedRendering;
     }
 
     private async Task<PreparedExpansion> PrepareExpansionAsync(

@@ -148,7 +148,7 @@ internal sealed class ValidatedMerge(
         )
         {
             var name = rendering.Config.Name;
-            if (digests.TryGetValue(name, out var digest) && live.GetPostponementReason(name, digest) is { } reason)
+            if (digests.TryGetValue(name, out var digest) && live.FindHoldBackReason(name, digest) is { } reason)
             {
                 isAnyRejected |= ledger.TryReject(AlertmanagerLedger.GetName(rendering), reason);
             }
@@ -177,7 +177,7 @@ internal sealed class ValidatedMerge(
         ) with
         {
             Spec = manifest.Spec,
-            Sources = ledger.ListSources(mergedConfigs),
+            Sources = ledger.GetSourcesByConfigName(mergedConfigs),
         };
 
     private sealed record InvalidConfig(ConfigRendering Config, string Error, bool WasLoaded, string? LastKnownGoodError);

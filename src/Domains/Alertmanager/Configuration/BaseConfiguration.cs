@@ -125,13 +125,13 @@ internal sealed record BaseConfiguration(
 
     /// <exception cref="InvalidDataException">The top-level receiver has no supported integration.</exception>
     public static BaseConfiguration FromConfig(
-        ConfigRendering config,
+        ConfigRendering rendering,
         SpecNode baseSpec,
         AlertmanagerVersion version,
         ReferencedEntries entries
     )
     {
-        if (config.Error is { } error)
+        if (rendering.Error is { } error)
         {
             throw new InvalidDataException($"spec.alertmanagerConfiguration: {error}");
         }
@@ -143,16 +143,16 @@ internal sealed record BaseConfiguration(
             root.Add("global", GlobalSection.Render(baseSpec["global"], globalRenderer));
         }
 
-        root.Add("route", config.Route ?? new ConfigMapping());
-        root.Add("receivers", new ConfigSequence(config.Receivers));
-        AddSectionIfNotEmpty(root, "mute_time_intervals", config.Intervals);
-        AddSectionIfNotEmpty(root, "inhibit_rules", config.Inhibitions);
+        root.Add("route", rendering.Route ?? new ConfigMapping());
+        root.Add("receivers", new ConfigSequence(rendering.Receivers));
+        AddSectionIfNotEmpty(root, "mute_time_intervals", rendering.Intervals);
+        AddSectionIfNotEmpty(root, "inhibit_rules", rendering.Inhibitions);
         var templatePaths = baseSpec["templates"].Items.Select(template => (ConfigNode)entries.AddFile(template));
         AddSectionIfNotEmpty(root, "templates", templatePaths);
 
         var yaml = ConfigWriter.Write(root);
-        var contentsByFileName = config.Files.Concat(entries.Files).DistinctBy(file => file.Key).ToImmutableDictionary();
-        return new(root, yaml, contentsByFileName) { Notes = [.. config.Notes, .. globalRenderer.Notes] };
+        var contentsByFileName = rendering.Files.Concat(entries.Files).DistinctBy(file => file.Key).ToImmutableDictionary();
+        return new(root, yaml, contentsByFileName) { Notes = [.. rendering.Notes, .. globalRenderer.Notes] };
     }
 
     private static void AddSectionIfNotEmpty(ConfigMapping root, string key, IEnumerable<ConfigNode> items)

@@ -31,13 +31,13 @@ internal sealed class CheckoutRoutes(string imageFolder) : ICheckoutReader<Route
         new ManifestChanges(checkout, AlertmanagerConfigKind.All[0]).RecordInCheckoutComparison();
         var amtoolPath = ConfigurationTool.FindProgram("amtool", parsed.GetValue(_amtoolOption), imageFolder);
         var comparison = new RoutingComparison(checkout);
-        await comparison.ReportAsync(new RoutingValidation(checkout, amtoolPath), cancellationToken);
+        await comparison.ReportAndValidateChangesAsync(new RoutingValidation(checkout, amtoolPath), cancellationToken);
         if (checkout.IsOffline)
         {
             return CreateUnknownRoutes("receivers are unknown, because --validate-only is set");
         }
 
-        _server = _serverOptions.Connect(parsed);
+        _server = _serverOptions.CreateServerIfConfigured(parsed);
         RouteNode? liveRoot;
         try
         {

@@ -36,7 +36,7 @@ internal sealed class NotificationChanges(NotificationSettings before, Notificat
     {
         var names = receivers
             .Distinct()
-            .Select(name => name.Length == 0 ? "the parent route's receiver" : DisplayText.Shorten(name))
+            .Select(name => name.Length == 0 ? "the parent route's receiver" : DisplayText.EscapeAndShorten(name))
             .ToList();
         return names.Count == 0 ? [] : [$"{change} for {string.Join(", ", names)}"];
     }

@@ -20,7 +20,7 @@ internal sealed class RoutingComparison
         _sourcePairs = [.. allIds.Select(id => new SourcePair(oldSourcesById.GetValueOrDefault(id), newSourcesById.GetValueOrDefault(id)))];
     }
 
-    public async Task ReportAsync(RoutingValidation validation, CancellationToken cancellationToken)
+    public async Task ReportAndValidateChangesAsync(RoutingValidation validation, CancellationToken cancellationToken)
     {
         _checkout.Findings.AddRange(_syntaxErrors.Where(error => _checkout.IsChanged(error.Location.Path)));
         foreach (var pair in _sourcePairs.Where(pair => pair.IsChanged))

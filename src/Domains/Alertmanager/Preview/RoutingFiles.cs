@@ -78,7 +78,7 @@ internal static partial class RoutingFiles
             return [ReadPartialConfiguration(values)];
         }
 
-        var embeddedFile = node is YamlScalar scalar ? file.FindEmbeddedFile(scalar) : null;
+        var embeddedFile = node is YamlScalar scalar ? file.GetOrParseEmbeddedFile(scalar) : null;
         return embeddedFile is not null && IsConfiguration(embeddedFile) ? ReadConfiguration(embeddedFile, errors) : [];
     }
 

@@ -41,7 +41,7 @@ public static class AlertmanagerRendering
             desired,
             "operated-alertmanager",
             [
-                .. portNames.ToPorts(AlertmanagerNames.WebPort, AlertmanagerNames.WebPort),
+                .. portNames.RenderServicePorts(AlertmanagerNames.WebPort, AlertmanagerNames.WebPort),
                 ServerObjects.RenderServicePort("tcp-mesh", AlertmanagerNames.ClusterPort, "TCP", AlertmanagerNames.ClusterPort),
                 ServerObjects.RenderServicePort("udp-mesh", AlertmanagerNames.ClusterPort, "UDP", AlertmanagerNames.ClusterPort),
             ]

@@ -163,7 +163,7 @@ internal sealed class AlertmanagerConfigValidator(FindingList findings)
         foreach (var (index, matcher) in GetItems(parent[field]).Index())
         {
             var isRegex = matcher["matchType"] is YamlScalar { Text: "=~" or "!~" } || matcher["regex"] is YamlScalar { Text: "true" };
-            if (isRegex && matcher["value"] is YamlScalar { Text: var regex } node && UnclosedGroup.ExistsIn(regex))
+            if (isRegex && matcher["value"] is YamlScalar { Text: var regex } node && RegexSyntax.HasUnbalancedBrackets(regex))
             {
                 AddError(
                     node,

@@ -136,7 +136,7 @@ internal sealed partial class GoTemplateSyntax
             {
                 return token is "$labels" or "$value"
                     ? $"{token} exists only in Prometheus rules. Use .CommonLabels or .CommonAnnotations instead"
-                    : $"undefined variable {DisplayText.Shorten(token)}. Correct the name, or declare the variable with :=";
+                    : $"undefined variable {DisplayText.EscapeAndShorten(token)}. Correct the name, or declare the variable with :=";
             }
         }
 

@@ -23,7 +23,7 @@ public static partial class AlertmanagerStep
             base.ApplyTo(SavesSilences ? (AlertmanagerLive)live with { HasSavedSilences = true } : live, model);
 
         protected override string DescribeImpact(ServersLive liveBefore) =>
-            GetPeerAvailability(liveBefore) switch
+            GetBestPeerAvailability(liveBefore) switch
             {
                 Availability.Down => "no notifications are sent until a replica is ready, because the other replicas are down",
                 Availability.Unresponsive => "notifications may not be sent, because no other replica responds",

@@ -52,7 +52,7 @@ internal static class CheckSnapshotCommand
     {
         // Reject the snapshot only if it comes from a newer minor release than the desired version. An older version is allowed, because a
         // newly created etcd cluster initially reports an old cluster version even if its members are newer.
-        if (ReadVersion(path) is not { } snapshotVersion || !snapshotVersion.HasNewerMinorThan(desiredVersion))
+        if (FindClusterVersionInSnapshot(path) is not { } snapshotVersion || !snapshotVersion.HasNewerMinorThan(desiredVersion))
         {
             return;
         }
@@ -67,7 +67,7 @@ internal static class CheckSnapshotCommand
     }
 
     /// <summary>Reads the cluster version from a snapshot, such as 3.6.0. Returns null if the snapshot contains no version.</summary>
-    internal static EtcdVersion? ReadVersion(string path)
+    internal static EtcdVersion? FindClusterVersionInSnapshot(string path)
     {
         using var file = File.OpenRead(path);
         try

@@ -62,7 +62,7 @@ internal static class VerifySnapshotCommand
                     return ExitCode.Success;
                 }
 
-                var objectName = await StoreCommands.UploadAsync(
+                var objectName = await StoreCommands.UploadAndPruneAsync(
                     objectStore,
                     parsed.GetRequiredValue(file),
                     parsed.GetRequiredValue(folder),

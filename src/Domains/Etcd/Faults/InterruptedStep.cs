@@ -6,12 +6,12 @@ namespace GitOpsOperator.Domains.Etcd.Faults;
 /// <summary>Lists the intermediate states that remain if the operator is killed between the API calls of a step.</summary>
 internal static class InterruptedStep
 {
-    /// <param name="after">The state after the complete step.</param>
-    public static IEnumerable<EtcdLive> ListPartialStates(EtcdLive liveBefore, EtcdStep step, EtcdLive after)
+    /// <param name="liveAfter">The state after the complete step.</param>
+    public static IEnumerable<EtcdLive> ListPartialStates(EtcdLive liveBefore, EtcdStep step, EtcdLive liveAfter)
     {
         EtcdLive ApplyPartially(int memberIndex, Func<MemberLive, MemberLive, MemberLive> merge)
         {
-            var memberAfterStep = after.Members.FirstOrDefault(member => member.Index == memberIndex) ?? new MemberLive(memberIndex);
+            var memberAfterStep = liveAfter.Members.FirstOrDefault(member => member.Index == memberIndex) ?? new MemberLive(memberIndex);
             return EtcdModel.ChangeMember(liveBefore, memberIndex, memberBeforeStep => merge(memberBeforeStep, memberAfterStep));
         }
 

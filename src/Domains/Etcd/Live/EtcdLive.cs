@@ -221,13 +221,13 @@ public sealed record EtcdLive
     /// request updates its size in use. The others do so with their next write, which a NOSPACE alarm prevents. Members at the same
     /// revision store the same keys, so the smallest figure applies to all of them.
     /// </summary>
-    public long GetBytesInUse(EndpointStatus member)
+    public long GetBytesInUse(EndpointStatus memberStatus)
     {
         var votersAtSameRevision = Voters
             .Select(MemberHealth.GetStatus)
             .OfType<EndpointStatus>()
-            .Where(voterStatus => voterStatus.Revision > 0 && voterStatus.Revision == member.Revision);
-        return votersAtSameRevision.Append(member).Min(status => status.DbSizeInUseBytes);
+            .Where(voterStatus => voterStatus.Revision > 0 && voterStatus.Revision == memberStatus.Revision);
+        return votersAtSameRevision.Append(memberStatus).Min(status => status.DbSizeInUseBytes);
     }
 }
 

@@ -40,11 +40,11 @@ internal abstract class CoreOsRequestKind : ManifestKind
         }
 
         var bucketAndPath = (store.ReadText("path", StoreHint) ?? "BUCKET/FILE").Split('/', 2);
-        var bucketName = DisplayText.Shorten(bucketAndPath[0]);
-        var objectPath = bucketAndPath.Length > 1 ? DisplayText.Shorten(bucketAndPath[1], maxLength: 200) : "FILE";
+        var bucketName = DisplayText.EscapeAndShorten(bucketAndPath[0]);
+        var objectPath = bucketAndPath.Length > 1 ? DisplayText.EscapeAndShorten(bucketAndPath[1], maxLength: 200) : "FILE";
         var endpoint = store.ReadText("endpoint", StoreHint);
-        var endpointField = string.IsNullOrEmpty(endpoint) ? "" : $", endpoint: {DisplayText.Shorten(endpoint)}";
-        var secretName = DisplayText.Shorten(store.ReadText("awsSecret", StoreHint) ?? "NAME");
+        var endpointField = string.IsNullOrEmpty(endpoint) ? "" : $", endpoint: {DisplayText.EscapeAndShorten(endpoint)}";
+        var secretName = DisplayText.EscapeAndShorten(store.ReadText("awsSecret", StoreHint) ?? "NAME");
         return new SnapshotLocation(objectPath, S3Fields: $"bucket: {bucketName}{endpointField}, credentialsSecret: {secretName}");
     }
 

@@ -130,7 +130,7 @@ internal static class PlannerRules
         new("make-room", MaintenanceRules.DecideSpaceReclamation, Routine),
         new("grow", ScalingRules.DecideScaleUp, Grows),
         new("shrink", ScalingRules.DecideScaleDown, RollsOut),
-        new("foreign-members-leave", ForeignMemberRules.DecideNextRemoval),
+        new("foreign-members-leave", ForeignMemberRules.DecideForeignMemberRemoval),
         new("voters-answer", RepairRules.DecideHealthyVoterWait),
         new(EtcdBlockers.AuthorityUnusable.Id, AuthorityRules.DecideUnissuableCertificateBlocker),
         new("release-volume", RetentionRules.DecideRetainedVolumeDeletion, Routine),

@@ -11,7 +11,7 @@ namespace GitOpsOperator.Domains.Etcd.Rendering;
 /// rules can be tested without rendering.
 /// </summary>
 /// <param name="StatefulSet">Returns the hash of a member's StatefulSet, excluding the voter label.</param>
-/// <param name="Desired">
+/// <param name="MemberSettings">
 /// Returns the hash of the manifest settings that affect a member. This hash is stable across operator versions.
 /// </param>
 /// <param name="Shared">
@@ -20,7 +20,7 @@ namespace GitOpsOperator.Domains.Etcd.Rendering;
 /// </param>
 public sealed record EtcdHashes(
     Func<EtcdTarget, int, string> StatefulSet,
-    Func<EtcdTarget, int, string> Desired,
+    Func<EtcdTarget, int, string> MemberSettings,
     Func<EtcdTarget, int?, SharedObjectsLive> Shared
 )
 {
@@ -38,7 +38,7 @@ public sealed record EtcdHashes(
         cache ??= new();
         return new EtcdHashes(
             StatefulSet: (target, index) => GetCachedStatefulSetHash(cache, target, index),
-            Desired: (target, index) => GetCachedSettingsHash(cache, target, index),
+            MemberSettings: (target, index) => GetCachedSettingsHash(cache, target, index),
             Shared: (target, minAvailable) => GetCachedSharedHashes(cache, target, minAvailable)
         )
         {
@@ -52,7 +52,7 @@ public sealed record EtcdHashes(
     private string GetCachedSettingsHash(ResultCache cache, EtcdTarget target, int memberIndex)
     {
         var keyForAllMembers = MemberInputs.Create(target, memberIndex) with { Index = null };
-        return cache.GetOrCompute(keyForAllMembers, inputs: null, () => Desired(target, memberIndex));
+        return cache.GetOrCompute(keyForAllMembers, inputs: null, () => MemberSettings(target, memberIndex));
     }
 
     private SharedObjectsLive GetCachedSharedHashes(ResultCache cache, EtcdTarget target, int? minAvailable)

@@ -122,7 +122,7 @@ public static partial class EtcdRendering
             $"--name={names.GetMemberName(memberIndex)}",
             $"--data-dir={DataMount}/data",
             $"--listen-peer-urls={GetListenUrl(EtcdNames.PeerPort, transport.IsEncrypted(memberIndex))}",
-            $"{EtcdPod.ListenClients}={GetClientListenUrls(transport.Clients)}",
+            $"{EtcdPod.ListenClientUrlsFlag}={GetClientListenUrls(transport.Clients)}",
             $"--listen-metrics-urls={GetListenUrl(EtcdNames.MetricsPort)}",
             $"--initial-advertise-peer-urls={names.GetPeerUrl(memberIndex, transport.IsEncrypted(memberIndex))}",
             $"--advertise-client-urls={names.GetClientUrl(memberIndex, transport.Clients == TlsMode.Required)}",

@@ -32,7 +32,7 @@ internal static class MemberDefaults
     }
 
     /// <summary>Returns true if a changed default is the only possible reason why the hash differs from the current hash.</summary>
-    public static bool MatchesHashWithAnyKnownDefaults(EtcdTarget desired, int memberIndex, string? specHash, EtcdHashes hashes)
+    public static bool MatchesHashWithAcceptableDefaults(EtcdTarget desired, int memberIndex, string? specHash, EtcdHashes hashes)
     {
         // A pod template can also remove the user IDs. A commit that deletes such a template must restart the members.
         var requiresUserIds = desired.Defaults.AssignsUserIds;

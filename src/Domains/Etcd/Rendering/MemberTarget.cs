@@ -195,7 +195,7 @@ internal readonly record struct MemberTarget(EtcdTarget Accepted, EtcdLive Live,
                     Transport = candidate.Transport with { TrustBundle = trustBundleOverride },
                 }
                 : candidate;
-            if (Hashes.Desired(targetToHash, Index) == statefulSet.DesiredHash)
+            if (Hashes.MemberSettings(targetToHash, Index) == statefulSet.DesiredHash)
             {
                 return candidate;
             }
@@ -222,7 +222,7 @@ internal readonly record struct MemberTarget(EtcdTarget Accepted, EtcdLive Live,
             foreach (var storage in earlierStorages)
             {
                 var candidate = knownTarget.WithStorage(storage);
-                if (Hashes.Desired(candidate, Index) == podHash)
+                if (Hashes.MemberSettings(candidate, Index) == podHash)
                 {
                     return candidate.Source;
                 }

@@ -37,7 +37,7 @@ internal static class OutdatedMember
     }
 
     public static bool IsRecreationRefused(EtcdTarget target, MemberLive member, EtcdHashes hashes) =>
-        member.RefusedRecreation is { } refusal && refusal.DesiredHash == hashes.Desired(target, member.Index);
+        member.RefusedRecreation is { } refusal && refusal.DesiredHash == hashes.MemberSettings(target, member.Index);
 
     private static bool IsExpansionRefused(EtcdTarget target, MemberLive member) =>
         member.Claim is { } claim && target.Spec.Storage is MemberStorage.Persistent storage && claim.IsExpansionRefused(storage.Size);
@@ -62,7 +62,7 @@ internal static class OutdatedMember
             return liveSpecHash != hashes.StatefulSet(target, member.Index);
         }
 
-        var haveSettingsChanged = liveSettingsHash != hashes.Desired(target, member.Index);
-        return haveSettingsChanged && !MemberDefaults.MatchesHashWithAnyKnownDefaults(target, member.Index, liveSpecHash, hashes);
+        var haveSettingsChanged = liveSettingsHash != hashes.MemberSettings(target, member.Index);
+        return haveSettingsChanged && !MemberDefaults.MatchesHashWithAcceptableDefaults(target, member.Index, liveSpecHash, hashes);
     }
 }

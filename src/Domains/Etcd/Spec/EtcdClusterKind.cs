@@ -64,7 +64,7 @@ public sealed class EtcdClusterKind : ManifestKind
         var hibernate = ReadHibernate(spec, storage);
         var mode = LifecycleReader.ReadMode(spec);
         var rolloutPolicy = spec.GetChoice<RolloutPolicy>("rolloutPolicy") ?? RolloutPolicy.OnChange;
-        var mayBeDeleted = LifecycleReader.ReadMayBeDeleted(spec, metadata);
+        var mayBeDeleted = LifecycleReader.ReadAndValidateMayBeDeleted(spec, metadata);
         var deleteVolumes = LifecycleReader.ReadDeleteVolumes(spec, mayBeDeleted);
         reader.ValidateRemainingFields(spec);
         if (metadata is null || size is null || version is null || storage is null)
@@ -182,7 +182,7 @@ public sealed class EtcdClusterKind : ManifestKind
 
         var settings = new EtcdClientService(
             clientService["type"].Text ?? EtcdClientService.DefaultType,
-            PodSettingsReader.ReadMetadata(clientService, "annotations", isLabel: false)
+            PodSettingsReader.ReadAndValidateMetadata(clientService, "annotations", isLabel: false)
         );
         return settings == EtcdClientService.Default ? null : settings;
     }

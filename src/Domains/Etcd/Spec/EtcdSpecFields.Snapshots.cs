@@ -5,7 +5,7 @@ namespace GitOpsOperator.Domains.Etcd.Spec;
 
 public static partial class EtcdSpecFields
 {
-    private static void AddSnapshotFields(JsonObject node, EtcdSpec spec)
+    private static void AddScheduleAndDataSourceFields(JsonObject node, EtcdSpec spec)
     {
         if (spec.Backup is { } backup)
         {

@@ -54,7 +54,7 @@ public static partial class EtcdSpecFields
             node["auth"] = WriteAuth(auth);
         }
 
-        AddSnapshotFields(node, spec);
+        AddScheduleAndDataSourceFields(node, spec);
         AddLifecycleFields(node, spec);
         return node.ToJsonString();
     }

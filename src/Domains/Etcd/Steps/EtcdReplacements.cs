@@ -50,7 +50,7 @@ internal sealed class EtcdReplacements(EtcdDesired desired, EtcdLive live)
         }
 
         var currentTarget = desired.GetEffectiveTarget(live);
-        var isPodUnchanged = hashes.Desired(currentTarget, 0) == hashes.Desired(nextTarget, 0);
+        var isPodUnchanged = hashes.MemberSettings(currentTarget, 0) == hashes.MemberSettings(nextTarget, 0);
         if (isPodUnchanged)
         {
             return null;
@@ -89,7 +89,7 @@ internal sealed class EtcdReplacements(EtcdDesired desired, EtcdLive live)
             live.Cluster,
             new EtcdNames(live.Cluster).GetPodName(memberIndex),
             CreateNewPod(target, memberIndex),
-            RenderCache.For(desired).Hashes.Desired(target, 0),
+            RenderCache.For(desired).Hashes.MemberSettings(target, 0),
             desired.Approvals
         )
         {

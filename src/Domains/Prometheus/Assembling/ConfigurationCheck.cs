@@ -132,7 +132,7 @@ internal sealed class ConfigurationCheck(PromtoolCheck promtool, RenderingInput 
         var baseConfig = new ConfigMapping { { "global", global } };
         return RunPromtoolAsync(
             JobText.GetCacheKey(baseConfig, jobs, input.Spec),
-            () => JobText.RenderConfiguration(baseConfig, jobs, input.Spec),
+            () => JobText.RenderFirstShardConfiguration(baseConfig, jobs, input.Spec),
             cancellationToken
         );
     }

@@ -21,7 +21,7 @@ internal sealed class FileAssembly(PromtoolCheck promtool, IReferencedObjects? r
     public async Task<RenderedFiles> RenderAsync(
         PrometheusManifest manifest,
         PrometheusLedger ledger,
-        int shards,
+        int shardCount,
         PrometheusLive? live,
         OwnSettings? fallback,
         CancellationToken cancellationToken
@@ -40,7 +40,7 @@ internal sealed class FileAssembly(PromtoolCheck promtool, IReferencedObjects? r
             : [];
         var names = new PrometheusNames(manifest.Key);
         input = input with { RuleFolders = [.. rules.Select((_, index) => names.GetRuleFolder(index))] };
-        return await RenderConfigurationAsync(input, ledger, rules, shards, live, cancellationToken);
+        return await RenderConfigurationAsync(input, ledger, rules, shardCount, live, cancellationToken);
     }
 
     /// <summary>Renders the configuration, and renders it again if a monitor is too large or a running Prometheus rejected it.</summary>
@@ -48,7 +48,7 @@ internal sealed class FileAssembly(PromtoolCheck promtool, IReferencedObjects? r
         RenderingInput input,
         PrometheusLedger ledger,
         ImmutableArray<MarkedRules> rules,
-        int shards,
+        int shardCount,
         PrometheusLive? live,
         CancellationToken cancellationToken
     )
@@ -83,20 +83,20 @@ internal sealed class FileAssembly(PromtoolCheck promtool, IReferencedObjects? r
         }
 
         var shardConfigurations = Enumerable
-            .Range(0, shards)
+            .Range(0, shardCount)
             .Select(shard => RenderShard(mainConfig, shard, input, assets, jobs))
             .ToImmutableArray();
         var excessBytes = Encoding.UTF8.GetByteCount(shardConfigurations[0].Text) + assetBytes - PrometheusLimits.ConfigurationBytes;
         if (excessBytes > 0 && LargeMonitors.TryRejectMonitorsToFit(ledger, excessBytes, assets, renderingResult.Uses, live?.Confirmed))
         {
-            return await RenderConfigurationAsync(input, ledger, rules, shards, live, cancellationToken);
+            return await RenderConfigurationAsync(input, ledger, rules, shardCount, live, cancellationToken);
         }
 
         var allBytes =
             shardConfigurations.Sum(text => (long)text.Text.Length + assetBytes)
             + jobs.Sum(file => (long)file.Text.Length)
             + rules.Sum(GetSize);
-        var sizeError = FindSizeError(excessBytes, allBytes, shards, canSplit);
+        var sizeError = FindSizeError(excessBytes, allBytes, shardCount, canSplit);
         validation = IgnoreErrorOfOlderTool(validation, input.Version);
         if (sizeError is not null)
         {
@@ -118,7 +118,7 @@ internal sealed class FileAssembly(PromtoolCheck promtool, IReferencedObjects? r
         var newSuspects = FindSuspectedMonitors(files, live).Where(suspect => ledger.GetForm(suspect.Key) == ResourceForm.Current);
         var hasNewRejections = ledger.RejectAll(newSuspects);
         return hasNewRejections
-            ? await RenderConfigurationAsync(input, ledger, rules, shards, live, cancellationToken)
+            ? await RenderConfigurationAsync(input, ledger, rules, shardCount, live, cancellationToken)
             : new(files, null, ledger.Selection, notes) { Validation = validation };
     }
 
@@ -193,7 +193,7 @@ internal sealed class FileAssembly(PromtoolCheck promtool, IReferencedObjects? r
 
     /// <summary>Returns a message that explains which size limit the files exceed, or null if the files are within all limits.</summary>
     /// <param name="excessBytes">The number of bytes by which the configuration exceeds the capacity of a Secret.</param>
-    private static string? FindSizeError(long excessBytes, long allBytes, int shards, bool canSplit)
+    private static string? FindSizeError(long excessBytes, long allBytes, int shardCount, bool canSplit)
     {
         if (excessBytes > 0)
         {
@@ -206,7 +206,7 @@ internal sealed class FileAssembly(PromtoolCheck promtool, IReferencedObjects? r
 
         if (allBytes > PrometheusLimits.AllFilesBytes)
         {
-            return $"the configuration and rule files for {Plural.Format(shards, "shard")} exceed the "
+            return $"the configuration and rule files for {Plural.Format(shardCount, "shard")} exceed the "
                 + $"{PrometheusLimits.AllFilesBytes >> 20} MiB that the operator can store for a rollback. Use fewer shards or rules";
         }
 
@@ -222,7 +222,7 @@ internal sealed class FileAssembly(PromtoolCheck promtool, IReferencedObjects? r
         }
 
         return from monitor in LastKnownGoodMonitors.FromFiles(files).Keys
-            let reason = live.GetPostponementReason(monitor, ResourceDigests.GetDigests(files)[monitor])
+            let reason = live.FindHoldBackReason(monitor, ResourceDigests.GetDigests(files)[monitor])
             where reason is not null
             select KeyValuePair.Create(monitor, reason);
     }
@@ -238,7 +238,11 @@ internal sealed class FileAssembly(PromtoolCheck promtool, IReferencedObjects? r
 
     private static string RenderDisplayText(ConfigMapping configuration, bool hasJobFiles, SpecNode spec) =>
         hasJobFiles
-            ? JobText.RenderConfiguration(configuration.Without("scrape_configs"), (ConfigSequence)configuration["scrape_configs"]!, spec)
+            ? JobText.RenderFirstShardConfiguration(
+                configuration.Without("scrape_configs"),
+                (ConfigSequence)configuration["scrape_configs"]!,
+                spec
+            )
             : ShardConfiguration.RenderText(configuration, 0, spec);
 
     /// <summary>

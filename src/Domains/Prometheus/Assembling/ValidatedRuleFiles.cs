@@ -87,7 +87,7 @@ internal sealed class ValidatedRuleFiles(RenderingInput input, PrometheusLedger 
             var rejectionReason = (toolResult as ToolResult.Invalid)?.Error;
             if (rejectionReason is null && form == ResourceForm.Current)
             {
-                rejectionReason = live?.GetPostponementReason(file.FileName, ResourceDigests.ComputeRuleDigest(file.Text));
+                rejectionReason = live?.FindHoldBackReason(file.FileName, ResourceDigests.ComputeRuleDigest(file.Text));
             }
 
             if (rejectionReason is null)

@@ -39,7 +39,8 @@ internal sealed class CheckoutRules(string imageFolder) : ICheckoutReader<RuleCh
         if (!checkout.IsOffline)
         {
             _server =
-                _serverOptions.Connect(parsed) ?? throw new CommandException("missing --prometheus-url. Set it, or use --validate-only");
+                _serverOptions.CreateServerIfConfigured(parsed)
+                ?? throw new CommandException("missing --prometheus-url. Set it, or use --validate-only");
         }
 
         var parser = new RuleFileParser(await _settings.ReadAsync(_server, checkout, parsed, cancellationToken));

@@ -50,7 +50,9 @@ internal sealed partial class RuleFileFinder(CheckoutFile outerFile, CheckoutFil
             YamlSequence groups when groups.Items.Exists(IsGroup) => ReadGroupList(groups),
             YamlSequence list => list.Items.SelectMany(ReadNestedRuleFiles),
             YamlMapping mapping => mapping.Entries.SelectMany(entry => ReadNestedRuleFiles(entry.Value)),
-            YamlScalar scalar when outerFile.FindEmbeddedFile(scalar) is { } file && HasTopLevelRuleGroups(file) => ReadRuleFile(file),
+            YamlScalar scalar when outerFile.GetOrParseEmbeddedFile(scalar) is { } file && HasTopLevelRuleGroups(file) => ReadRuleFile(
+                file
+            ),
             _ => [],
         };
 

@@ -12,9 +12,9 @@ internal static class JobSecrets
     /// <summary>
     /// Returns the scrape job files of a configuration. Returns null if any file is missing or belongs to a different configuration.
     /// </summary>
-    public static ImmutableArray<AdditionalFilesLive>? ReadIfComplete(V1Secret? configuration, Func<int, V1Secret?> findSecret)
+    public static ImmutableArray<AdditionalFilesLive>? ReadIfComplete(V1Secret? configurationSecret, Func<int, V1Secret?> findSecret)
     {
-        if (configuration?.GetAnnotation(PrometheusLimits.JobsAnnotation)?.Split(' ') is not [var countText, var digest])
+        if (configurationSecret?.GetAnnotation(PrometheusLimits.JobsAnnotation)?.Split(' ') is not [var countText, var digest])
         {
             return [];
         }

@@ -22,8 +22,8 @@ internal sealed class AlertReplay(AlertRule rule, IReadOnlyDictionary<string, st
     public bool HasIgnoredResults { get; private set; }
 
     /// <summary>Adds the alerts of one shard.</summary>
-    /// <param name="isIgnored">True for each step whose result counts as empty.</param>
-    public void ReplayShard(IEnumerable<RangeSeries> shardSeries, bool[] isIgnored)
+    /// <param name="isIgnoredByStep">True for each step whose result counts as empty.</param>
+    public void ReplayShard(IEnumerable<RangeSeries> shardSeries, bool[] isIgnoredByStep)
     {
         var alerts = shardSeries.GroupBy(ComputeAlertIdentity).Select(CreateAlert).ToList();
         var ranges = alerts.SelectMany(alert => alert.Ranges, (alert, range) => (Alert: alert, range.Start, range.End)).ToList();
@@ -46,13 +46,13 @@ internal sealed class AlertReplay(AlertRule rule, IReadOnlyDictionary<string, st
             }
             else
             {
-                var returnedAlerts = isIgnored[step] ? [] : presentAlerts;
+                var returnedAlerts = isIgnoredByStep[step] ? [] : presentAlerts;
                 UpdateAlertStates(step, returnedAlerts, activeAlerts);
             }
 
             if (step >= firstCountedStep)
             {
-                HasIgnoredResults |= isIgnored[step] && seriesCount > 0;
+                HasIgnoredResults |= isIgnoredByStep[step] && seriesCount > 0;
                 RecordFiringAlerts(step, activeAlerts);
             }
         }

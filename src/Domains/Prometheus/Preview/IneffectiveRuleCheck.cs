@@ -34,7 +34,7 @@ internal sealed class IneffectiveRuleCheck(HistoryQueries queries, QueryBudget b
         Stopped,
     }
 
-    public async Task<RuleDiagnosis> RunAsync(ExpressionFacts facts, bool hasFired, CancellationToken cancellationToken)
+    public async Task<RuleDiagnosis> DiagnoseAsync(ExpressionFacts facts, bool hasFired, CancellationToken cancellationToken)
     {
         try
         {

@@ -22,12 +22,17 @@ internal sealed class RuleReplayer(IQueryTransport transport, Func<AlertRule, st
     /// <summary>Both versions of a rule often have the same expression.</summary>
     private QueryResult? _lastResult;
 
-    public async Task<RuleHistory> ReplayAsync(AlertRule rule, AlertRuleSet rules, QueryBudget budget, CancellationToken cancellationToken)
+    public async Task<RuleHistory> ReplayAsync(
+        AlertRule rule,
+        AlertRuleSet ruleSet,
+        QueryBudget budget,
+        CancellationToken cancellationToken
+    )
     {
         _queries ??= new(transport, budget);
         try
         {
-            return await QueryAndReplayAsync(_queries, rule, rules, budget, cancellationToken);
+            return await QueryAndReplayAsync(_queries, rule, ruleSet, budget, cancellationToken);
         }
         catch (QueryException error)
         {
@@ -48,7 +53,7 @@ internal sealed class RuleReplayer(IQueryTransport transport, Func<AlertRule, st
 
         var gaps = await QueryOrReuseGapsAsync(_queries, budget.Start - DefaultGapSearchMargin, budget.End, cancellationToken);
         var check = new IneffectiveRuleCheck(_queries, budget, gaps, expression => restrictToTenant(rule, expression));
-        return await check.RunAsync(facts, hasFired, cancellationToken);
+        return await check.DiagnoseAsync(facts, hasFired, cancellationToken);
     }
 
     private async Task<RuleHistory> QueryAndReplayAsync(

@@ -16,7 +16,7 @@ internal sealed class SelectorCheck(HistoryQueries queries, QueryBudget budget, 
         RuleHistory history,
         ExpressionFacts facts,
         AlertRule rule,
-        AlertRuleSet rules,
+        AlertRuleSet ruleSet,
         CancellationToken cancellationToken
     )
     {
@@ -29,7 +29,7 @@ internal sealed class SelectorCheck(HistoryQueries queries, QueryBudget budget, 
                 var mayBeEmpty = emptySelector.Role == SelectorRole.Optional || selectorsWithSeries.Exists(emptySelector.IsFallbackFor);
                 history = mayBeEmpty
                     ? WithNote(history, $"the optional selector {emptySelector.Text} has no series")
-                    : await AddEmptySelectorFindingsAsync(history, emptySelector, rules, cancellationToken);
+                    : await AddEmptySelectorFindingsAsync(history, emptySelector, ruleSet, cancellationToken);
             }
 
             foreach (var selector in selectorsWithSeries)
@@ -66,7 +66,7 @@ internal sealed class SelectorCheck(HistoryQueries queries, QueryBudget budget, 
     private async Task<RuleHistory> AddEmptySelectorFindingsAsync(
         RuleHistory history,
         Selector selector,
-        AlertRuleSet rules,
+        AlertRuleSet ruleSet,
         CancellationToken cancellationToken
     )
     {
@@ -88,7 +88,7 @@ internal sealed class SelectorCheck(HistoryQueries queries, QueryBudget budget, 
             history = history with { MissingMetrics = [.. history.MissingMetrics.Union([metric])] };
         }
 
-        var isRecorded = rules.Recordings.Any(recording => recording.Metric == metric);
+        var isRecorded = ruleSet.Recordings.Any(recording => recording.Metric == metric);
         var preventsFiring = selector.IsRequired && history.Alerts.IsEmpty;
         return isRecorded || preventsFiring ? DiscardFirings(history, $"the server has no history of {metric}") : history;
     }

@@ -88,7 +88,7 @@ public static class PrometheusRendering
     private static V1Service RenderServiceVariant(PrometheusDesired desired, WebPortNames portNames, ServiceVariant variant)
     {
         IntOrString targetPort = variant.TargetsPortByNumber ? PrometheusNames.WebPort : WebPortNames.Default;
-        var ports = portNames.ToPorts(PrometheusNames.WebPort, targetPort).ToList();
+        var ports = portNames.RenderServicePorts(PrometheusNames.WebPort, targetPort).ToList();
         if (variant.HasSidecars)
         {
             // Pods without a sidecar have no port with this name, so Kubernetes does not route this port's traffic to them.
@@ -123,7 +123,7 @@ public static class PrometheusRendering
     }
 
     /// <param name="generation">The generation marker, or null for the first write.</param>
-    public static V1Secret RenderJobs(
+    public static V1Secret RenderJobSecret(
         PrometheusDesired desired,
         PrometheusFiles files,
         int shard,

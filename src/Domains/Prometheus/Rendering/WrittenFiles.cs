@@ -21,7 +21,7 @@ internal static class WrittenFiles
     }
 
     /// <summary>Returns a job Secret as the operator wrote it, or null if the Secret is missing or its content is unknown.</summary>
-    public static V1Secret? RenderJobs(
+    public static V1Secret? RenderJobSecret(
         PrometheusDesired desired,
         PrometheusLive live,
         ShardLive shard,
@@ -36,7 +36,7 @@ internal static class WrittenFiles
         }
 
         generation ??= shard.AdditionalFiles[jobFileIndex].Generation;
-        return PrometheusRendering.RenderJobs(desired, publishedFiles, shard.Index, jobFileIndex, generation);
+        return PrometheusRendering.RenderJobSecret(desired, publishedFiles, shard.Index, jobFileIndex, generation);
     }
 
     /// <summary>Returns the values on which the content of a job Secret depends, or null if the content is unknown.</summary>

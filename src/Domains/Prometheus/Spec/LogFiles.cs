@@ -44,10 +44,10 @@ internal static class LogFiles
     public static bool MayNeedVolume(SpecNode spec) =>
         !IsMounted(spec, DefaultLogFolder) && LogFileFields.Any(file => spec[file.Name].NonEmptyText is { } path && !HasFolder(path));
 
-    public static bool IsMounted(SpecNode spec, string folder)
+    public static bool IsMounted(SpecNode spec, string path)
     {
         var mounts = spec["volumeMounts"].Items.Concat(FindServerContainer(spec)["volumeMounts"].Items);
-        return mounts.Any(mount => mount["mountPath"].NonEmptyText is { } mountPath && IsInFolder(folder, mountPath));
+        return mounts.Any(mount => mount["mountPath"].NonEmptyText is { } mountPath && IsInFolder(path, mountPath));
     }
 
     public static void Check(Fields spec, SpecNode parsedSpec)

@@ -29,7 +29,7 @@ internal sealed class MonitorValidator(FindingList findings)
     private static readonly string[] EndpointListFields = ["remoteWrite", "remoteRead"];
 
     /// <param name="path">The field path, as it appears in findings.</param>
-    public void Check(YamlNode node, string path)
+    public void CheckRecursively(YamlNode node, string path)
     {
         switch (node)
         {
@@ -50,7 +50,7 @@ internal sealed class MonitorValidator(FindingList findings)
             case YamlSequence list:
                 foreach (var (index, child) in list.Items.Index())
                 {
-                    Check(child, $"{path}[{index}]");
+                    CheckRecursively(child, $"{path}[{index}]");
                 }
 
                 break;
@@ -86,7 +86,7 @@ internal sealed class MonitorValidator(FindingList findings)
             }
         }
 
-        Check(value, path);
+        CheckRecursively(value, path);
     }
 
     private void CheckEndpoints(YamlSequence endpoints, string path)
@@ -186,7 +186,7 @@ internal sealed class MonitorValidator(FindingList findings)
             AddError(rule["modulus"] ?? rule, $"{path}.modulus", "the hashmod action requires a modulus greater than zero");
         }
 
-        if (rule["regex"] is YamlScalar regex && UnclosedGroup.ExistsIn(regex.Text))
+        if (rule["regex"] is YamlScalar regex && RegexSyntax.HasUnbalancedBrackets(regex.Text))
         {
             AddError(
                 regex,

@@ -201,7 +201,7 @@ public sealed class MonitoringKind : ManifestKind
             return;
         }
 
-        new MonitorValidator(spec.Findings).Check(spec.Mapping, "spec");
+        new MonitorValidator(spec.Findings).CheckRecursively(spec.Mapping, "spec");
         PortNameValidator.Check(spec);
         PrometheusConflicts.CheckNamespaceSelector(spec, parsedSpec);
         if (DefinesCluster)

@@ -45,7 +45,7 @@ internal sealed class PrometheusObjects(PrometheusDesired desired, PrometheusLiv
                 V1Secret.KubeKind,
                 desired.Names.GetJobSecret(shard.Index, index),
                 jobFile.Digest,
-                generation => WrittenFiles.RenderJobs(desired, live, shard, index, generation)
+                generation => WrittenFiles.RenderJobSecret(desired, live, shard, index, generation)
             )
             {
                 Inputs = WrittenFiles.FindJobInputs(live, shard, index),
@@ -148,7 +148,7 @@ internal sealed class PrometheusObjects(PrometheusDesired desired, PrometheusLiv
         {
             if (request.Step.NeedsWrite(liveJobs.ElementAtOrDefault(index)?.Digest, jobs[index].Digest))
             {
-                var jobSecret = PrometheusRendering.RenderJobs(desired, files, shard, index, request.Generation);
+                var jobSecret = PrometheusRendering.RenderJobSecret(desired, files, shard, index, request.Generation);
                 await request.Execution.ApplyAsync(objects.Kinds.Secrets, jobSecret, cancellationToken);
             }
         }

@@ -19,7 +19,7 @@ public static partial class PrometheusStep
                 return "the targets on this agent's node are not scraped until the agent is ready";
             }
 
-            var peerAvailability = GetPeerAvailability(liveBefore);
+            var peerAvailability = GetBestPeerAvailability(liveBefore);
             var scrapeImpact = DescribeScrapeImpact(peerAvailability);
             if (LosesHistory(liveBefore))
             {

@@ -42,7 +42,7 @@ internal sealed class AccessDrift(ValkeyLive live, UserPasswords[] expectedUsers
             return facts;
         }
 
-        var unknownUserNames = ListUnknownUserNames(users).Select(name => DisplayText.Shorten(name));
+        var unknownUserNames = ListUnknownUserNames(users).Select(name => DisplayText.EscapeAndShorten(name));
         return facts.Concat(unknownUserNames.Select(name => CreateUserFact(member, name, desired: "absent", found: "present")));
     }
 

@@ -132,7 +132,7 @@ internal sealed class MemberCertificates(ClusterSecrets secrets, ValkeyNames nam
     private string AddPreviousIssuers(string trustBundle)
     {
         using var verifier = new ChainVerifier(ReadTrustBundle(MountedSecret));
-        return FormatBundle(trustBundle, verifier.FindIssuers(ReadCertificate(MountedSecret)) ?? []);
+        return FormatBundle(trustBundle, verifier.FindIssuersIfTrusted(ReadCertificate(MountedSecret)) ?? []);
     }
 
     private static string FormatBundle(string trustBundle, string[] additions) =>

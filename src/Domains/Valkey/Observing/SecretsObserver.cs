@@ -12,7 +12,7 @@ namespace GitOpsOperator.Domains.Valkey.Observing;
 /// </summary>
 internal sealed class SecretsObserver(DomainServices services, KubernetesView view)
 {
-    public async Task<ValkeyLive> AddFactsAsync(ValkeyLive live, ValkeySpec spec, CancellationToken cancellationToken)
+    public async Task<ValkeyLive> AddPasswordAndCertificateStateAsync(ValkeyLive live, ValkeySpec spec, CancellationToken cancellationToken)
     {
         var secrets = new ClusterSecrets(services, view, live.Names);
         var users = ValkeyUser.List(spec, live.Names);

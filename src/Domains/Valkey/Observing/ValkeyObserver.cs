@@ -53,7 +53,7 @@ internal sealed class ValkeyObserver(DomainServices services, KubernetesView vie
         CancellationToken cancellationToken
     )
     {
-        if (!desired.Manifest.Policy.AllowsImport($"redis://{import}", isMerged: true))
+        if (!desired.Manifest.Policy.AllowsImport($"redis://{import}", isManifestMerged: true))
         {
             return live with { Source = (State: null, Error: "allow.importFrom does not list it") };
         }

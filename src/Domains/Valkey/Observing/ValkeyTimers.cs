@@ -30,7 +30,7 @@ internal sealed class ValkeyTimers(TimeProvider time, TimeSpan settlePeriod, Tim
             var cachedLive = live with { Slots = [.. live.Slots.Select(CacheOrRestoreResponse)] };
             TrackMemoryErrors(cachedLive.Primary.Server, lastPrimaryServer);
             var primaryServer = MarkFullAfterRecentMemoryError(cachedLive.Primary.Server);
-            var timeUnchanged = _timer.Measure("settled", ComputeFingerprint(cachedLive), time);
+            var timeUnchanged = _timer.ObserveAndGetDuration("settled", ComputeFingerprint(cachedLive), time);
             var timedLive = live with
             {
                 LastUid = _lastUid,
@@ -112,12 +112,16 @@ internal sealed class ValkeyTimers(TimeProvider time, TimeSpan settlePeriod, Tim
         var templateHash = live.FindTemplateHash(member);
         var attemptId = member.Pod is { HasNeverStarted: false } startedPod ? startedPod.Uid : templateHash;
         var failureId = HasFailed(live, member) ? $"{attemptId} {member.Server is null}" : null;
-        var timeWithFailure = _timer.Measure($"failure {member.Index}", failureId, time);
+        var timeWithFailure = _timer.ObserveAndGetDuration($"failure {member.Index}", failureId, time);
         var awaitsData = LacksLink(live, member) || member.Pod is { IsRestoring: true };
-        var timeWithoutData = _timer.Measure($"data {member.Index}", awaitsData ? member.Pod?.Uid : null, time);
+        var timeWithoutData = _timer.ObserveAndGetDuration($"data {member.Index}", awaitsData ? member.Pod?.Uid : null, time);
 
         // A server that is killed while it loads interrupts the failure with each attempt.
-        var timeUnready = _timer.Measure($"unready {member.Index}", member.Pod is { IsReady: true } ? null : templateHash, time);
+        var timeUnready = _timer.ObserveAndGetDuration(
+            $"unready {member.Index}",
+            member.Pod is { IsReady: true } ? null : templateHash,
+            time
+        );
         var keepsCrashing = timeUnready >= gracePeriod && member.Pod is { IsRunning: false, IsTerminating: false, HasNeverStarted: false };
         return timeWithFailure >= gracePeriod || keepsCrashing || timeWithoutData >= SynchronizationLimit;
     }
@@ -139,7 +143,11 @@ internal sealed class ValkeyTimers(TimeProvider time, TimeSpan settlePeriod, Tim
     }
 
     private TimeSpan? TrackTimeWithoutResponse(MemberLive member) =>
-        _timer.Measure($"silence {member.Index}", member is { Server: null, Pod.IsRunning: true } ? member.Pod.Uid : null, time);
+        _timer.ObserveAndGetDuration(
+            $"silence {member.Index}",
+            member is { Server: null, Pod.IsRunning: true } ? member.Pod.Uid : null,
+            time
+        );
 
     private void TrackMemoryErrors(ServerState? primary, ServerState? lastPrimary)
     {

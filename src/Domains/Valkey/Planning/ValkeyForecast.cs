@@ -9,11 +9,11 @@ namespace GitOpsOperator.Domains.Valkey.Planning;
 
 internal static class ValkeyForecast
 {
-    public static PlanForecast ComputePlan(ValkeyDesired desired, ValkeyLive start)
+    public static PlanForecast ComputePlan(ValkeyDesired desired, ValkeyLive initialLive)
     {
-        var forecast = Simulate(desired, start);
-        var isCreated = start.Record?.Uid != forecast.End.Record?.Uid;
-        var existingSpec = isCreated ? null : start.Record?.Spec;
+        var forecast = Simulate(desired, initialLive);
+        var isCreated = initialLive.Record?.Uid != forecast.End.Record?.Uid;
+        var existingSpec = isCreated ? null : initialLive.Record?.Spec;
         var baselineSpec = existingSpec ?? desired.Spec with { Restore = null, Import = null };
         var changes = SpecChanges.List(baselineSpec, desired.Spec).Select(change => $"{change.Name} {change.Before} -> {change.After}");
         var actions = forecast.Actions;
@@ -23,11 +23,11 @@ internal static class ValkeyForecast
             Replace: 0,
             Restart: actions.Count(step => step is RestartMember)
         );
-        ImmutableArray<string> assumptions = [.. ListAssumptions(start, forecast, summary)];
+        ImmutableArray<string> assumptions = [.. ListAssumptions(initialLive, forecast, summary)];
 
         var location = desired.Manifest.Entry;
         return new(
-            start.Cluster,
+            initialLive.Cluster,
             $"{location.Path}:{location.Line}",
             desired.Commit,
             [.. changes],
@@ -40,7 +40,7 @@ internal static class ValkeyForecast
         {
             Noun = "member",
             Trace = forecast.Trace,
-            Warnings = [.. PodCheck.ListWarnings(start.PodCheck), .. ListWarnings(desired, start, actions)],
+            Warnings = [.. PodCheck.ListWarnings(initialLive.PodCheck), .. ListWarnings(desired, initialLive, actions)],
         };
     }
 

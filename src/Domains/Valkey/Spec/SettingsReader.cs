@@ -21,7 +21,7 @@ internal sealed class SettingsReader
         config?.ReportUnknownFields();
     }
 
-    public ServerSettings ReadRuntimeSettings(ResourceRequirements resources)
+    public ServerSettings ReadAndValidateRuntimeSettings(ResourceRequirements resources)
     {
         var memoryLimitBytes = resources.Limits.TryGetValue("memory", out var memory) ? memory.Units : 0;
         var configuredMaxMemory = _valueByName.GetValueOrDefault(ServerSettings.MaxMemory);

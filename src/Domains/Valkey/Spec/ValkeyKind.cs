@@ -30,7 +30,7 @@ internal sealed class ValkeyKind : ManifestKind
         var reader = new SpecReader(spec.Findings, ValkeyFields.Table) { Rules = Rules };
         var section = reader.OpenSection(spec, ValkeyFields.Spec);
         var parsedSpec = ReadSpec(section);
-        var mayBeDeleted = LifecycleReader.ReadMayBeDeleted(section, metadata);
+        var mayBeDeleted = LifecycleReader.ReadAndValidateMayBeDeleted(section, metadata);
         var deleteVolumes = LifecycleReader.ReadDeleteVolumes(section, mayBeDeleted);
         reader.ValidateRemainingFields(section);
         if (metadata is null || parsedSpec is null || spec.Findings.HasErrors)
@@ -71,7 +71,7 @@ internal sealed class ValkeyKind : ManifestKind
             Storage = storage,
             Resources = resources,
             Pods = pods,
-            Settings = config.ReadRuntimeSettings(resources),
+            Settings = config.ReadAndValidateRuntimeSettings(resources),
             StartSettings = config.ReadStartSettings(),
             PasswordSecret = spec.GetSection("auth")?["secretName"].Text,
             Clients = spec.GetSection("networkPolicy")?["clients"] is { Exists: true } clients ? $"{clients}" : null,

@@ -13,7 +13,7 @@ public sealed class ApiLiveness(TimeProvider time)
     /// Records a response. Server errors (5xx) do not count, because they indicate that a dependency of the API server, such as its
     /// database, has failed.
     /// </summary>
-    public void RecordResponse(HttpStatusCode code)
+    public void RecordResponseUnlessServerError(HttpStatusCode code)
     {
         if (code < HttpStatusCode.InternalServerError)
         {

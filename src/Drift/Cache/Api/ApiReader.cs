@@ -103,7 +103,7 @@ public sealed class ApiReader(Kubernetes client, string? serverName, ApiLiveness
         var response = await client.HttpClient.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, cancellationToken);
         try
         {
-            liveness.RecordResponse(response.StatusCode);
+            liveness.RecordResponseUnlessServerError(response.StatusCode);
             if (response.IsSuccessStatusCode)
             {
                 return response;

@@ -34,7 +34,7 @@ public sealed class BoundedCalls(TimeProvider time, ApiLiveness liveness) : Dele
         {
             response = await base.SendAsync(request, cancellation.Token);
             await response.Content.LoadIntoBufferAsync(MaxResponseBytes, cancellation.Token);
-            liveness.RecordResponse(response.StatusCode);
+            liveness.RecordResponseUnlessServerError(response.StatusCode);
             return response;
         }
         catch (Exception error) when (error is not HttpRequestException && HasTimedOut())

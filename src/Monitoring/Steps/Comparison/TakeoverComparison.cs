@@ -64,7 +64,7 @@ public sealed class TakeoverComparison
         select new DataEffect(
             $"ignore {ContentDigest.Compute([path])}",
             "running",
-            $"the operator does not know the field {DisplayText.Shorten(path, MaxNameLength)}, so the takeover ends any effect that it has"
+            $"the operator does not know the field {DisplayText.EscapeAndShorten(path, MaxNameLength)}, so the takeover ends any effect that it has"
         );
 
     /// <summary>
@@ -193,8 +193,8 @@ public sealed class TakeoverComparison
 
     private static string DescribeItem(ConfiguredItem item)
     {
-        var quotedName = $"\"{DisplayText.Shorten(item.Name, MaxNameLength)}\"";
-        return item.Source.Length == 0 ? quotedName : $"{quotedName} in {DisplayText.Shorten(item.Source, MaxNameLength)}";
+        var quotedName = $"\"{DisplayText.EscapeAndShorten(item.Name, MaxNameLength)}\"";
+        return item.Source.Length == 0 ? quotedName : $"{quotedName} in {DisplayText.EscapeAndShorten(item.Source, MaxNameLength)}";
     }
 
     private static string GetNoun(ConfiguredKind kind) =>

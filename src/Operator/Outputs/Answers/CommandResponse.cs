@@ -33,11 +33,11 @@ internal sealed record CommandResponse(PlanVerdict Verdict, string Text, string 
     public string? VerboseText { get; init; }
 
     public static CommandResponse FromForecast(PlanForecast forecast, bool isVerbose = false) =>
-        new(ToCompatibleVerdict(forecast), PlanText.Write(forecast), PlanMarkdown.Write(forecast), WriteJson(forecast))
+        new(ToCompatibleVerdict(forecast), PlanText.Render(forecast), PlanMarkdown.Render(forecast), WriteJson(forecast))
         {
             ExactVerdict = forecast.Verdict,
             NeedsCommit = forecast.NeedsCommit,
-            VerboseText = isVerbose && forecast.Faults is not null ? PlanText.Write(forecast, verbose: true) : null,
+            VerboseText = isVerbose && forecast.Faults is not null ? PlanText.Render(forecast, verbose: true) : null,
         };
 
     private static PlanVerdict ToCompatibleVerdict(PlanForecast forecast) =>
@@ -54,10 +54,10 @@ internal sealed record CommandResponse(PlanVerdict Verdict, string Text, string 
         var compatibleVerdict = ToCompatibleVerdict(forecast);
         if (compatibleVerdict == forecast.Verdict)
         {
-            return PlanJson.Write(forecast);
+            return PlanJson.Render(forecast);
         }
 
-        var json = JsonNode.Parse(PlanJson.Write(forecast with { Verdict = compatibleVerdict }))!;
+        var json = JsonNode.Parse(PlanJson.Render(forecast with { Verdict = compatibleVerdict }))!;
         json["verdictDetail"] = JsonNamingPolicy.KebabCaseLower.ConvertName(forecast.Verdict.ToString());
         return json.ToJsonString(Indented) + "\n";
     }

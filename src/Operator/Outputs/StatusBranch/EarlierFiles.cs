@@ -22,7 +22,7 @@ internal sealed class EarlierFiles(IReadOnlyDictionary<string, string> files)
     public ImmutableArray<ClusterKey> ListUnobserved(Func<ClusterKey, bool> isUnobserved) =>
         [.. _basePathsByCluster.Keys.Where(isUnobserved)];
 
-    public RenderedCluster GetCluster(ClusterKey cluster)
+    public RenderedCluster RestoreRenderedCluster(ClusterKey cluster)
     {
         var basePath = _basePathsByCluster[cluster];
         string[] paths =

@@ -62,7 +62,7 @@ internal sealed class StatusTree(
             return cache.Files;
         }
 
-        var unobservedClusters = unobservedKeys.Select(_earlierFiles.GetCluster);
+        var unobservedClusters = unobservedKeys.Select(_earlierFiles.RestoreRenderedCluster);
         var clusters = _renderedClusters.Values.Concat(unobservedClusters);
         var files = RenderFiles([.. clusters.OrderBy(cluster => cluster.Report.Cluster)], repositoryReport);
         _cachedRendering = new(repositoryReport, unobservedKeys, files);

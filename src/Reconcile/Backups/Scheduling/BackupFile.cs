@@ -21,7 +21,7 @@ public sealed record BackupFile(string Volume, string Cluster, string ClusterUid
 
     private string Folder => Path.Combine(Volume, ClusterUid);
 
-    public async Task<StoredBackup> StoreAsync(ObjectStore? store, CancellationToken cancellationToken)
+    public async Task<StoredBackup> StoreAndPruneAsync(ObjectStore? store, CancellationToken cancellationToken)
     {
         // The retries of a failing upload share this name. Otherwise, they would displace all older backups within hours.
         var pendingPath = Path.Combine(Directory.CreateDirectory(Folder).FullName, $"not-uploaded{Extension}");
@@ -29,7 +29,7 @@ public sealed record BackupFile(string Volume, string Cluster, string ClusterUid
         string? objectKey = null;
         if (store is not null)
         {
-            objectKey = await StoreCommands.UploadAsync(
+            objectKey = await StoreCommands.UploadAndPruneAsync(
                 store,
                 pendingPath,
                 folder: $"{Cluster}/{ClusterUid}",

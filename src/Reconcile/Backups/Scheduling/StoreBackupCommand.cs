@@ -30,7 +30,7 @@ public static class StoreBackupCommand
                     JsonSerializer.Deserialize<BackupFile>(parseResult.GetRequiredValue(requestArgument))
                     ?? throw new CommandException("missing request");
                 var objectStore = parseResult.GetValue(storeOption) is { } json ? StoreCommands.ParseStore(json) : null;
-                var storedBackup = await file.StoreAsync(objectStore, cancellationToken);
+                var storedBackup = await file.StoreAndPruneAsync(objectStore, cancellationToken);
                 await ToolPods.WriteResultAsync(JsonSerializer.Serialize(storedBackup), cancellationToken);
                 return ExitCode.Success;
             }

@@ -53,7 +53,7 @@ public static class StoreCommands
         JsonSerializer.Deserialize<ObjectStore>(store) ?? throw new CommandException("--store must not be null");
 
     /// <summary>Uploads a verified file, deletes the expired objects in the folder, and returns the new object's name.</summary>
-    public static async Task<string> UploadAsync(
+    public static async Task<string> UploadAndPruneAsync(
         ObjectStore store,
         string path,
         string folder,

@@ -104,11 +104,11 @@ internal sealed class ClusterLoop<TDesired, TLive, TStep> : IClusterControl
     }
 
     /// <summary>Plans the remaining steps as of the last reconcile pass. Returns null if no pass is available.</summary>
-    public PlanForecast? Plan()
+    public PlanForecast? PlanRemainingSteps()
     {
         if (_targets.Target is { } target && _lastPass is { } lastPass)
         {
-            return _explainer.Plan(target.ChoosePlannableTarget(lastPass.Target), lastPass, _targets.Note);
+            return _explainer.PlanRemainingSteps(target.ChoosePlannableTarget(lastPass.Target), lastPass, _targets.Note);
         }
 
         return null;

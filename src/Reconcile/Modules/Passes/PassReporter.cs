@@ -67,7 +67,7 @@ internal sealed class PassReporter<TDesired, TLive, TStep>(
         }
     }
 
-    public void ReportFailure(Exception error, PassTarget<TDesired> target, bool isFirstPass, PassSchedule schedule)
+    public void ReportFailure(Exception error, PassTarget<TDesired> target, bool isNewManifest, PassSchedule schedule)
     {
         var commit = target.Desired.Commit;
         _remainingSteps.ClearPlan();
@@ -76,7 +76,7 @@ internal sealed class PassReporter<TDesired, TLive, TStep>(
         try
         {
             _decisionReporter.ReportFailure(error, commit);
-            status.PublishFailure(error, commit, isFirstPass, target.HoldReason);
+            status.PublishFailure(error, commit, isNewManifest, target.HoldReason);
         }
         catch (Exception exception)
         {
@@ -115,7 +115,7 @@ internal sealed class PassReporter<TDesired, TLive, TStep>(
         var failure = plan.Verdict == PlanVerdict.Unknown ? plan.Stop : null;
         if (failure is null)
         {
-            return report with { Remaining = _remainingSteps.TrackPlan(pass, plan.Steps) };
+            return report with { Remaining = _remainingSteps.TrackPlanAndListMajorSteps(pass, plan.Steps) };
         }
 
         return ReportPlanFailure(report, failure, plan.Commit);

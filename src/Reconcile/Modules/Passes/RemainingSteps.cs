@@ -15,7 +15,7 @@ internal sealed class RemainingSteps<TDesired, TLive, TStep>
     private Expectation? _expectation;
 
     /// <summary>Starts to follow a new plan, and returns the sentences of its major steps.</summary>
-    public ImmutableArray<string> TrackPlan(Pass<TDesired, TLive, TStep> pass, ImmutableArray<PlannedStep> steps)
+    public ImmutableArray<string> TrackPlanAndListMajorSteps(Pass<TDesired, TLive, TStep> pass, ImmutableArray<PlannedStep> steps)
     {
         _expectation = PredictNextPass(pass, steps);
         return [.. steps.Where(step => !step.Minor).Select(step => step.Sentence)];
@@ -36,7 +36,7 @@ internal sealed class RemainingSteps<TDesired, TLive, TStep>
 
         var isSameWait = pass.Decision is Decision<TStep>.Progress progress && progress.Kind == expectation.PreviousWait;
         var isFollowingPlan = isSameWait || RunsFirstPlannedStep(pass, expectation.Steps);
-        return isFollowingPlan ? TrackPlan(pass, expectation.Steps) : null;
+        return isFollowingPlan ? TrackPlanAndListMajorSteps(pass, expectation.Steps) : null;
     }
 
     public void ClearPlan() => _expectation = null;

@@ -100,7 +100,7 @@ internal sealed class RestartGate
     }
 
     /// <summary>Deletes the trial pods of a change that has finished or was withdrawn.</summary>
-    public async Task DeleteUnusedTrialPodsAsync(ClusterKey cluster, bool hasConverged, CancellationToken cancellationToken)
+    public async Task CleanUpIfChangeIsOverAsync(ClusterKey cluster, bool hasConverged, CancellationToken cancellationToken)
     {
         if (hasConverged)
         {

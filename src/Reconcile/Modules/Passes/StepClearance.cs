@@ -113,7 +113,7 @@ internal sealed class StepClearance<TDesired, TLive, TStep>(
     {
         if (pass.Decision is not Decision<TStep>.Act(var step))
         {
-            await restartGate.DeleteUnusedTrialPodsAsync(
+            await restartGate.CleanUpIfChangeIsOverAsync(
                 cluster,
                 hasConverged: pass.Decision is Decision<TStep>.Converged,
                 cancellationToken

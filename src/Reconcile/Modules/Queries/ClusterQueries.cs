@@ -47,7 +47,7 @@ internal sealed class ClusterQueries<TDesired, TLive, TStep>(ClusterDomain<TDesi
         }
         catch (Exception error) when (error is not OperationCanceledException && !ExpectedErrors.Includes(error))
         {
-            var cause = domain.Guard.ReportFailure(desired, error);
+            var cause = domain.Guard.LogAndDescribeFailure(desired, error);
             return [PlanGuard.CreateUnknownPlan(desired, cause)];
         }
     }

@@ -20,7 +20,7 @@ internal sealed class PassExplainer<TDesired, TLive, TStep>(ClusterDomain<TDesir
         return notes.Length > 0 ? $"{explanation.TrimEnd('\n')}{notes}\n" : explanation;
     }
 
-    public PlanForecast Plan(PassTarget<TDesired> target, Pass<TDesired, TLive, TStep> lastPass, string? note)
+    public PlanForecast PlanRemainingSteps(PassTarget<TDesired> target, Pass<TDesired, TLive, TStep> lastPass, string? note)
     {
         var plan = domain.Forecaster.ComputeDetailedPlan(target.Desired, lastPass.Live);
         if (target.HoldReason is { } holdReason)

@@ -20,7 +20,7 @@ internal sealed class PlanGuard(ILogger logger)
     public PlanForecast ComputePlanOrUnknown(IDesired desired, Func<PlanForecast> computePlan) =>
         RunWithFallback(desired, computePlan, cause => CreateUnknownPlan(desired, cause));
 
-    /// <param name="fallback">Receives the result of <see cref="ReportFailure"/> if the simulation throws.</param>
+    /// <param name="fallback">Receives the result of <see cref="LogAndDescribeFailure"/> if the simulation throws.</param>
     public T RunWithFallback<T>(IDesired desired, Func<T> simulate, Func<string, T> fallback)
     {
         try
@@ -29,7 +29,7 @@ internal sealed class PlanGuard(ILogger logger)
         }
         catch (Exception error) when (error is not OperationCanceledException)
         {
-            return fallback(ReportFailure(desired, error));
+            return fallback(LogAndDescribeFailure(desired, error));
         }
     }
 
@@ -37,7 +37,7 @@ internal sealed class PlanGuard(ILogger logger)
     /// Logs a failure once for each cluster, commit and exception type. Returns a description for users. The description omits the
     /// exception's message, which could reveal sensitive data in a pull request.
     /// </summary>
-    public string ReportFailure(IDesired desired, Exception error)
+    public string LogAndDescribeFailure(IDesired desired, Exception error)
     {
         bool isNewFailure;
         lock (_gate)
@@ -60,7 +60,7 @@ internal sealed class PlanGuard(ILogger logger)
         return $"an internal error ({error.GetType().Name})";
     }
 
-    /// <param name="cause">The result of <see cref="ReportFailure"/>.</param>
+    /// <param name="cause">The result of <see cref="LogAndDescribeFailure"/>.</param>
     public static PlanForecast CreateUnknownPlan(IDesired desired, string cause)
     {
         var blocker = new Blocker(

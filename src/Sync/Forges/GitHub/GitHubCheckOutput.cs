@@ -15,14 +15,14 @@ internal sealed record GitHubCheckOutput(string Title, string Summary, Immutable
         [.. findings.OrderByDescending(finding => finding.Severity).Take(MaxAnnotations).Select(CreateAnnotation)];
 
     public static GitHubCheckOutput Create(CommitStatus status, ImmutableArray<GitHubAnnotation> annotations) =>
-        new(DisplayText.Shorten(status.TruncateDescription(MaxTitleLength), MaxTitleLength), Summarize(status), annotations);
+        new(DisplayText.EscapeAndShorten(status.TruncateDescription(MaxTitleLength), MaxTitleLength), Summarize(status), annotations);
 
     private static GitHubAnnotation CreateAnnotation(Finding finding)
     {
         var (path, line, _) = finding.Location;
         var level = finding.Severity == FindingSeverity.Error ? "failure" : "warning";
         var message = finding.Field.Length > 0 ? $"{finding.Field}: {finding.Message}" : finding.Message;
-        return new(path, line, line, level, $"{DisplayText.Shorten(message, MaxMessageLength)} [{finding.Rule}]");
+        return new(path, line, line, level, $"{DisplayText.EscapeAndShorten(message, MaxMessageLength)} [{finding.Rule}]");
     }
 
     private static string Summarize(CommitStatus status)

@@ -107,11 +107,11 @@ internal sealed class GitHubForge : IForge
         return (await _api.SendRequestAsync<GitHubComment>(HttpMethod.Post, path, new { body }, cancellationToken)).ToComment();
     }
 
-    public async Task<ForgeComment?> ReadCommentAsync(int number, long comment, CancellationToken cancellationToken) =>
-        (await _api.FindAsync<GitHubComment>(HttpMethod.Get, GetCommentPath(comment), body: null, cancellationToken))?.ToComment();
+    public async Task<ForgeComment?> ReadCommentAsync(int number, long commentId, CancellationToken cancellationToken) =>
+        (await _api.FindAsync<GitHubComment>(HttpMethod.Get, GetCommentPath(commentId), body: null, cancellationToken))?.ToComment();
 
-    public async Task<ForgeComment?> EditCommentAsync(int number, long comment, string body, CancellationToken cancellationToken) =>
-        (await _api.FindAsync<GitHubComment>(HttpMethod.Patch, GetCommentPath(comment), new { body }, cancellationToken))?.ToComment();
+    public async Task<ForgeComment?> EditCommentAsync(int number, long commentId, string body, CancellationToken cancellationToken) =>
+        (await _api.FindAsync<GitHubComment>(HttpMethod.Patch, GetCommentPath(commentId), new { body }, cancellationToken))?.ToComment();
 
     public async Task<bool> SetStatusAsync(PullRequest pull, CommitStatus status, CancellationToken cancellationToken)
     {

@@ -58,7 +58,7 @@ internal sealed record GitHubComment(long Id, string? Body, string? HtmlUrl, Git
 internal sealed record GitHubReference(string? Ref, GitHubObject? Object)
 {
     /// <summary>Parses a merge queue ref. Returns null if the ref has a different format.</summary>
-    public QueuedMerge? ToQueuedMerge(string target)
+    public QueuedMerge? ToQueuedMerge(string targetBranch)
     {
         var commit = Object?.Sha ?? "";
         if (Ref is null || !RefSelector.IsCommit(commit))
@@ -78,7 +78,7 @@ internal sealed record GitHubReference(string? Ref, GitHubObject? Object)
                 pullNumber,
                 PullRequestState.Open,
                 commit,
-                target,
+                targetBranch,
                 Author: "",
                 FromFork: false,
                 MergeCommit: null,

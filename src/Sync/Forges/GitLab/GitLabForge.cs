@@ -106,16 +106,16 @@ internal sealed class GitLabForge : IForge
         return ToComment(number, _api.ReadBody<GitLabNote>(response));
     }
 
-    public async Task<ForgeComment?> ReadCommentAsync(int number, long comment, CancellationToken cancellationToken)
+    public async Task<ForgeComment?> ReadCommentAsync(int number, long commentId, CancellationToken cancellationToken)
     {
         var notesPath = await GetNotesPathAsync(number, cancellationToken);
-        var note = await _api.FindAsync<GitLabNote>(HttpMethod.Get, $"{notesPath}/{comment}", body: null, cancellationToken);
+        var note = await _api.FindAsync<GitLabNote>(HttpMethod.Get, $"{notesPath}/{commentId}", body: null, cancellationToken);
         return note is null ? null : ToComment(number, note);
     }
 
-    public async Task<ForgeComment?> EditCommentAsync(int number, long comment, string body, CancellationToken cancellationToken)
+    public async Task<ForgeComment?> EditCommentAsync(int number, long commentId, string body, CancellationToken cancellationToken)
     {
-        var path = $"{await GetNotesPathAsync(number, cancellationToken)}/{comment}";
+        var path = $"{await GetNotesPathAsync(number, cancellationToken)}/{commentId}";
         var response = await _api.SendRequestAsync(HttpMethod.Put, path, new { body = QuickActions.Escape(body) }, cancellationToken);
         if (response.Status == System.Net.HttpStatusCode.NotFound)
         {

@@ -75,11 +75,11 @@ internal sealed class GiteaForge : IForge
     public async Task<ForgeComment> PostCommentAsync(int number, string body, CancellationToken cancellationToken) =>
         (await _api.SendRequestAsync<GiteaComment>(HttpMethod.Post, GetCommentsPath(number), new { body }, cancellationToken)).ToComment();
 
-    public async Task<ForgeComment?> ReadCommentAsync(int number, long comment, CancellationToken cancellationToken) =>
-        (await _api.FindAsync<GiteaComment>(HttpMethod.Get, GetCommentPath(comment), body: null, cancellationToken))?.ToComment();
+    public async Task<ForgeComment?> ReadCommentAsync(int number, long commentId, CancellationToken cancellationToken) =>
+        (await _api.FindAsync<GiteaComment>(HttpMethod.Get, GetCommentPath(commentId), body: null, cancellationToken))?.ToComment();
 
-    public async Task<ForgeComment?> EditCommentAsync(int number, long comment, string body, CancellationToken cancellationToken) =>
-        (await _api.FindAsync<GiteaComment>(HttpMethod.Patch, GetCommentPath(comment), new { body }, cancellationToken))?.ToComment();
+    public async Task<ForgeComment?> EditCommentAsync(int number, long commentId, string body, CancellationToken cancellationToken) =>
+        (await _api.FindAsync<GiteaComment>(HttpMethod.Patch, GetCommentPath(commentId), new { body }, cancellationToken))?.ToComment();
 
     public async Task<bool> SetStatusAsync(PullRequest pull, CommitStatus status, CancellationToken cancellationToken)
     {

@@ -60,7 +60,7 @@ internal sealed class BareFolder : IDisposable
     /// <param name="refsKey">
     /// A value that identifies the refs to fetch. If this value differs from the value stored in the repository, all refs are removed.
     /// </param>
-    public static void InitializeRepository(string path, string url, string refsKey)
+    public static void InitializeAndRemoveStaleRefs(string path, string url, string refsKey)
     {
         Repository.Init(path, isBare: true);
         using var repository = new Repository(path);

@@ -196,7 +196,7 @@ internal sealed partial class BareRepository : IDisposable
             _folder ??= BareFolder.Acquire(_directory);
             if (!_isInitialized)
             {
-                BareFolder.InitializeRepository(_directory, _options.Url, _refsKey);
+                BareFolder.InitializeAndRemoveStaleRefs(_directory, _options.Url, _refsKey);
                 _isInitialized = true;
             }
         }
@@ -268,7 +268,7 @@ internal sealed partial class BareRepository : IDisposable
         try
         {
             BareFolder.Delete(directory);
-            BareFolder.InitializeRepository(directory, _options.Url, _refsKey);
+            BareFolder.InitializeAndRemoveStaleRefs(directory, _options.Url, _refsKey);
             var reply = await CallWithinBudgetAsync(_trackedFetch with { Directory = directory }, cancellationToken);
             isCloned = reply.Error is null or SyncErrorKind.RefMissing;
             return reply;

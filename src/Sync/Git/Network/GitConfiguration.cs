@@ -9,7 +9,7 @@ namespace GitOpsOperator.Sync.Git.Network;
 internal static class GitConfiguration
 {
     /// <summary>The settings for commands that do not contact a server.</summary>
-    public const string Local = """
+    public const string BaseSettings = """
         [safe]
         	directory = *
         [core]
@@ -44,7 +44,9 @@ internal static class GitConfiguration
     /// <param name="proxy">The proxy, or null for a direct connection.</param>
     public static string Render(RepositoryOptions options, string? authorizationHeader, Uri? proxy)
     {
-        var configuration = new StringBuilder(Local).Append(NetworkSettings).Append($"\tproxy = {Quote(proxy?.AbsoluteUri ?? "")}\n");
+        var configuration = new StringBuilder(BaseSettings)
+            .Append(NetworkSettings)
+            .Append($"\tproxy = {Quote(proxy?.AbsoluteUri ?? "")}\n");
         if (FindCaFile(options) is { } caFile)
         {
             // The path must be absolute, because Git runs in the repository's folder.

@@ -128,7 +128,7 @@ internal sealed record GitCall
     public string Input { get; init; } = "";
 
     /// <summary>The content of the only configuration file that Git reads. It may contain a token.</summary>
-    public string Configuration { get; init; } = GitConfiguration.Local;
+    public string Configuration { get; init; } = GitConfiguration.BaseSettings;
 
     /// <summary>The only permitted transport, as a GIT_ALLOW_PROTOCOL value. An empty string disables all transports.</summary>
     public string Protocol { get; init; } = "";

@@ -24,7 +24,7 @@ internal static class FluxVariables
             var isMissing = definitions.Count == 0;
             if (isMissing)
             {
-                missingSources.Add(DisplayText.Shorten($"{reference.GetText("kind")} {reference.GetText("name")}", 100));
+                missingSources.Add(DisplayText.EscapeAndShorten($"{reference.GetText("kind")} {reference.GetText("name")}", 100));
             }
 
             // In substituteFrom, each entry overrides the entries before it. If a required ConfigMap is not in the repository, that
@@ -87,7 +87,8 @@ internal static class FluxVariables
     private static Finding CreateAnnotationWarning(VariableProblem problem, SourceLocation location, string field)
     {
         var displayedText = problem.Kind == VariableProblemKind.DefaultUsed ? "its default" : "the expression";
-        var message = $"cannot read the value of {DisplayText.Shorten(problem.Expression)}, so alert annotations show {displayedText}";
+        var message =
+            $"cannot read the value of {DisplayText.EscapeAndShorten(problem.Expression)}, so alert annotations show {displayedText}";
         return new(FindingSeverity.Warning, location, field, message, ManifestRules.UnresolvedVariable.Id) { Cause = problem.Name };
     }
 
@@ -115,7 +116,7 @@ internal static class FluxVariables
     private static (FindingSeverity Severity, string Message)? ExplainProblem(VariableProblem problem, VariableSet variables)
     {
         const string Fix = "Define the variable in postBuild.substitute or in a ConfigMap in this repository";
-        var expression = DisplayText.Shorten(problem.Expression);
+        var expression = DisplayText.EscapeAndShorten(problem.Expression);
         var missingSources = string.Join(", ", variables.MissingSources.Take(3));
         var isDefinedButUnreadable = variables.Values.ContainsKey(problem.Name) && !variables.HasUnknownValues;
         var mayBeInMissingSource = problem.Kind == VariableProblemKind.Undefined && missingSources.Length > 0;

@@ -29,7 +29,7 @@ internal static partial class DeliveryManifests
     /// expression is replaced by <see cref="TemplatedSources.WrapHelmTemplateAsManifest"/>.
     /// </param>
     /// <exception cref="BuildException">A Flux or Argo CD manifest or one of its ConfigMaps has a syntax error.</exception>
-    public static YamlNode? Parse(string path, DocumentSplitter.Part part, bool isTemplate, bool readsApplicationSets)
+    public static YamlNode? ParseOrWrapTemplate(string path, DocumentSplitter.Part part, bool isTemplate, bool readsApplicationSets)
     {
         var document = YamlTrees.Parse(path, part);
         var error = document.Findings.ListFindings(null, 1).FirstOrDefault(finding => finding.Severity == FindingSeverity.Error);

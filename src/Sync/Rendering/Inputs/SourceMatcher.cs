@@ -165,10 +165,10 @@ internal sealed partial class SourceMatcher(SourceTree tree, RepositoryIdentity 
     }
 
     /// <summary>Formats a URL for display. Removes the credentials and also the query string, which can contain a token.</summary>
-    public static string RedactUrl(string url) => DisplayText.Shorten(Redaction.WithoutSecret.Redact(url.Split('?')[0]), 250);
+    public static string RedactUrl(string url) => DisplayText.EscapeAndShorten(Redaction.WithoutSecret.Redact(url.Split('?')[0]), 250);
 
     private static string Describe(YamlMapping manifest) =>
-        $"{manifest.GetText("kind")} {DisplayText.Shorten(manifest.GetText("metadata", "name"))}";
+        $"{manifest.GetText("kind")} {DisplayText.EscapeAndShorten(manifest.GetText("metadata", "name"))}";
 
     [GeneratedRegex("\".*\"", RegexOptions.CultureInvariant)]
     private static partial Regex QuotedValuePattern();

@@ -14,7 +14,7 @@ internal static partial class BuildErrors
     /// If the message is still too long, the middle is removed, because Kustomize prints the cause last.
     /// </summary>
     /// <param name="showsAbsolutePaths">True to show absolute paths.</param>
-    public static string Shorten(string errors, string buildFolder, bool showsAbsolutePaths)
+    public static string ToDisplayMessage(string errors, string buildFolder, bool showsAbsolutePaths)
     {
         var lines = errors.Split('\n').Where(line => !line.StartsWith("# Warning", StringComparison.Ordinal));
         var displayedRoot = showsAbsolutePaths ? "/" : "";

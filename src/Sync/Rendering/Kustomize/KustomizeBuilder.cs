@@ -74,7 +74,7 @@ internal sealed class KustomizeBuilder(SourceTree tree, KustomizeProgram program
             {
                 { Error: null } => new(BuildOutput.ReadNeededManifests(outputFile, tree.Filter, () => tree.ChargeBytes(0)), Error: null),
                 { IsAborted: true } => new([], exit.Error) { IsAborted = true },
-                _ => new([], BuildErrors.Shorten(exit.Error, inputFolder, tree.IsRootUnknown)),
+                _ => new([], BuildErrors.ToDisplayMessage(exit.Error, inputFolder, tree.IsRootUnknown)),
             };
         }
         finally

@@ -166,11 +166,11 @@ public sealed class AlertmanagerPlannerTests
         var at = DateTimeOffset.UnixEpoch;
         var rejected = new RejectedFiles(live.Rendered.Files!.Digest, "no such file") { RejectedAt = at };
 
-        Assert.IsType<Decision<ServerStep>.Refused>(Decide(rejected.WithRetryState(at.AddMinutes(4))));
-        Assert.IsType<Decision<ServerStep>.Refused>(Decide((rejected with { RepeatCount = 1 }).WithRetryState(at.AddMinutes(9))));
-        var again = Assert.IsType<Decision<ServerStep>.Act>(Decide(rejected.WithRetryState(at.AddMinutes(5)))).Step;
+        Assert.IsType<Decision<ServerStep>.Refused>(Decide(rejected.WithRetryDueFlag(at.AddMinutes(4))));
+        Assert.IsType<Decision<ServerStep>.Refused>(Decide((rejected with { RepeatCount = 1 }).WithRetryDueFlag(at.AddMinutes(9))));
+        var again = Assert.IsType<Decision<ServerStep>.Act>(Decide(rejected.WithRetryDueFlag(at.AddMinutes(5)))).Step;
         Assert.Equal(live.Rendered.Files.Digest, Assert.IsType<ServerStep.Publish>(again).Files.Digest);
-        var end = Follow(desired, live with { Rejected = rejected.WithRetryState(at.AddMinutes(5)) }, []);
+        var end = Follow(desired, live with { Rejected = rejected.WithRetryDueFlag(at.AddMinutes(5)) }, []);
         Assert.Null(end.Rejected);
 
         Decision<ServerStep> Decide(RejectedFiles refused) =>

@@ -32,7 +32,7 @@ public sealed class SpecFromClusterTests
             new("a.yaml", "", Encoding.UTF8.GetBytes(Manifest)),
         ]);
 
-        var spec = ObjectSpec.Read(AlertmanagerKind.Instance, Assert.Single(state.Manifests), json);
+        var spec = ObjectSpec.ReadIgnoringPaused(AlertmanagerKind.Instance, Assert.Single(state.Manifests), json);
 
         Assert.Equal(rejectedField, spec.Findings.FirstOrDefault(finding => finding.Severity == FindingSeverity.Error)?.Field);
         Assert.Equal(rejectedField is null, spec.Manifest is { AwaitsSpec: false });
@@ -45,7 +45,7 @@ public sealed class SpecFromClusterTests
     {
         var manifest = Assert.Single(AlertmanagerTestStates.Read(Manifest + spec).Manifests);
 
-        Assert.Equal(isPaused, ObjectSpec.Read(AlertmanagerKind.Instance, manifest, json).Manifest!.IsSuspended);
+        Assert.Equal(isPaused, ObjectSpec.ReadIgnoringPaused(AlertmanagerKind.Instance, manifest, json).Manifest!.IsSuspended);
     }
 
     [Fact]

@@ -65,11 +65,11 @@ public sealed class EtcdHistoryTests
         {
             CreatedAt = _time.GetUtcNow().UtcDateTime.AddDays(-1),
         };
-        Assert.False(_history.Pods.IsUnscheduledForLong(0, pod, _time));
+        Assert.False(_history.Pods.TrackWhetherUnscheduledForLong(0, pod, _time));
         _time.Advance(WaitLimits.Provisioning + TimeSpan.FromSeconds(1));
-        Assert.True(_history.Pods.IsUnscheduledForLong(0, pod, _time));
-        Assert.False(_history.Pods.IsUnscheduledForLong(0, pod with { Node = "node-1" }, _time));
-        Assert.False(_history.Pods.IsUnscheduledForLong(0, pod with { Uid = "new" }, _time));
+        Assert.True(_history.Pods.TrackWhetherUnscheduledForLong(0, pod, _time));
+        Assert.False(_history.Pods.TrackWhetherUnscheduledForLong(0, pod with { Node = "node-1" }, _time));
+        Assert.False(_history.Pods.TrackWhetherUnscheduledForLong(0, pod with { Uid = "new" }, _time));
     }
 
     /// <summary>The member is unreachable for an hour and then restarts. It must get the full grace period to recover.</summary>

@@ -24,7 +24,7 @@ public sealed class EtcdListsTests
     {
         var alone = Of(Zero);
 
-        Assert.Equal([new(0, alone)], MemberListComparison.ChooseAuthoritativeList([(1, Of(Zero, MemberOne)), (0, alone)]).Others);
+        Assert.Equal([new(0, alone)], MemberListComparison.ChooseAuthoritativeList([(1, Of(Zero, MemberOne)), (0, alone)]).DivergentLists);
     }
 
     [Fact]
@@ -35,7 +35,7 @@ public sealed class EtcdListsTests
 
         Assert.Equal(
             [new(0, learner), new(2, elsewhere)],
-            MemberListComparison.ChooseAuthoritativeList([(1, Of(Zero, MemberOne)), (2, elsewhere), (0, learner)]).Others
+            MemberListComparison.ChooseAuthoritativeList([(1, Of(Zero, MemberOne)), (2, elsewhere), (0, learner)]).DivergentLists
         );
     }
 

@@ -19,7 +19,7 @@ public sealed class EtcdHashesTests
         var rendered = new List<string>();
         var counting = new EtcdHashes(
             (desired, index) => Note($"StatefulSet {index} of {desired.Spec.Size}", EtcdHashes.Rendered.StatefulSet(desired, index)),
-            (desired, index) => Note($"desired of {desired.Spec.Size}", EtcdHashes.Rendered.Desired(desired, index)),
+            (desired, index) => Note($"desired of {desired.Spec.Size}", EtcdHashes.Rendered.MemberSettings(desired, index)),
             (desired, least) =>
             {
                 rendered.Add($"shared objects, {least} available");
@@ -108,7 +108,7 @@ public sealed class EtcdHashesTests
             foreach (var index in (int[])[0, 1])
             {
                 Assert.Equal(EtcdHashes.Rendered.StatefulSet(desired, index), caching.StatefulSet(desired, index));
-                Assert.Equal(EtcdHashes.Rendered.Desired(desired, index), caching.Desired(desired, index));
+                Assert.Equal(EtcdHashes.Rendered.MemberSettings(desired, index), caching.MemberSettings(desired, index));
             }
 
             Assert.Equal(EtcdHashes.Rendered.NetworkPolicy(desired), caching.NetworkPolicy(desired));

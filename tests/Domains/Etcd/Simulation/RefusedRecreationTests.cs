@@ -18,7 +18,7 @@ public sealed class RefusedRecreationTests
 
         day.Commit(CreateManifest(size: 5, volumeSize: "2Gi"));
 
-        AdvanceUntil(day, () => day.Etcd.Running.Count() == 5 && day.Report?.Phase == ClusterPhase.Blocked);
+        AdvanceUntil(day, () => day.Etcd.Running.Count == 5 && day.Report?.Phase == ClusterPhase.Blocked);
         Assert.Contains("replace StatefulSet/", day.Report!.Blocker!.Reason, StringComparison.Ordinal);
 
         day.Happen("admission refuses nothing", () => day.Refused = null);

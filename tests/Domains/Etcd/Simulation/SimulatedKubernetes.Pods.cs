@@ -59,7 +59,7 @@ internal sealed partial class SimulatedKubernetes
 
     private SimulatedTls GetTls(V1Pod pod)
     {
-        var clients = Argument(pod, EtcdPod.ListenClients) ?? "";
+        var clients = Argument(pod, EtcdPod.ListenClientUrlsFlag) ?? "";
         return new(pod.Metadata.Annotations?.TryGetValue(EtcdNames.TrustAnnotation, out var trust) == true ? trust : null)
         {
             Certificate = FindCertificate(pod, before: null),

@@ -100,9 +100,9 @@ public sealed partial class GeneratedManifestTests
                 using var certificate = X509Certificate2.CreateFromPem(
                     CertificateAuthority.Issue(Authority, request, TimeSpan.FromDays(1), DateTimeOffset.UnixEpoch).Certificate
                 );
-                return StoredCertificate.GetAlternativeNames(certificate) == request.AllNames
+                return StoredCertificate.FormatAlternativeNames(certificate) == request.AllNames
                     ? null
-                    : $"{request.AllNames}\nbecomes\n{StoredCertificate.GetAlternativeNames(certificate)}";
+                    : $"{request.AllNames}\nbecomes\n{StoredCertificate.FormatAlternativeNames(certificate)}";
             }
         );
 

@@ -43,7 +43,7 @@ public sealed class SnapshotVersionProcessTests : IDisposable
             async () =>
             {
                 await SaveAsync(channel);
-                Assert.Equal(version.MinorRelease, CheckSnapshotCommand.ReadVersion(_file)?.MinorRelease);
+                Assert.Equal(version.MinorRelease, CheckSnapshotCommand.FindClusterVersionInSnapshot(_file)?.MinorRelease);
             },
             () => etcd.Log,
             Token
@@ -58,9 +58,9 @@ public sealed class SnapshotVersionProcessTests : IDisposable
     [Fact]
     public async Task Empty_or_invalid_snapshot_file_has_no_version()
     {
-        Assert.Null(CheckSnapshotCommand.ReadVersion(_file));
+        Assert.Null(CheckSnapshotCommand.FindClusterVersionInSnapshot(_file));
         await File.WriteAllBytesAsync(_file, new byte[100_000], Token);
-        Assert.Null(CheckSnapshotCommand.ReadVersion(_file));
+        Assert.Null(CheckSnapshotCommand.FindClusterVersionInSnapshot(_file));
         using var file = File.OpenRead(_file);
         Assert.Throws<InvalidDataException>(() => new BoltFile(file).FindValue("cluster"u8, "clusterVersion"u8));
     }

@@ -43,7 +43,7 @@ public sealed class DriftReportTests
         Assert.True(day.HasConverged && day.Broken is null, day.Broken ?? day.Transcript);
         Assert.True(day.Report.Members.Select(member => member.Name).SequenceEqual(["orders-0", "orders-1", "orders-2"]), day.Transcript);
         Assert.Equal(0, day.Report.CountDrift());
-        Assert.True(plan.Verdict == PlanVerdict.Changes, PlanText.Write(plan));
+        Assert.True(plan.Verdict == PlanVerdict.Changes, PlanText.Render(plan));
     }
 
     [Theory]

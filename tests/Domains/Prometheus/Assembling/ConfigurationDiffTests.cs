@@ -143,7 +143,7 @@ public sealed class ConfigurationDiffTests
     [Fact]
     public void Backticks_in_a_diff_cannot_close_the_Markdown_code_block()
     {
-        var text = PlanMarkdown.Write(Plan(new TextDiff("job ```", ["+a: \"````\"", "+b: 1"])));
+        var text = PlanMarkdown.Render(Plan(new TextDiff("job ```", ["+a: \"````\"", "+b: 1"])));
 
         Assert.Contains("\n`````diff\n# job ```\n+a: \"````\"\n+b: 1\n`````\n", text, StringComparison.Ordinal);
     }
@@ -151,7 +151,7 @@ public sealed class ConfigurationDiffTests
     [Fact]
     public void Long_diff_is_truncated_with_a_summary_of_the_omitted_content()
     {
-        var text = PlanText.Write(
+        var text = PlanText.Render(
             Plan(new TextDiff("job a", [.. Enumerable.Range(0, 200).Select(line => $"+{line}")]), new TextDiff("job b", ["+b"]))
         );
 

@@ -99,7 +99,7 @@ public sealed class PrometheusAgentTests
         (larger, _) = Walk(before, larger);
 
         Assert.Null(
-            PlanReview.FindRegression(reviewed, PrometheusForecast.ComputeForecast(after, await larger.SeenByAsync(after), Hashes))
+            PlanReview.DescribeRegressions(reviewed, PrometheusForecast.ComputeForecast(after, await larger.SeenByAsync(after), Hashes))
         );
     }
 

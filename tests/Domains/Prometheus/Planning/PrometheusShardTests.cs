@@ -103,7 +103,7 @@ public sealed class PrometheusShardTests
         var diff = Assert.Single(plan.Diffs);
         Assert.Equal("global", diff.Title);
         Assert.Contains("+  scrape_interval: 10s", diff.Lines);
-        Assert.Contains("```diff\n# global\n", PlanMarkdown.Write(plan), StringComparison.Ordinal);
+        Assert.Contains("```diff\n# global\n", PlanMarkdown.Render(plan), StringComparison.Ordinal);
     }
 
     private static int[] Reloads(IEnumerable<ServerStep> steps) => [.. steps.OfType<ServerStep.Reload>().Select(step => step.Shard)];

@@ -266,7 +266,7 @@ public sealed class TakeoverTests
             PrometheusServer.Container.FindAddress(pod)
         );
 
-        var server = AssumedServer.Infer(pod, replica, writtenAt: null, DateTimeOffset.UnixEpoch.AddHours(1));
+        var server = AssumedServer.Infer(pod, replica, filesWrittenAt: null, DateTimeOffset.UnixEpoch.AddHours(1));
 
         Assert.Null(replica.Address);
         Assert.False(PrometheusServer.Container.CanBeQueried(pod));

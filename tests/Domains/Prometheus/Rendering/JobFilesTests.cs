@@ -128,7 +128,7 @@ public sealed partial class JobFilesTests(ITestOutputHelper output)
         Assert.Contains(GetName(Many), files.GetJobs(0).SelectMany(ListJobs));
         Assert.All(files.GetJobs(0), jobs => Assert.Contains("modulus: 1\n", jobs.Text, StringComparison.Ordinal));
         Assert.Equal(live.Rendered.Files!.Jobs, files.GetJobs(1));
-        var written = Encoding.UTF8.GetString(PrometheusRendering.RenderJobs(desired, files, 1, 0).Data.Single().Value);
+        var written = Encoding.UTF8.GetString(PrometheusRendering.RenderJobSecret(desired, files, 1, 0).Data.Single().Value);
         Assert.Contains("modulus: 2\n", written, StringComparison.Ordinal);
         Assert.IsType<Decision<ServerStep>.Converged>(PrometheusPlanner.DecideNext(desired, PrometheusTestStates.Walk(desired, live).End));
     }
@@ -177,7 +177,7 @@ public sealed partial class JobFilesTests(ITestOutputHelper output)
         var jobs = Directory.CreateDirectory(Path.Combine(folder, "jobs")).FullName;
         for (var index = 0; index < files.Jobs.Length; index++)
         {
-            foreach (var (name, text) in PrometheusRendering.RenderJobs(desired, files, 0, index, "1a2b").Data)
+            foreach (var (name, text) in PrometheusRendering.RenderJobSecret(desired, files, 0, index, "1a2b").Data)
             {
                 // Remove the Kubernetes service discovery, because this test has no cluster.
                 await File.WriteAllTextAsync(

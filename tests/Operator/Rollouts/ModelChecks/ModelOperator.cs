@@ -76,7 +76,7 @@ internal sealed class ModelOperator(ImmutableArray<int> waves, int stopAfterFail
             revision => Read(world, revision).ToDictionary(entry => entry.Key, entry => entry.Value.Manifest),
             new((target, _) => Task.FromResult(CreateInput(world, target)), manifest => IsLive(world, manifest))
         );
-        return reviewer.ForecastRolloutAsync(proposal, usesLiveState: true, CancellationToken.None).GetAwaiter().GetResult().Lines;
+        return reviewer.ForecastRolloutAsync(proposal, canUseLiveState: true, CancellationToken.None).GetAwaiter().GetResult().Lines;
     }
 
     private RolloutInput CreateInput(ModelWorld world, RolloutTarget target)

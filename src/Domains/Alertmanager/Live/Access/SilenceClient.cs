@@ -47,7 +47,7 @@ internal sealed class SilenceClient(ServerClient client, TimeProvider time)
         {
             var request = JsonObject.Create(silence)!;
             request.Remove("id");
-            if (!await session.PostJsonAsync(Path, request.ToJsonString(), cancellationToken))
+            if (!await session.TryPostJsonAsync(Path, request.ToJsonString(), cancellationToken))
             {
                 rejectedSilences.Add(silence);
             }

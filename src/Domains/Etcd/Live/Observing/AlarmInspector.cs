@@ -53,7 +53,7 @@ internal sealed class AlarmInspector
             return live;
         }
 
-        if (await queries.HasHistoryAsync(live, cancellationToken))
+        if (await queries.HasCompactableHistoryAsync(live, cancellationToken))
         {
             return live with { HasHistory = true };
         }

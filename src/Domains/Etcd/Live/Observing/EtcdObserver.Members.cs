@@ -51,7 +51,7 @@ public sealed partial class EtcdObserver
         CancellationToken cancellationToken
     )
     {
-        var isPodMissing = history.Pods.IsPodMissing(member, options.Settle, time);
+        var isPodMissing = history.Pods.TrackWhetherPodIsMissing(member, options.Settle, time);
         if (!isPodMissing || member.StatefulSet is null)
         {
             return member;
@@ -84,7 +84,7 @@ public sealed partial class EtcdObserver
             return null;
         }
 
-        var isUnscheduledForLong = podHistory.IsUnscheduledForLong(member.Index, pod, time);
+        var isUnscheduledForLong = podHistory.TrackWhetherUnscheduledForLong(member.Index, pod, time);
         var isStarting = podHistory.TrackWhetherStillStarting(member.Index, pod, responds);
         var isStuckTerminating = podHistory.TrackWhetherStuckTerminating(member.Index, pod, time);
         return pod with

@@ -40,7 +40,7 @@ internal static class EtcdPod
     ];
 
     /// <summary>The etcd flags that reveal a member's TLS configuration.</summary>
-    public const string ListenClients = "--listen-client-urls";
+    public const string ListenClientUrlsFlag = "--listen-client-urls";
     public const string PeerTrust = "--peer-trusted-ca-file";
 
     private const int MaxMessageLength = 300;
@@ -120,7 +120,7 @@ internal static class EtcdPod
 
     public static TlsMode GetClientTlsMode(V1PodSpec? spec)
     {
-        var listenUrls = FindArgument(spec, ListenClients) ?? "";
+        var listenUrls = FindArgument(spec, ListenClientUrlsFlag) ?? "";
         if (!listenUrls.Contains("https:", StringComparison.Ordinal))
         {
             return TlsMode.Disabled;

@@ -295,7 +295,7 @@ internal sealed class ForeignMemberQueries(
     public static MembershipLive? FindAgreedMembership(MembershipLive? ownMembership, ImmutableArray<MembershipLive?> foreignLists)
     {
         MembershipLive[] lists = [.. foreignLists.Prepend(ownMembership).OfType<MembershipLive>()];
-        var distinctListCount = lists.DistinctBy(MemberListComparison.ComputeKey).Count();
+        var distinctListCount = lists.DistinctBy(MemberListComparison.ComputeComparisonKey).Count();
         return distinctListCount == 1 ? lists[0] : null;
     }
 

@@ -72,10 +72,10 @@ internal static class MemberListComparison
         return import with { Members = import.Members.RemoveAll(member => !listedIds.Contains(member.Id)) };
     }
 
-    public static string ComputeKey(MembershipLive list)
+    public static string ComputeComparisonKey(MembershipLive membership)
     {
-        var sortedMemberKeys = list.Entries.Select(FormatIdAndRole).Order(StringComparer.Ordinal);
-        return string.Create(CultureInfo.InvariantCulture, $"{list.ClusterId:x}: {string.Join(' ', sortedMemberKeys)}");
+        var sortedMemberKeys = membership.Entries.Select(FormatIdAndRole).Order(StringComparer.Ordinal);
+        return string.Create(CultureInfo.InvariantCulture, $"{membership.ClusterId:x}: {string.Join(' ', sortedMemberKeys)}");
     }
 
     private static string FormatIdAndRole(MemberEntry memberEntry)
@@ -89,5 +89,5 @@ internal static class MemberListComparison
     /// start.
     /// </summary>
     private static bool AreListsEqual(MembershipLive? first, MembershipLive? second) =>
-        first is not null && second is not null && ComputeKey(first) == ComputeKey(second);
+        first is not null && second is not null && ComputeComparisonKey(first) == ComputeComparisonKey(second);
 }

@@ -46,7 +46,7 @@ internal sealed class MemberQueries(EtcdEndpoints endpoints, EtcdNames names)
         QueryHealthyVoterAsync<AuthLive?>(live, async voter => await query(voter.Users), fallback: null);
 
     /// <inheritdoc cref="EtcdLive.HasHistory"/>
-    public Task<bool> HasHistoryAsync(EtcdLive live, CancellationToken cancellationToken) =>
+    public Task<bool> HasCompactableHistoryAsync(EtcdLive live, CancellationToken cancellationToken) =>
         QueryHealthyVoterAsync(live, voter => voter.HasHistoryAsync(cancellationToken), fallback: false);
 
     /// <inheritdoc cref="EtcdLive.LargestKeyPrefixes"/>

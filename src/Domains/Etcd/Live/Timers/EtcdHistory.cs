@@ -172,7 +172,7 @@ internal sealed class EtcdHistory
     private ForeignMemberLive ApplyGracePeriod(ForeignMemberLive member, TimeSpan grace, TimeProvider time)
     {
         ulong? unresponsiveMemberId = member.Endpoint is EndpointLive.Unreachable ? member.Id : null;
-        var unresponsiveFor = _foreignTimers.Measure(member.Id, unresponsiveMemberId, time);
+        var unresponsiveFor = _foreignTimers.ObserveAndGetDuration(member.Id, unresponsiveMemberId, time);
         if (unresponsiveFor is null)
         {
             return member;
@@ -194,7 +194,7 @@ internal sealed class EtcdHistory
 
     public bool TrackWhetherJoinIsDue(int failedJoinCount, Backoff retryBackoff, TimeProvider time)
     {
-        var sinceFailure = _failedJoinTimer.Measure(failedJoinCount, time);
+        var sinceFailure = _failedJoinTimer.ObserveAndGetDuration(failedJoinCount, time);
         var backoffAttempt = failedJoinCount - EtcdRecord.JoinsBeforePause + 1;
         return backoffAttempt > 0 && sinceFailure >= retryBackoff.GetDelay(backoffAttempt);
     }
@@ -204,7 +204,7 @@ internal sealed class EtcdHistory
     /// stable and all voters are healthy. Null if no member is being added or the timer is not running.
     /// </returns>
     public TimeSpan? MeasurePendingAddition(EtcdLive live, TimeProvider time) =>
-        _additionTimer.Measure(FindIndexOfPendingAddition(live), time);
+        _additionTimer.ObserveAndGetDuration(FindIndexOfPendingAddition(live), time);
 
     private static int? FindIndexOfPendingAddition(EtcdLive live)
     {

@@ -57,23 +57,24 @@ internal sealed class PodHistory
     public bool TrackWhetherStuckTerminating(int memberIndex, PodLive pod, TimeProvider time)
     {
         var terminatingPodUid = pod.TerminationTimeout is null ? null : pod.Uid;
-        var terminatingFor = _terminatingTimer.Measure(memberIndex, terminatingPodUid, time);
+        var terminatingFor = _terminatingTimer.ObserveAndGetDuration(memberIndex, terminatingPodUid, time);
         return terminatingFor > pod.TerminationTimeout;
     }
 
-    public bool IsUnscheduledForLong(int memberIndex, PodLive pod, TimeProvider time) =>
-        _unscheduledTimer.Measure(memberIndex, pod.Node is null ? pod.Uid : null, time) > WaitLimits.Provisioning;
+    public bool TrackWhetherUnscheduledForLong(int memberIndex, PodLive pod, TimeProvider time) =>
+        _unscheduledTimer.ObserveAndGetDuration(memberIndex, pod.Node is null ? pod.Uid : null, time) > WaitLimits.Provisioning;
 
     /// <summary>Returns whether a StatefulSet has been without a pod for longer than pod creation normally takes.</summary>
-    public bool IsPodMissing(MemberLive member, TimeSpan settle, TimeProvider time) =>
-        _missingTimer.Measure(member.Index, member is { StatefulSet.Terminating: false, Pod: null } ? true : null, time) >= settle;
+    public bool TrackWhetherPodIsMissing(MemberLive member, TimeSpan settle, TimeProvider time) =>
+        _missingTimer.ObserveAndGetDuration(member.Index, member is { StatefulSet.Terminating: false, Pod: null } ? true : null, time)
+        >= settle;
 
     public SnapshotLive? MarkIfStuck(string podName, SnapshotLive? pod, WaitLimits limits, TimeProvider time)
     {
         var isWaiting = pod is { WaitingReason: not null } or { Terminating: true };
         var isRunning = !isWaiting && pod is { State: SnapshotState.InProgress };
         var runningPod = isRunning ? pod : null;
-        var runningFor = _runningTimer.Measure(podName, runningPod?.Uid, time);
+        var runningFor = _runningTimer.ObserveAndGetDuration(podName, runningPod?.Uid, time);
         if (runningPod is not null && runningFor > limits.ToolPod)
         {
             return runningPod with
@@ -84,7 +85,7 @@ internal sealed class PodHistory
         }
 
         var waitingPod = isWaiting ? pod : null;
-        var waitingFor = _waitingTimer.Measure(podName, waitingPod?.Uid, time);
+        var waitingFor = _waitingTimer.ObserveAndGetDuration(podName, waitingPod?.Uid, time);
         if (waitingPod is null || waitingFor is null)
         {
             return pod;

@@ -10,7 +10,7 @@ internal sealed class SettleTimer
     /// <returns>The time until the cluster counts as stable, or null if the cluster is already stable.</returns>
     public TimeSpan? TrackTimeUntilSettled(EtcdLive live, TimeSpan settleTime, TimeProvider time)
     {
-        var unchangedFor = _stabilityTimer.Measure(ComputeFingerprint(live), time);
+        var unchangedFor = _stabilityTimer.ObserveAndGetDuration(ComputeFingerprint(live), time);
         var remainingTime = settleTime - unchangedFor;
         return remainingTime > TimeSpan.Zero ? remainingTime : null;
     }

@@ -105,7 +105,7 @@ internal static class WaitingRules
         var runningTarget = RunsPreviousManifest(context, member.Index)
             ? context.Desired.CreateTarget(context.Record.Waiting!.Previous, context.Live)
             : context.Accepted;
-        return context.Hashes.Desired(runningTarget, member.Index) != context.Hashes.Desired(desiredTarget, member.Index);
+        return context.Hashes.MemberSettings(runningTarget, member.Index) != context.Hashes.MemberSettings(desiredTarget, member.Index);
     }
 
     private static bool RunsPreviousManifest(EtcdPlanningContext context, int memberIndex)
@@ -121,7 +121,7 @@ internal static class WaitingRules
             { StatefulSet.Terminating: false } member => context.IsOutdated(member),
 
             // The member may have been updated before its StatefulSet was deleted. The pod's hash shows which manifest the pod runs.
-            { Pod.DesiredHash: { } podHash } => podHash != context.Hashes.Desired(context.Accepted, memberIndex),
+            { Pod.DesiredHash: { } podHash } => podHash != context.Hashes.MemberSettings(context.Accepted, memberIndex),
             _ => true,
         };
     }

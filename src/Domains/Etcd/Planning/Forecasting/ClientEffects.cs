@@ -21,7 +21,7 @@ internal static class ClientEffects
         ImmutableArray<PlannedStep> steps,
         ImmutableArray<EtcdStep> actions,
         EtcdSpec? previousSpec,
-        EtcdSpec desired
+        EtcdSpec desiredSpec
     )
     {
         if (previousSpec is null)
@@ -29,8 +29,8 @@ internal static class ClientEffects
             return steps;
         }
 
-        var annotatedSteps = steps.Zip(actions, (step, action) => AnnotateStep(step, action, previousSpec, desired)).ToArray();
-        if (annotatedSteps.Length > 0 && DescribeRefusedConnections(previousSpec.Tls, desired.Tls) is { Length: > 0 } impact)
+        var annotatedSteps = steps.Zip(actions, (step, action) => AnnotateStep(step, action, previousSpec, desiredSpec)).ToArray();
+        if (annotatedSteps.Length > 0 && DescribeRefusedConnections(previousSpec.Tls, desiredSpec.Tls) is { Length: > 0 } impact)
         {
             // Members are updated one at a time, so the affected clients can still reach some members until the last step.
             var lastMajorIndex = Array.FindLastIndex(annotatedSteps, step => !step.Minor);

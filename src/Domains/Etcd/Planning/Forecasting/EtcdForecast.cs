@@ -146,7 +146,7 @@ public static class EtcdForecast
             return null;
         }
 
-        var electedState = model.RegainQuorum(live, initialAuth);
+        var electedState = model.TryRegainQuorum(live, initialAuth);
         return electedState is null || IsRecoveryApproved(desired, live) ? null : electedState;
     }
 

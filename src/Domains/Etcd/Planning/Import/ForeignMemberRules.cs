@@ -123,7 +123,7 @@ internal static class ForeignMemberRules
     /// Removes the original members of the imported cluster once the operator has added the desired number of voters. Unhealthy members are
     /// removed first. The leader is removed last, after it has transferred leadership to one of the operator's members.
     /// </summary>
-    public static Decision<EtcdStep>? DecideNextRemoval(EtcdPlanningContext context)
+    public static Decision<EtcdStep>? DecideForeignMemberRemoval(EtcdPlanningContext context)
     {
         var import = context.Record.Import;
         if (import is null || context.ForeignVoters.IsEmpty || context.Size == 0)

@@ -149,7 +149,7 @@ internal static class AdditionRules
     /// </summary>
     private static bool UsesOutdatedManifest(EtcdPlanningContext context, MemberLive learner) =>
         context.IsOutdated(learner)
-        && learner.StatefulSet?.DesiredHash != context.Hashes.Desired(context.GetTarget(learner).OnCreation, learner.Index);
+        && learner.StatefulSet?.DesiredHash != context.Hashes.MemberSettings(context.GetTarget(learner).OnCreation, learner.Index);
 
     /// <summary>Returns true if the learner is no longer needed: the cluster has enough voters, and none needs a successor.</summary>
     private static bool IsLearnerSurplus(EtcdPlanningContext context) =>

@@ -59,7 +59,8 @@ internal static class ScalingRules
             return false;
         }
 
-        return changesVersion || context.Hashes.Desired(plannedTarget, newIndex) != context.Hashes.Desired(previousTarget, newIndex);
+        return changesVersion
+            || context.Hashes.MemberSettings(plannedTarget, newIndex) != context.Hashes.MemberSettings(previousTarget, newIndex);
     }
 
     /// <summary>After an interrupted rollout, the previous version can join only if a voter runs it and no voter was downgraded.</summary>

@@ -21,7 +21,7 @@ internal static class HistoryChoice
     {
         var groups = live
             .Members.Where(member => GetMemberList(live, member) is not null)
-            .GroupBy(member => MemberListComparison.ComputeKey(GetMemberList(live, member)!), StringComparer.Ordinal);
+            .GroupBy(member => MemberListComparison.ComputeComparisonKey(GetMemberList(live, member)!), StringComparer.Ordinal);
         return [.. groups.Select(keptMembers => CreateSide(live, [.. keptMembers])).OrderByDescending(side => side.KeptMembers.Length)];
     }
 

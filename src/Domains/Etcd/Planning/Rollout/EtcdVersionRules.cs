@@ -8,73 +8,75 @@ public static class EtcdVersionRules
 {
     /// <param name="runningVersions">The versions that the members report, which differ during a version change. Must not be empty.</param>
     /// <returns>A blocker, or null if the change is allowed.</returns>
-    public static Blocker? FindChangeBlocker(IReadOnlyCollection<EtcdVersion> runningVersions, EtcdVersion desired)
+    public static Blocker? FindChangeBlocker(IReadOnlyCollection<EtcdVersion> runningVersions, EtcdVersion desiredVersion)
     {
         // The etcd cluster version is the lowest minor version of any member. The cluster version determines which etcd versions can join
         // and which upgrades can be reverted.
         var lowestVersion = runningVersions.Min();
         var highestVersion = runningVersions.Max();
-        var release = EtcdReleases.Find(desired);
+        var release = EtcdReleases.Find(desiredVersion);
         if (release is null || EtcdReleases.Find(lowestVersion) is null)
         {
-            return CreateUnknownVersionBlocker(runningVersions, desired);
+            return CreateUnknownVersionBlocker(runningVersions, desiredVersion);
         }
 
         var isDowngrade =
-            desired.Major != lowestVersion.Major || desired.Minor < lowestVersion.Minor || desired.Minor < highestVersion.Minor - 1;
+            desiredVersion.Major != lowestVersion.Major
+            || desiredVersion.Minor < lowestVersion.Minor
+            || desiredVersion.Minor < highestVersion.Minor - 1;
         if (isDowngrade)
         {
-            return FindDowngradeBlocker(highestVersion, desired);
+            return FindDowngradeBlocker(highestVersion, desiredVersion);
         }
 
-        if (desired.Minor > lowestVersion.Minor + 1)
+        if (desiredVersion.Minor > lowestVersion.Minor + 1)
         {
-            return CreateSkippedMinorBlocker(lowestVersion, desired);
+            return CreateSkippedMinorBlocker(lowestVersion, desiredVersion);
         }
 
-        return FindPatchReleaseBlocker(runningVersions, desired, release);
+        return FindPatchReleaseBlocker(runningVersions, desiredVersion, release);
     }
 
     private static Blocker? FindPatchReleaseBlocker(
         IReadOnlyCollection<EtcdVersion> runningVersions,
-        EtcdVersion desired,
+        EtcdVersion desiredVersion,
         EtcdRelease release
     )
     {
-        if (EtcdReleases.FindWithdrawalReason(desired) is { } reason)
+        if (EtcdReleases.FindWithdrawalReason(desiredVersion) is { } reason)
         {
             return new(
                 EtcdBlockers.VersionWithdrawn,
-                $"cannot use etcd {desired}: {reason}",
-                $"Use a later {desired.Major}.{desired.Minor} patch release"
+                $"cannot use etcd {desiredVersion}: {reason}",
+                $"Use a later {desiredVersion.Major}.{desiredVersion.Minor} patch release"
             );
         }
 
         var lowestVersion = runningVersions.Min();
         var versionsBelowFloor = runningVersions.Where(version => version < release.Floor).ToArray();
-        if (desired.Minor == lowestVersion.Minor + 1 && versionsBelowFloor.Length > 0)
+        if (desiredVersion.Minor == lowestVersion.Minor + 1 && versionsBelowFloor.Length > 0)
         {
             return new(
                 EtcdBlockers.VersionFloor,
-                $"cannot upgrade from {versionsBelowFloor.Min()} to {desired.MinorRelease}: all members must first run "
+                $"cannot upgrade from {versionsBelowFloor.Min()} to {desiredVersion.MinorRelease}: all members must first run "
                     + $"{release.Floor} or later ({release.Source})",
-                $"Upgrade in this order, with one commit per version: {string.Join(" -> ", ListUpgradePath(lowestVersion, desired))}"
+                $"Upgrade in this order, with one commit per version: {string.Join(" -> ", ListUpgradePath(lowestVersion, desiredVersion))}"
             );
         }
 
         return null;
     }
 
-    public static Blocker? FindSnapshotBlocker(EtcdVersion snapshotVersion, EtcdVersion desired) =>
-        snapshotVersion.HasNewerMinorThan(desired)
+    public static Blocker? FindSnapshotBlocker(EtcdVersion snapshotVersion, EtcdVersion desiredVersion) =>
+        snapshotVersion.HasNewerMinorThan(desiredVersion)
             ? new(
                 EtcdBlockers.VersionDowngrade,
-                $"etcd {desired.MinorRelease} cannot use data from etcd {snapshotVersion.MinorRelease}. "
+                $"etcd {desiredVersion.MinorRelease} cannot use data from etcd {snapshotVersion.MinorRelease}. "
                     + "The cluster would either fail to start or be impossible to upgrade later",
                 $"Set spec.version to {snapshotVersion}, or use a snapshot that was taken before the upgrade to "
                     + $"{snapshotVersion.MinorRelease}"
             )
-            : FindChangeBlocker([snapshotVersion], desired);
+            : FindChangeBlocker([snapshotVersion], desiredVersion);
 
     public static bool RaisesClusterVersion(EtcdVersion from, EtcdVersion to) => to.HasNewerMinorThan(from);
 
@@ -166,13 +168,13 @@ public static class EtcdVersionRules
         return path.ToImmutable();
     }
 
-    private static Blocker CreateUnknownVersionBlocker(IReadOnlyCollection<EtcdVersion> runningVersions, EtcdVersion desired)
+    private static Blocker CreateUnknownVersionBlocker(IReadOnlyCollection<EtcdVersion> runningVersions, EtcdVersion desiredVersion)
     {
         var runningList = string.Join(", ", runningVersions.Distinct().Order());
         var supportedList = string.Join(", ", EtcdReleases.Known.Select(release => $"{release.Major}.{release.Minor}"));
         return new(
             EtcdBlockers.VersionUnknown,
-            $"unsupported version change from {runningList} to {desired}. The operator supports etcd {supportedList}",
+            $"unsupported version change from {runningList} to {desiredVersion}. The operator supports etcd {supportedList}",
             "Use a supported etcd version, or install an operator release that supports your version"
         );
     }
@@ -188,13 +190,13 @@ public static class EtcdVersionRules
                 + "All writes made after that snapshot will be lost"
         );
 
-    private static Blocker CreateSkippedMinorBlocker(EtcdVersion lowestVersion, EtcdVersion desired) =>
+    private static Blocker CreateSkippedMinorBlocker(EtcdVersion lowestVersion, EtcdVersion desiredVersion) =>
         new(
             EtcdBlockers.VersionJump,
-            $"cannot upgrade from {lowestVersion} to {desired}, "
-                + $"because this skips {JoinSkippedMinors(lowestVersion, desired)}. "
+            $"cannot upgrade from {lowestVersion} to {desiredVersion}, "
+                + $"because this skips {JoinSkippedMinors(lowestVersion, desiredVersion)}. "
                 + "etcd can only be upgraded one minor version at a time",
-            $"Upgrade in this order, with one commit per version: {string.Join(" -> ", ListUpgradePath(lowestVersion, desired))}"
+            $"Upgrade in this order, with one commit per version: {string.Join(" -> ", ListUpgradePath(lowestVersion, desiredVersion))}"
         );
 
     private static string JoinSkippedMinors(EtcdVersion lowestVersion, EtcdVersion highestVersion) =>

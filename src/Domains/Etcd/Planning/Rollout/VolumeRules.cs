@@ -130,15 +130,19 @@ internal static class VolumeRules
                 + "replaces the members. The operator retries the expansion automatically at increasing intervals"
         );
 
-    public static Refused? DecideStorageChangeRefusal(EtcdPlanningContext context, MemberStorage previous, MemberStorage desired)
+    public static Refused? DecideStorageChangeRefusal(
+        EtcdPlanningContext context,
+        MemberStorage previousStorage,
+        MemberStorage desiredStorage
+    )
     {
-        if (previous == desired)
+        if (previousStorage == desiredStorage)
         {
             return null;
         }
 
-        var change = $"from {DescribeStorage(previous)} to {DescribeStorage(desired)}";
-        if (desired is not MemberStorage.Persistent { Size: var size })
+        var change = $"from {DescribeStorage(previousStorage)} to {DescribeStorage(desiredStorage)}";
+        if (desiredStorage is not MemberStorage.Persistent { Size: var size })
         {
             return AreAllEphemeral(context)
                 ? null

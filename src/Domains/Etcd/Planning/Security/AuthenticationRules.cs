@@ -143,9 +143,9 @@ internal static class AuthenticationRules
     /// Rejects a manifest that would lock out applications that use the shared client certificate. The etcd user for that certificate must
     /// keep at least one permission until the applications have their own certificates.
     /// </summary>
-    public static Refused? DecideLockoutRefusal(EtcdPlanningContext context, EtcdSpec previousSpec, EtcdSpec desired)
+    public static Refused? DecideLockoutRefusal(EtcdPlanningContext context, EtcdSpec previousSpec, EtcdSpec desiredSpec)
     {
-        var auth = desired.Auth;
+        var auth = desiredSpec.Auth;
         if (context.Record.ClusterId is null || previousSpec.Auth is not null || auth is null)
         {
             return null;

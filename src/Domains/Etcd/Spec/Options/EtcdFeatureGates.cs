@@ -93,7 +93,7 @@ internal static class EtcdFeatureGates
     /// Returns true if the <c>feature-gates</c> value enables the gate, false if the value disables the gate, and null if the value omits
     /// the gate.
     /// </summary>
-    public static bool? IsEnabled(string flagValue, string gateName)
+    public static bool? FindGateState(string flagValue, string gateName)
     {
         var lastSetting = ParseGates(flagValue).LastOrDefault(setting => setting.Name == gateName);
         return lastSetting is null ? null : EtcdFlagValueValidator.IsTrue(lastSetting.Value ?? "");

@@ -97,7 +97,7 @@ internal static class EtcdFlagConflicts
     }
 
     private static bool? FindGateState(IReadOnlyDictionary<string, string> flags, string gate) =>
-        flags.TryGetValue(EtcdFeatureGates.Flag, out var gates) ? EtcdFeatureGates.IsEnabled(gates, gate) : null;
+        flags.TryGetValue(EtcdFeatureGates.Flag, out var gates) ? EtcdFeatureGates.FindGateState(gates, gate) : null;
 
     private static bool IsFlagEnabled(IReadOnlyDictionary<string, string> flags, string name, EtcdVersion version) =>
         EtcdFlags.Supports(version, name) && flags.TryGetValue(name, out var value) && EtcdFlagValueValidator.IsTrue(value);

@@ -62,7 +62,7 @@ internal sealed class RefusalRecorder(EtcdDesired desired, EtcdLive live, Refusa
                 return true;
             case EtcdStep.OrphanStatefulSet orphan:
                 // The member keeps its StatefulSet, and the planner proceeds with other steps until the recreation is retried.
-                var desiredHash = EtcdHashes.Rendered.Desired(desired.GetEffectiveTarget(live), orphan.Index);
+                var desiredHash = EtcdHashes.Rendered.MemberSettings(desired.GetEffectiveTarget(live), orphan.Index);
                 refusals?.RecordRefusedRecreation(orphan.Uid, new(desiredHash, blocker));
                 return true;
             case EtcdStep.TakeSnapshot snapshot

@@ -30,6 +30,6 @@ public abstract partial record EtcdStep
             return Done;
         }
 
-        internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model) => EtcdModel.WithVoterLabel(live, Index, voter: true);
+        internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model) => EtcdModel.WithVoterLabel(live, Index, isVoter: true);
     }
 }

@@ -27,6 +27,6 @@ public abstract partial record EtcdStep
             return Done;
         }
 
-        internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model) => EtcdModel.WithVoterLabel(live, Index, voter: false);
+        internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model) => EtcdModel.WithVoterLabel(live, Index, isVoter: false);
     }
 }

@@ -65,7 +65,7 @@ public sealed partial record EtcdModel
     /// starting, or if a membership change makes the list uncertain.
     /// </summary>
     /// <param name="appliedAuth">The users and roles that the operator had applied before the members stopped.</param>
-    internal EtcdLive? RegainQuorum(EtcdLive live, EtcdAuth? appliedAuth)
+    internal EtcdLive? TryRegainQuorum(EtcdLive live, EtcdAuth? appliedAuth)
     {
         var hasQuorum = live.Membership is not null;
         if (hasQuorum || live.Record is not { } record)

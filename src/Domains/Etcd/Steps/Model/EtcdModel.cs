@@ -25,21 +25,21 @@ public sealed partial record EtcdModel(EtcdDesired Desired, EtcdHashes Hashes)
 
     internal MemberTarget GetTarget(EtcdLive live, int memberIndex) => new(GetAccepted(live), live, memberIndex, Hashes);
 
-    internal StatefulSetLive CreateStatefulSet(EtcdLive live, int memberIndex, bool voter) =>
-        CreateStatefulSet(GetTarget(live, memberIndex).OnCreation, memberIndex, voter);
+    internal StatefulSetLive CreateStatefulSet(EtcdLive live, int memberIndex, bool isVoter) =>
+        CreateStatefulSet(GetTarget(live, memberIndex).OnCreation, memberIndex, isVoter);
 
-    internal StatefulSetLive CreateStatefulSet(EtcdTarget desired, int memberIndex, bool voter) =>
-        new($"set-{memberIndex}", Hashes.StatefulSet(desired, memberIndex), voter, Terminating: false)
+    internal StatefulSetLive CreateStatefulSet(EtcdTarget target, int memberIndex, bool isVoter) =>
+        new($"set-{memberIndex}", Hashes.StatefulSet(target, memberIndex), isVoter, Terminating: false)
         {
-            DesiredHash = Hashes.Desired(desired, memberIndex),
-            ClaimSize = (desired.Spec.Storage as MemberStorage.Persistent)?.Size,
-            StorageClass = (desired.Spec.Storage as MemberStorage.Persistent)?.StorageClassName,
-            Image = desired.Spec.Image,
-            HasPeerCertificates = desired.Transport.HasPeerCertificates,
-            ClientTlsMode = desired.Transport.Clients,
-            TrustedKeys = desired.Transport.TrustedKeys,
-            TrustDigest = desired.Transport.TrustDigest,
-            TrustBundle = desired.Transport.TrustBundle,
+            DesiredHash = Hashes.MemberSettings(target, memberIndex),
+            ClaimSize = (target.Spec.Storage as MemberStorage.Persistent)?.Size,
+            StorageClass = (target.Spec.Storage as MemberStorage.Persistent)?.StorageClassName,
+            Image = target.Spec.Image,
+            HasPeerCertificates = target.Transport.HasPeerCertificates,
+            ClientTlsMode = target.Transport.Clients,
+            TrustedKeys = target.Transport.TrustedKeys,
+            TrustDigest = target.Transport.TrustDigest,
+            TrustBundle = target.Transport.TrustBundle,
         };
 
     internal BootLive CreateSealedBoot(EtcdLive live, int memberIndex) =>
@@ -71,7 +71,7 @@ public sealed partial record EtcdModel(EtcdDesired Desired, EtcdHashes Hashes)
                 member with
                 {
                     Boot = new BootLive(IsSealed: false, initialCluster),
-                    StatefulSet = member.StatefulSet ?? CreateStatefulSet(live, memberIndex, voter: false),
+                    StatefulSet = member.StatefulSet ?? CreateStatefulSet(live, memberIndex, isVoter: false),
                 }
         );
 
@@ -89,15 +89,15 @@ public sealed partial record EtcdModel(EtcdDesired Desired, EtcdHashes Hashes)
         };
     }
 
-    internal static EtcdLive WithVoterLabel(EtcdLive live, int memberIndex, bool voter) =>
+    internal static EtcdLive WithVoterLabel(EtcdLive live, int memberIndex, bool isVoter) =>
         ChangeMember(
             live,
             memberIndex,
             member =>
                 member with
                 {
-                    StatefulSet = member.StatefulSet is { } set ? set with { HasVoterRole = voter } : null,
-                    Pod = member.Pod is { } pod ? pod with { HasVoterRole = voter } : null,
+                    StatefulSet = member.StatefulSet is { } set ? set with { HasVoterRole = isVoter } : null,
+                    Pod = member.Pod is { } pod ? pod with { HasVoterRole = isVoter } : null,
                 }
         );
 

@@ -60,7 +60,7 @@ public abstract partial record EtcdStep
             {
                 DatabaseBytes = estimatedBytes,
             };
-            await ToolPodWriter.ApplyAsync(
+            await ToolPodWriter.ApplyOrRetryWithoutScratchSpaceAsync(
                 objects,
                 podContext,
                 context => EtcdRendering.RenderRestorePod(desired, Index, Incarnation, From, operatorImage, context),

@@ -55,7 +55,7 @@ public abstract partial record EtcdStep
             SnapshotVerifierSettings? verifier = operatorImage is null
                 ? null
                 : new(operatorImage, ServedBy ?? Image, execution.Incarnation) { IsTrial = ServedBy is not null };
-            await ToolPodWriter.ApplyAsync(
+            await ToolPodWriter.ApplyOrRetryWithoutScratchSpaceAsync(
                 objects,
                 ToolPodContext.Read(execution.Live, objects.Kinds.Pods.Cache),
                 context => EtcdRendering.RenderSnapshotPod(desired, File, Location, Index, Version, Image, servesTls, verifier, context),

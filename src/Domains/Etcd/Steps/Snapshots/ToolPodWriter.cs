@@ -10,7 +10,7 @@ internal static class ToolPodWriter
     /// Creates the pod, and retries without scratch space if Kubernetes rejects the pod. A LimitRange, a ResourceQuota or GKE Autopilot can
     /// forbid the requested space, although the snapshot would fit.
     /// </summary>
-    public static async Task ApplyAsync(
+    public static async Task ApplyOrRetryWithoutScratchSpaceAsync(
         OwnedObjects objects,
         ToolPodContext context,
         Func<ToolPodContext, V1Pod> render,

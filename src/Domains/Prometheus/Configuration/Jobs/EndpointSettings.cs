@@ -13,12 +13,17 @@ internal static class EndpointSettings
         job.CopyAsLowercase("scheme", endpoint["scheme"]);
     }
 
-    public static void AddLimitsAndProtocols(ConfigMapping job, RenderingContext context, SpecNode monitor, SpecNode scrapeClass)
+    public static void AddLimitsHistogramsAndProtocols(
+        ConfigMapping job,
+        RenderingContext context,
+        SpecNode monitorSpec,
+        SpecNode scrapeClass
+    )
     {
-        job.AddLimits(context, monitor);
-        job.AddNativeHistograms(context, monitor);
-        job.AddProtocols(context, monitor, scrapeClass);
-        job.AddBodySizeLimit(context, monitor["bodySizeLimit"]);
+        job.AddLimits(context, monitorSpec);
+        job.AddNativeHistograms(context, monitorSpec);
+        job.AddProtocols(context, monitorSpec, scrapeClass);
+        job.AddBodySizeLimit(context, monitorSpec["bodySizeLimit"]);
     }
 
     public static IEnumerable<ConfigNode> RenderPortFilter(SpecNode port)

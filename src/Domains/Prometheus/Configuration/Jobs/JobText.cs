@@ -44,7 +44,7 @@ internal sealed class JobText
 
     /// <summary>Returns the configuration text for the first shard, with the given jobs appended.</summary>
     /// <param name="baseConfig">The configuration without its jobs.</param>
-    public static string RenderConfiguration(ConfigMapping baseConfig, IEnumerable<ConfigNode> jobs, SpecNode spec)
+    public static string RenderFirstShardConfiguration(ConfigMapping baseConfig, IEnumerable<ConfigNode> jobs, SpecNode spec)
     {
         var configurationYaml = new StringBuilder(ShardConfiguration.RenderText(baseConfig, shard: 0, spec))
             .Append(SectionKey)
@@ -57,7 +57,7 @@ internal sealed class JobText
         return configurationYaml.ToString();
     }
 
-    /// <summary>Identifies the result of <see cref="RenderConfiguration"/> without building the full text.</summary>
+    /// <summary>Identifies the result of <see cref="RenderFirstShardConfiguration"/> without building the full text.</summary>
     public static IEnumerable<string> GetCacheKey(ConfigMapping baseConfig, IEnumerable<ConfigNode> jobs, SpecNode spec) =>
         ListDigests(jobs, spec).Prepend(ShardConfiguration.RenderText(baseConfig, shard: 0, spec));
 

@@ -47,11 +47,11 @@ internal static class KubernetesDiscovery
         this ConfigMapping discovery,
         RenderingContext context,
         VersionGate gate,
-        SpecNode monitor,
+        SpecNode monitorSpec,
         SpecNode scrapeClass
     )
     {
-        var attachMetadata = monitor["attachMetadata"].Exists ? monitor["attachMetadata"] : scrapeClass["attachMetadata"];
+        var attachMetadata = monitorSpec["attachMetadata"].Exists ? monitorSpec["attachMetadata"] : scrapeClass["attachMetadata"];
         var needsZone = context.Zones is not null && !context.Input.Options.PodsHaveZones;
         var needsMetadata = attachMetadata.Exists || needsZone;
         if (needsMetadata && context.IsSupportedOrWarn(gate))
@@ -64,9 +64,9 @@ internal static class KubernetesDiscovery
     /// <summary>
     /// Adds selectors that the API server evaluates. Server-side filtering reduces the number of objects that Prometheus watches.
     /// </summary>
-    public static void AddSelectors(this ConfigMapping discovery, RenderingContext context, SpecNode monitor, params string[] roles)
+    public static void AddSelectors(this ConfigMapping discovery, RenderingContext context, SpecNode monitorSpec, params string[] roles)
     {
-        var labelQuery = ObjectSelection.IsServerSide(monitor) ? ObjectSelection.ToQuery(monitor["selector"]) : null;
+        var labelQuery = ObjectSelection.IsServerSide(monitorSpec) ? ObjectSelection.ToQuery(monitorSpec["selector"]) : null;
         if (labelQuery is not null || context.Input.RunsOnEachNode)
         {
             var selectors = roles.Select(role => RenderSelector(context, role, labelQuery));

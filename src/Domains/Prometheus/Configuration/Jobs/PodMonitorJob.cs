@@ -32,7 +32,7 @@ internal static class PodMonitorJob
         job.AddProxy(context, namespaceName, endpoint);
         job.AddJobAuthorization(context, namespaceName, endpoint["authorization"], scrapeClass);
         job.Add("relabel_configs", RenderRelabelings(context, monitor, endpoint, scrapeClass));
-        EndpointSettings.AddLimitsAndProtocols(job, context, spec, scrapeClass);
+        EndpointSettings.AddLimitsHistogramsAndProtocols(job, context, spec, scrapeClass);
         job.AddMetricRelabeling(context, monitor, MonitorKind.PodMonitor, endpoint["metricRelabelings"], scrapeClass);
         return job;
     }

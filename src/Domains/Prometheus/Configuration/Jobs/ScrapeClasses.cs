@@ -4,10 +4,10 @@ namespace GitOpsOperator.Domains.Prometheus.Configuration;
 
 internal static class ScrapeClasses
 {
-    public static SpecNode FindForMonitor(RenderingContext context, SpecNode monitor)
+    public static SpecNode FindForMonitor(RenderingContext context, SpecNode monitorSpec)
     {
         var classes = context.Spec["scrapeClasses"].Items.ToArray();
-        var className = monitor["scrapeClass"].Text;
+        var className = monitorSpec["scrapeClass"].Text;
         // If two classes have the same name, the last one takes precedence, as in prometheus-operator.
         var namedClass = className is null ? default : classes.LastOrDefault(candidate => candidate["name"].Text == className);
         return namedClass.Exists ? namedClass : classes.FirstOrDefault(IsDefaultClass);

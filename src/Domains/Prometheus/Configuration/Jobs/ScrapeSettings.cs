@@ -49,11 +49,11 @@ internal static class ScrapeSettings
     }
 
     /// <summary>Adds the limits of a job, capped at the enforced limits in the Prometheus spec.</summary>
-    public static void AddLimits(this ConfigMapping job, RenderingContext context, SpecNode monitor)
+    public static void AddLimits(this ConfigMapping job, RenderingContext context, SpecNode monitorSpec)
     {
         foreach (var (field, enforcedField, gate) in Limits)
         {
-            var configuredLimit = monitor[field].WholeNumber;
+            var configuredLimit = monitorSpec[field].WholeNumber;
             var enforcedLimit = context.Spec[enforcedField].WholeNumber ?? 0;
             var jobLimit = ComputeJobLimit(configuredLimit, enforcedLimit, context.Version);
             if (jobLimit is not null && context.IsSupportedOrWarn(gate))
@@ -80,12 +80,12 @@ internal static class ScrapeSettings
         return Math.Min(configuredLimit.Value, enforcedLimit);
     }
 
-    public static void AddNativeHistograms(this ConfigMapping job, RenderingContext context, SpecNode monitor)
+    public static void AddNativeHistograms(this ConfigMapping job, RenderingContext context, SpecNode monitorSpec)
     {
-        job.Copy(context, VersionGates.Histograms.ScrapeNative, monitor["scrapeNativeHistograms"]);
-        job.Copy(context, VersionGates.Histograms.BucketLimit, monitor["nativeHistogramBucketLimit"]);
+        job.Copy(context, VersionGates.Histograms.ScrapeNative, monitorSpec["scrapeNativeHistograms"]);
+        job.Copy(context, VersionGates.Histograms.BucketLimit, monitorSpec["nativeHistogramBucketLimit"]);
         if (
-            monitor["nativeHistogramMinBucketFactor"].Quantity is { } factor
+            monitorSpec["nativeHistogramMinBucketFactor"].Quantity is { } factor
             && context.IsSupportedOrWarn(VersionGates.Histograms.MinBucketFactor)
         )
         {
@@ -93,14 +93,14 @@ internal static class ScrapeSettings
         }
 
         var classicGate = context.Version.Major >= 3 ? VersionGates.Histograms.AlwaysScrapeClassic : VersionGates.Histograms.ScrapeClassic;
-        job.Copy(context, classicGate, monitor["scrapeClassicHistograms"]);
-        job.Copy(context, VersionGates.Histograms.ConvertClassic, monitor["convertClassicHistogramsToNHCB"]);
+        job.Copy(context, classicGate, monitorSpec["scrapeClassicHistograms"]);
+        job.Copy(context, VersionGates.Histograms.ConvertClassic, monitorSpec["convertClassicHistogramsToNHCB"]);
     }
 
-    public static void AddProtocols(this ConfigMapping job, RenderingContext context, SpecNode monitor, SpecNode scrapeClass)
+    public static void AddProtocols(this ConfigMapping job, RenderingContext context, SpecNode monitorSpec, SpecNode scrapeClass)
     {
-        job.AddScrapeProtocols(context, monitor["scrapeProtocols"]);
-        var monitorFallback = monitor["fallbackScrapeProtocol"];
+        job.AddScrapeProtocols(context, monitorSpec["scrapeProtocols"]);
+        var monitorFallback = monitorSpec["fallbackScrapeProtocol"];
         var fallbackProtocol = monitorFallback.Exists ? monitorFallback : scrapeClass["fallbackScrapeProtocol"];
         job.Copy(context, VersionGates.FallbackScrapeProtocol, fallbackProtocol);
     }

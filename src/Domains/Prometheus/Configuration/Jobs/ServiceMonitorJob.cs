@@ -34,7 +34,7 @@ internal static class ServiceMonitorJob
         job.AddBasicAuth(context, namespaceName, endpoint["basicAuth"]);
         job.AddJobAuthorization(context, namespaceName, endpoint["authorization"], scrapeClass);
         job.Add("relabel_configs", RenderRelabelings(context, monitor, endpoint, role, scrapeClass));
-        EndpointSettings.AddLimitsAndProtocols(job, context, spec, scrapeClass);
+        EndpointSettings.AddLimitsHistogramsAndProtocols(job, context, spec, scrapeClass);
         job.AddMetricRelabeling(context, monitor, MonitorKind.ServiceMonitor, endpoint["metricRelabelings"], scrapeClass);
         return job;
     }

@@ -57,9 +57,9 @@ public static class RuleFile
             Relabeling.FindEnforcedLabel(input.Spec, rule.Key.Namespace, rule.Key.Name, MonitorKind.PrometheusRule)
         );
 
-    public static string EnforceNamespace(string ruleFileText, ClusterKey rule, RenderingInput input)
+    public static string EnforceNamespace(string ruleFileText, ClusterKey ruleKey, RenderingInput input)
     {
-        var namespaceLabel = Relabeling.FindEnforcedLabel(input.Spec, rule.Namespace, rule.Name, MonitorKind.PrometheusRule);
+        var namespaceLabel = Relabeling.FindEnforcedLabel(input.Spec, ruleKey.Namespace, ruleKey.Name, MonitorKind.PrometheusRule);
         if (namespaceLabel is null)
         {
             return ruleFileText;
@@ -69,7 +69,7 @@ public static class RuleFile
         {
             var scopedGroups = groups
                 .OfType<ConfigMapping>()
-                .Select(group => RestrictGroupToNamespace(group, namespaceLabel, rule.Namespace));
+                .Select(group => RestrictGroupToNamespace(group, namespaceLabel, ruleKey.Namespace));
             return ConfigWriter.Write(root.With("groups", new ConfigSequence(scopedGroups)));
         }
 

@@ -24,10 +24,10 @@ internal sealed class PrometheusLedger(ClusterKey prometheus, PrometheusFiles? c
 
     public static bool IsRule(Candidate resource) => resource.Kind == MonitoringKind.PrometheusRule.Name;
 
-    public void SelectResources(PrometheusManifest manifest, ISelectableObjects? cluster)
+    public void SelectResources(PrometheusManifest manifest, ISelectableObjects? clusterObjects)
     {
         var requestsClusterObjects = manifest.SelectsFromCluster == true;
-        if (requestsClusterObjects && cluster is { WatchesObjects: false })
+        if (requestsClusterObjects && clusterObjects is { WatchesObjects: false })
         {
             AddWarnings([
                 $"{PrometheusManifest.ObjectsFromAnnotation} requests monitors and rules from the Kubernetes cluster, but the "
@@ -40,12 +40,12 @@ internal sealed class PrometheusLedger(ClusterKey prometheus, PrometheusFiles? c
             kind => kind,
             kind => MonitorSelection.CreateSelector(manifest.Prometheus, kind)
         );
-        var sources = new CandidateSources(manifest, cluster)
+        var sources = new CandidateSources(manifest, clusterObjects)
         {
             GitManifests = manifest.Objects,
             InvalidKeys = manifest.BrokenObjects,
             Unread = manifest.Unread,
-            ListLoadedResources = () => MapLoadedResourcesToPaths(manifest),
+            GetLoadedPathsByKey = () => MapLoadedResourcesToPaths(manifest),
             FindKind = key => kindByDomain.GetValueOrDefault(key.Domain),
             IncludesCluster = manifest.SelectsFromCluster ?? true,
         };

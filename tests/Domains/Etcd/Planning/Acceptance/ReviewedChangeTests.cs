@@ -150,8 +150,8 @@ public sealed class ReviewedChangeTests
         var plan = EtcdForecast.ComputePlan(EtcdTestStates.Desired(1, version: "3.5.30"), EtcdTestStates.Running(1), EtcdTestStates.Hashes);
         var reviewed = PlanReview.Summarize(plan, "pull request 7");
 
-        Assert.Equal("clients would have an outage", PlanReview.FindRegression(reviewed with { HasOutage = false }, plan));
-        Assert.Null(PlanReview.FindRegression(reviewed with { HasOutage = null }, plan));
+        Assert.Equal("clients would have an outage", PlanReview.DescribeRegressions(reviewed with { HasOutage = false }, plan));
+        Assert.Null(PlanReview.DescribeRegressions(reviewed with { HasOutage = null }, plan));
     }
 
     [Fact]

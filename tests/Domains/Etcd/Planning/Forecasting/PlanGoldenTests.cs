@@ -103,11 +103,11 @@ public sealed class PlanGoldenTests
             plan = new FaultChecks(new FakeTimeProvider()).AddFaultAnalysis(desired, live, plan, EtcdTestStates.Hashes);
         }
 
-        Golden.Matches($"{name}.txt", PlanText.Write(plan, verbose: true));
+        Golden.Matches($"{name}.txt", PlanText.Render(plan, verbose: true));
         if (name == "replace-wiped")
         {
-            Golden.Matches($"{name}.md", PlanMarkdown.Write(plan));
-            Golden.Matches($"{name}.json", PlanJson.Write(plan));
+            Golden.Matches($"{name}.md", PlanMarkdown.Render(plan));
+            Golden.Matches($"{name}.json", PlanJson.Render(plan));
         }
     }
 
@@ -117,7 +117,7 @@ public sealed class PlanGoldenTests
         var desired = EtcdTestStates.Desired(3);
         var hostile = desired with { Source = desired.Source with { Path = "etcd/@root`|<!-- x.yaml" } };
 
-        var comment = PlanMarkdown.Write(EtcdForecast.ComputePlan(hostile, EtcdTestStates.Running(3), EtcdTestStates.Hashes));
+        var comment = PlanMarkdown.Render(EtcdForecast.ComputePlan(hostile, EtcdTestStates.Running(3), EtcdTestStates.Hashes));
 
         Assert.DoesNotContain("@root", comment, StringComparison.Ordinal);
         Assert.DoesNotContain("<!--", comment, StringComparison.Ordinal);

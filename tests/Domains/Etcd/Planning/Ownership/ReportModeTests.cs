@@ -114,7 +114,7 @@ public sealed class ReportModeTests
     [Fact]
     public void Switch_to_report_mode_still_routes_clients_to_a_new_voter()
     {
-        var promoted = EtcdModel.WithVoterLabel(EtcdTestStates.Running(3), 2, voter: false);
+        var promoted = EtcdModel.WithVoterLabel(EtcdTestStates.Running(3), 2, isVoter: false);
         var reporting = With(EtcdTestStates.Desired(3), spec => spec);
 
         var end = EtcdTestStates.Until(reporting, promoted, _ => false);

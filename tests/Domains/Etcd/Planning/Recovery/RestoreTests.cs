@@ -515,7 +515,10 @@ public sealed partial class RestoreTests
             EtcdForecast.ComputePlan(approved, lost, EtcdTestStates.Hashes).Steps.Length,
             EtcdForecast.ComputePlan(approved, justSeen with { IsSettled = false }, EtcdTestStates.Hashes).Steps.Length
         );
-        Assert.Equal(areRestarting, new EtcdModel(approved, EtcdTestStates.Hashes).RegainQuorum(justSeen, appliedAuth: null) is not null);
+        Assert.Equal(
+            areRestarting,
+            new EtcdModel(approved, EtcdTestStates.Hashes).TryRegainQuorum(justSeen, appliedAuth: null) is not null
+        );
 
         MemberLive Crashing(MemberLive member) =>
             member.AsUnresponsive() with

@@ -29,7 +29,7 @@ public sealed class InterruptedRestartTests
             member =>
                 member with
                 {
-                    Pod = member.Pod! with { SpecHash = hashes.StatefulSet(former, 1), DesiredHash = hashes.Desired(former, 1) },
+                    Pod = member.Pod! with { SpecHash = hashes.StatefulSet(former, 1), DesiredHash = hashes.MemberSettings(former, 1) },
                     Endpoint = isCutOff
                         ? new EndpointLive.Reachable(MemberHealth.GetStatus(member)! with { LeaderId = 0, ServesLinearizableReads = false })
                         : member.Endpoint,

@@ -142,7 +142,7 @@ public sealed class MaintenanceWindowTests
     {
         var desired = EtcdTestStates.Desired(3, version: "3.5.34");
         var accepted = EtcdTestStates.Accepting(desired, EtcdTestStates.Running(3));
-        var updated = new EtcdModel(desired, EtcdTestStates.Hashes).CreateStatefulSet(desired.ToTarget(), 1, voter: true);
+        var updated = new EtcdModel(desired, EtcdTestStates.Hashes).CreateStatefulSet(desired.ToTarget(), 1, isVoter: true);
 
         var stopped = accepted.With(
             1,

@@ -4,9 +4,9 @@ namespace GitOpsOperator.Specs.Reading;
 /// Detects unbalanced parentheses and brackets in a regular expression. Such an expression is invalid in RE2 and other dialects. All other
 /// syntax is validated by the program that uses the expression, such as Prometheus.
 /// </summary>
-public static class UnclosedGroup
+public static class RegexSyntax
 {
-    public static bool ExistsIn(string regex)
+    public static bool HasUnbalancedBrackets(string regex)
     {
         var openGroupCount = 0;
         var isInCharacterClass = false;
