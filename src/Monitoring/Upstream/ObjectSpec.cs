@@ -42,7 +42,9 @@ public sealed record ObjectSpec(ClusterManifest? Manifest, ImmutableArray<Findin
         return new(manifestWithSpec, [.. findings]);
     }
 
-    /// <summary>Works like <see cref="ReadIgnoringPaused"/>, and also warns if prometheus-operator would reconcile the object too.</summary>
+    /// <summary>
+    /// Works like <see cref="ReadIgnoringPaused"/>, and also warns if prometheus-operator would reconcile the object too.
+    /// </summary>
     public static ObjectSpec ReadFollowed(ManifestKind kind, ClusterManifest manifest, string? specJson)
     {
         var spec = ReadIgnoringPaused(kind, manifest, specJson);

@@ -4,7 +4,9 @@ namespace GitOpsOperator.Reconcile.Modules;
 /// Tracks requests to restart pods. Users make these requests in a manifest or send them directly to the running operator. A request
 /// applies only to pods that are older than the request. Each pod therefore restarts once, even if the request is never removed.
 /// </summary>
-/// <param name="readRequests">Returns the direct requests in the format of <see cref="AddAndDropExpired"/>, or null if there are no requests.</param>
+/// <param name="readRequests">
+/// Returns the direct requests in the format of <see cref="AddAndDropExpired"/>, or null if there are no requests.
+/// </param>
 public sealed class RestartRequests(Func<string?> readRequests, TimeProvider time)
 {
     /// <summary>A request can wait for a rare maintenance window, so only a much later request removes it.</summary>

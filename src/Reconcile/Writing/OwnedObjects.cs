@@ -10,8 +10,8 @@ namespace GitOpsOperator.Reconcile.Writing;
 
 /// <summary>
 /// Writes objects to Kubernetes. Each method reads the object first and changes the object only if this operator owns it. The only
-/// exception is a StatefulSet or DaemonSet that another operator no longer manages (see <see cref="AdoptPodsAndDeleteWorkloadAsync{T}"/>). After a write,
-/// the method waits for the watch cache to catch up, so that the next observation includes the result.
+/// exception is a StatefulSet or DaemonSet that another operator no longer manages (see <see cref="AdoptPodsAndDeleteWorkloadAsync{T}"/>).
+/// After a write, the method waits for the watch cache to catch up, so that the next observation includes the result.
 /// </summary>
 public sealed partial class OwnedObjects(IKubernetes client, KubernetesView view, ILeadership leadership, TimeProvider time)
 {

@@ -109,7 +109,8 @@ public sealed class YamlDocument
 
         ReportError(
             ToLocation(errorPosition),
-            $"invalid YAML: {DisplayText.EscapeAndShorten(exception.Message.TrimEnd('.'), maxLength: 200)}. The rest of this {Noun} was not read",
+            $"invalid YAML: {DisplayText.EscapeAndShorten(exception.Message.TrimEnd('.'), maxLength: 200)}. "
+                + $"The rest of this {Noun} was not read",
             ManifestRules.BrokenYaml
         );
     }
@@ -250,7 +251,8 @@ public sealed class YamlDocument
         {
             ReportError(
                 location,
-                $"the alias *{DisplayText.EscapeAndShorten(name)} has no matching anchor &{DisplayText.EscapeAndShorten(name)} earlier in this {Noun}. "
+                $"the alias *{DisplayText.EscapeAndShorten(name)} has no matching anchor "
+                    + $"&{DisplayText.EscapeAndShorten(name)} earlier in this {Noun}. "
                     + "Replace the alias with its value",
                 ManifestRules.YamlAlias
             );

@@ -19,7 +19,8 @@ internal sealed class BuiltManifestConverter(SourceTree tree, BuildSources sourc
             RefuseFile(
                 trace.File,
                 RenderRules.SecretInManifest.Id,
-                $"the build copies a Secret's value into {manifest.Kind} {DisplayText.EscapeAndShorten(manifest.Name)}, which would expose the "
+                $"the build copies a Secret's value into {manifest.Kind} {DisplayText.EscapeAndShorten(manifest.Name)}, "
+                    + "which would expose the "
                     + "value in plans and pull request comments. Reference the Secret by name instead"
             );
             return;

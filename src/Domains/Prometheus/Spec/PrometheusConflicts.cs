@@ -34,7 +34,8 @@ internal static class PrometheusConflicts
             var recommendedMegabytes = (long)(volumeBytes * RecommendedShare) / BytesPerMegabyte;
             spec.Warn(
                 "retentionSize",
-                $"the limit is not smaller than the volume ({DisplayText.EscapeAndShorten(volumeSize.ScalarText!)}), so the volume fills up before "
+                $"the limit is not smaller than the volume ({DisplayText.EscapeAndShorten(volumeSize.ScalarText!)}), "
+                    + "so the volume fills up before "
                     + $"Prometheus deletes data. Use at most {recommendedMegabytes}MB, which leaves 20% of the volume for compaction",
                 ServerValidationRules.ConflictingSettings
             );

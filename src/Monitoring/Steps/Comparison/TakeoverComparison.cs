@@ -64,7 +64,8 @@ public sealed class TakeoverComparison
         select new DataEffect(
             $"ignore {ContentDigest.Compute([path])}",
             "running",
-            $"the operator does not know the field {DisplayText.EscapeAndShorten(path, MaxNameLength)}, so the takeover ends any effect that it has"
+            $"the operator does not know the field {DisplayText.EscapeAndShorten(path, MaxNameLength)}, "
+                + "so the takeover ends any effect that it has"
         );
 
     /// <summary>
