@@ -23,6 +23,7 @@ public sealed class ConfigurationToolTests
     }
 
     [Theory]
+    [Tier(Tier.Test)]
     [InlineData("echo bad rule >&2; exit 1", true)]
     [InlineData("echo duplicate rule >&2; exit 3", true)]
     [InlineData("echo panic: nil pointer dereference >&2; exit 2", true)]
