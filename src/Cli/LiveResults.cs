@@ -41,30 +41,43 @@ internal sealed class LiveResults(LiveClusterSession session, CommandResult resu
         var sortedManifests = manifests.OrderBy(manifest => manifest.Cluster).ToList();
         foreach (var (manifest, manifestRevision) in sortedManifests)
         {
-            try
-            {
-                if (result.IsDiff)
-                {
-                    await AddDriftAsync(manifest, manifestRevision, cancellationToken);
-                }
-                else
-                {
-                    await AddPlansAsync(manifest, manifestRevision, reportsByCluster.GetValueOrDefault(manifest.Key), cancellationToken);
-                }
-            }
-            catch (SecretsDeniedException exception)
-            {
-                result.Problems.Add(new(Verdict.Unknown, exception.Message));
-            }
+            await AddDriftOrPlansAsync(manifest, manifestRevision, reportsByCluster.GetValueOrDefault(manifest.Key), cancellationToken);
         }
 
-        if (!result.IsDiff && loss is null)
+        var shouldPreviewAlerts = !result.IsDiff && loss is null;
+        if (shouldPreviewAlerts)
         {
-            var clusters = sortedManifests.Select(sourcedManifest => new PreviewedCluster(
-                sourcedManifest.Manifest,
-                PreviousManifest: null
-            ));
-            result.Alerts = result.Alerts.Concat(await session.Previewer.PreviewAsync(() => clusters, cancellationToken));
+            await AddAlertPreviewAsync(sortedManifests, cancellationToken);
+        }
+    }
+
+    private async Task AddAlertPreviewAsync(List<SourcedManifest> manifests, CancellationToken cancellationToken)
+    {
+        var clusters = manifests.Select(sourcedManifest => new PreviewedCluster(sourcedManifest.Manifest, PreviousManifest: null));
+        result.Alerts = result.Alerts.Concat(await session.Previewer.PreviewAsync(() => clusters, cancellationToken));
+    }
+
+    private async Task AddDriftOrPlansAsync(
+        ClusterManifest manifest,
+        ManifestRevision manifestRevision,
+        ClusterReport? report,
+        CancellationToken cancellationToken
+    )
+    {
+        try
+        {
+            if (result.IsDiff)
+            {
+                await AddDriftAsync(manifest, manifestRevision, cancellationToken);
+            }
+            else
+            {
+                await AddPlansAsync(manifest, manifestRevision, report, cancellationToken);
+            }
+        }
+        catch (SecretsDeniedException exception)
+        {
+            result.Problems.Add(new(Verdict.Unknown, exception.Message));
         }
     }
 
@@ -161,21 +174,19 @@ internal sealed class LiveResults(LiveClusterSession session, CommandResult resu
             return forecast;
         }
 
-        if (
-            report.Revision != manifestRevision.Commit
-            || forecast.Verdict == PlanVerdict.Unknown
-            || ChangeControlBlockers.Contains(blocker.Rule)
-        )
+        var isForOtherCommit = report.Revision != manifestRevision.Commit;
+        if (isForOtherCommit || forecast.Verdict == PlanVerdict.Unknown || ChangeControlBlockers.Contains(blocker.Rule))
         {
             return forecast;
         }
 
-        if (report.BlockedSince is { } since)
-        {
-            blocker = blocker with { Reason = $"{blocker.Reason} (since {DriftTime.ToText(since)})" };
-        }
-
+        var datedBlocker = report.BlockedSince is { } since
+            ? blocker with
+            {
+                Reason = $"{blocker.Reason} (since {DriftTime.ToText(since)})",
+            }
+            : blocker;
         var verdict = report.Phase == ClusterPhase.Refused ? PlanVerdict.Refused : PlanVerdict.Waits;
-        return forecast.WithBlocker(blocker, verdict);
+        return forecast.WithBlocker(datedBlocker, verdict);
     }
 }

@@ -84,13 +84,13 @@ internal static class PlanCommand
                 var loss = parsed.GetValue(whatIf) is { } lossName ? LossesByName[lossName] : (Loss?)null;
                 if (parsed.GetValue(revision) is { } proposedRef)
                 {
-                    var isLive = !parsed.GetValue(documentsOnly);
+                    var readsLiveState = !parsed.GetValue(documentsOnly);
                     using var shards = options.CreateOperatorShards(parsed);
-                    var settings = isLive
+                    var configuration = readsLiveState
                         ? await options.ReadConfigurationAsync(parsed, shards, cancellationToken)
                         : options.ReadConfigurationWithoutOperator(parsed);
-                    var plan = new RevisionPlan(settings, parsed.GetValue(repository), result);
-                    await plan.AddReviewToResultAsync(proposedRef, isLive, terminal, cancellationToken);
+                    var revisionPlan = new RevisionPlan(configuration, parsed.GetValue(repository), result);
+                    await revisionPlan.AddReviewToResultAsync(proposedRef, readsLiveState, terminal, cancellationToken);
                 }
                 else if (parsed.GetValue(path) is { } folder)
                 {
@@ -98,11 +98,8 @@ internal static class PlanCommand
                     var chart = parsed.GetValue(chartOutput) is { } file
                         ? Modules.ReadChartOutput(await ConvertCommand.ReadInputFileAsync(file, cancellationToken))
                         : null;
-                    await new FolderPlan(localFolder, result, loss, terminal, chart).AddPlansToResultAsync(
-                        options,
-                        parsed,
-                        cancellationToken
-                    );
+                    var folderPlan = new FolderPlan(localFolder, result, loss, terminal, chart);
+                    await folderPlan.AddPlansToResultAsync(options, parsed, cancellationToken);
                 }
                 else
                 {

@@ -95,13 +95,11 @@ internal static class ValidateCommand
         var checkResults = await Task.WhenAll(
             checks.Select(check => check.CheckAsync(desiredState, manifests.Files, parsed, cancellationToken))
         );
-        var findings = MergeFindings(desiredState.Findings, [.. checkResults.SelectMany(result => result.Findings)]);
-        if (hasConfigFile)
-        {
-            findings = [.. findings, .. pathWarnings, .. IgnoredManifests.ListDisabledKindWarnings(manifests.Files, modules)];
-        }
-
-        findings = request.IsVerbose ? [.. WarningGroups.Split(findings)] : CombineWarnings(findings);
+        var manifestFindings = MergeFindings(desiredState.Findings, [.. checkResults.SelectMany(result => result.Findings)]);
+        var allFindings = hasConfigFile
+            ? [.. manifestFindings, .. pathWarnings, .. IgnoredManifests.ListDisabledKindWarnings(manifests.Files, modules)]
+            : manifestFindings;
+        var findings = request.IsVerbose ? [.. WarningGroups.Split(allFindings)] : CombineWarnings(allFindings);
         var summary = new ValidationSummary(desiredState, manifests.Files, findings, kinds);
         string[] skippedCheckNotes =
         [
@@ -119,6 +117,17 @@ internal static class ValidateCommand
             terminal.Print([.. skippedCheckNotes, validation.DescribeAppliedSettings(), summary.ToText()]);
         }
 
+        ThrowIfNothingWasValidated(path, summary, manifests, pathWarnings);
+        return Verdicts.Combine(findings.Select(Verdicts.From));
+    }
+
+    private static void ThrowIfNothingWasValidated(
+        string path,
+        ValidationSummary summary,
+        LocalManifests manifests,
+        ImmutableArray<Finding> pathWarnings
+    )
+    {
         // A folder without manifests usually means that the path is wrong. A file without manifests is accepted, because a pre-commit
         // hook passes every changed file.
         if (Directory.Exists(path) && summary.ExplainNoManifests() is { } cause)
@@ -130,8 +139,6 @@ internal static class ValidateCommand
         {
             throw new CommandException($"cannot validate {path}: the path is outside the folders that the operator reads");
         }
-
-        return Verdicts.Combine(findings.Select(Verdicts.From));
     }
 
     private static TrackedManifests ReadTrackedManifests(

@@ -86,8 +86,25 @@ internal sealed class AccessReviews(IKubernetes client, string? account, bool is
 
     private async Task<bool> IsAllowedAsync(RbacPermission permission, CancellationToken cancellationToken)
     {
+        var attributes = ToResourceAttributes(permission);
+        if (account is null)
+        {
+            return await IsCallerAllowedAsync(attributes, headers: null, cancellationToken);
+        }
+
+        if (isImpersonated)
+        {
+            var headers = new Dictionary<string, IReadOnlyList<string>> { ["Impersonate-User"] = [ToUserName(account)] };
+            return await IsCallerAllowedAsync(attributes, headers, cancellationToken);
+        }
+
+        return await IsServiceAccountAllowedAsync(account, attributes, cancellationToken);
+    }
+
+    private static V1ResourceAttributes ToResourceAttributes(RbacPermission permission)
+    {
         var resourceParts = permission.Resource.Split('/');
-        var attributes = new V1ResourceAttributes
+        return new()
         {
             Group = permission.Group,
             Resource = resourceParts[0],
@@ -96,29 +113,28 @@ internal sealed class AccessReviews(IKubernetes client, string? account, bool is
             Name = permission.Name,
             NamespaceProperty = permission.Namespace,
         };
-        if (account is null)
-        {
-            return await IsCallerAllowedAsync(attributes, headers: null, cancellationToken);
-        }
+    }
 
-        var userName = $"system:serviceaccount:{account.Replace('/', ':')}";
-        if (isImpersonated)
-        {
-            var headers = new Dictionary<string, IReadOnlyList<string>> { ["Impersonate-User"] = [userName] };
-            return await IsCallerAllowedAsync(attributes, headers, cancellationToken);
-        }
+    private static string ToUserName(string serviceAccount) => $"system:serviceaccount:{serviceAccount.Replace('/', ':')}";
 
-        var accountNamespace = account.Split('/')[0];
+    private async Task<bool> IsServiceAccountAllowedAsync(
+        string serviceAccount,
+        V1ResourceAttributes attributes,
+        CancellationToken cancellationToken
+    )
+    {
+        var accountNamespace = serviceAccount.Split('/')[0];
         var review = new V1SubjectAccessReview
         {
             Spec = new()
             {
                 ResourceAttributes = attributes,
-                User = userName,
+                User = ToUserName(serviceAccount),
                 Groups = ["system:serviceaccounts", $"system:serviceaccounts:{accountNamespace}", "system:authenticated"],
             },
         };
-        return (await client.AuthorizationV1.CreateSubjectAccessReviewAsync(review, cancellationToken: cancellationToken)).Status.Allowed;
+        var completedReview = await client.AuthorizationV1.CreateSubjectAccessReviewAsync(review, cancellationToken: cancellationToken);
+        return completedReview.Status.Allowed;
     }
 
     private async Task<bool> IsCallerAllowedAsync(

@@ -91,7 +91,7 @@ internal sealed class RepositoryChecks(OperatorConfiguration configuration, Repo
             return [];
         }
 
-        var invalidClusters = errors.Select(error => error.Subject!.Value).Distinct();
+        var invalidClusters = errors.Select(error => error.Subject).OfType<ClusterKey>().Distinct();
         return UnusedPatterns.FindWarnings(
             repository.RolloutWaves,
             new(repository.Windows, TimeProvider.System),

@@ -33,32 +33,39 @@ internal sealed class TeamAccountCheck(
     {
         try
         {
-            var impersonatePermission = new RbacPermission("", "serviceaccounts", "impersonate", _accountName)
-            {
-                Namespace = _accountNamespace,
-            };
-            var canImpersonate = (await _operatorAccess.ListDeniedPermissionsAsync([impersonatePermission], cancellationToken)).Count == 0;
-            var namespaces = await ListAllowedNamespacesAsync(cancellationToken);
-            var results = await ListMissingObjectWarningsAsync(namespaces, cancellationToken);
-            if (!canImpersonate)
-            {
-                results.Add(CreateImpersonationDenialResult());
-            }
-
-            // Without --service-account, checking the team's permissions requires impersonation.
-            var canReviewTeamPermissions = canImpersonate || operatorAccount is not null;
-            if (!canReviewTeamPermissions)
-            {
-                return results;
-            }
-
-            results.AddRange(await CheckPermissionsAsync(namespaces, cancellationToken));
-            return results.Count == 0 ? [CreateSuccessResult(namespaces)] : results;
+            return await CheckAccountAsync(cancellationToken);
         }
         catch (HttpOperationException exception) when (AccessReviews.IsReviewRejected(exception))
         {
             return [_teamAccess.CreateRejectionWarning(_checkName, exception)];
         }
+    }
+
+    private async Task<List<CheckResult>> CheckAccountAsync(CancellationToken cancellationToken)
+    {
+        var canImpersonate = await CanImpersonateAccountAsync(cancellationToken);
+        var namespaces = await ListAllowedNamespacesAsync(cancellationToken);
+        var problems = await ListMissingObjectWarningsAsync(namespaces, cancellationToken);
+        if (!canImpersonate)
+        {
+            problems.Add(CreateImpersonationDenialResult());
+        }
+
+        // Without --service-account, checking the team's permissions requires impersonation.
+        var canReviewTeamPermissions = canImpersonate || operatorAccount is not null;
+        if (canReviewTeamPermissions)
+        {
+            problems.AddRange(await CheckPermissionsAsync(namespaces, cancellationToken));
+        }
+
+        return problems.Count == 0 ? [CreateSuccessResult(namespaces)] : problems;
+    }
+
+    private async Task<bool> CanImpersonateAccountAsync(CancellationToken cancellationToken)
+    {
+        var permission = new RbacPermission(Group: "", "serviceaccounts", "impersonate", _accountName) { Namespace = _accountNamespace };
+        var deniedPermissions = await _operatorAccess.ListDeniedPermissionsAsync([permission], cancellationToken);
+        return deniedPermissions.Count == 0;
     }
 
     /// <summary>

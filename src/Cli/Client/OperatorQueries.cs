@@ -133,11 +133,11 @@ internal static class OperatorQueries
         }
 
         // A plan includes its blocker and its skipped resources, but a drift report does not.
-        if (!isDiff)
-        {
-            return [];
-        }
+        return isDiff ? ListSyncAndSkippedResourceProblems(report, syncProblem) : [];
+    }
 
+    private static IEnumerable<Problem> ListSyncAndSkippedResourceProblems(ClusterReport report, Problem syncProblem)
+    {
         var skippedResourceProblems = report.Skipped.Select(Problem.FromSkipped);
         var isOutOfSync = report.Phase is ClusterPhase.Refused or ClusterPhase.Progressing or ClusterPhase.Blocked;
         return isOutOfSync ? skippedResourceProblems.Prepend(syncProblem) : skippedResourceProblems;

@@ -42,24 +42,7 @@ internal static class Completion
 
     private static async Task<IEnumerable<string>> CompleteArgumentAsync(Command command, string[] arguments, string prefix)
     {
-        var argumentIndex = 0;
-        Option? optionAwaitingValue = null;
-        foreach (var word in arguments)
-        {
-            if (optionAwaitingValue is not null)
-            {
-                // This word is the option's value.
-                optionAwaitingValue = null;
-                continue;
-            }
-
-            optionAwaitingValue = command.Options.FirstOrDefault(option => TakesValue(option) && IsNamed(option, word));
-            if (!word.StartsWith('-'))
-            {
-                argumentIndex++;
-            }
-        }
-
+        var (argumentIndex, optionAwaitingValue) = LocateNextWord(command, arguments);
         if (optionAwaitingValue is not null)
         {
             return ListValues(optionAwaitingValue);
@@ -79,6 +62,29 @@ internal static class Completion
             { Name: ReconcileCommand.Target } => await QueryTargetNamesAsync(arguments, includeRepositories: true),
             _ => ListValues(currentArgument),
         };
+    }
+
+    private static (int ArgumentIndex, Option? OptionAwaitingValue) LocateNextWord(Command command, string[] precedingWords)
+    {
+        var argumentIndex = 0;
+        Option? optionAwaitingValue = null;
+        foreach (var word in precedingWords)
+        {
+            var isOptionValue = optionAwaitingValue is not null;
+            if (isOptionValue)
+            {
+                optionAwaitingValue = null;
+                continue;
+            }
+
+            optionAwaitingValue = command.Options.FirstOrDefault(option => TakesValue(option) && IsNamed(option, word));
+            if (!word.StartsWith('-'))
+            {
+                argumentIndex++;
+            }
+        }
+
+        return (argumentIndex, optionAwaitingValue);
     }
 
     private static bool TakesValue(Option option) => option.Arity.MaximumNumberOfValues > 0 && option.ValueType != typeof(bool);

@@ -67,12 +67,12 @@ internal sealed class ReconcileCommand(string? target, Verdict failedPassVerdict
         ApiServerProbe.PrintAddress(client.KubernetesClient, terminal);
         var annotationValue = ReconcileRequest.Create(TimeProvider.System.GetUtcNow(), target).Value;
         await configMap.AnnotateAsync(ReconcileRequest.Annotation, annotationValue, cancellationToken);
-        var (isHandled, status) = await client.WaitForStatusAsync(
-            latestStatus => latestStatus.Operator?.Request?.Value == annotationValue,
+        var (isHandled, statusAfterPoll) = await client.WaitForStatusAsync(
+            status => status.Operator?.Request?.Value == annotationValue,
             ResponseTimeout,
             cancellationToken
         );
-        if (!isHandled)
+        if (!isHandled || statusAfterPoll.Operator?.Request is not { } outcome)
         {
             terminal.Warn(
                 $"The request was saved in ConfigMap {configMap}, "
@@ -82,22 +82,21 @@ internal sealed class ReconcileCommand(string? target, Verdict failedPassVerdict
             return Verdict.Waiting;
         }
 
-        var outcome = status.Operator!.Request!;
         var isStillRunning = outcome.GoesOn is true;
         if (outcome.Error is { } error && !isStillRunning)
         {
             throw new CommandException($"Cannot reconcile: {error}");
         }
 
-        (_, status) = await client.WaitForStatusAsync(
-            latestStatus => !HasPendingClusters(latestStatus, outcome),
+        var (_, finalStatus) = await client.WaitForStatusAsync(
+            status => !HasPendingClusters(status, outcome),
             ObservationTimeout,
             cancellationToken
         );
-        return PrintOutcome(status, outcome);
+        return PrintOutcomeAndGetVerdict(finalStatus, outcome);
     }
 
-    private Verdict PrintOutcome(OperatorStatusDto status, ReconcileRequestDto outcome)
+    private Verdict PrintOutcomeAndGetVerdict(OperatorStatusDto status, ReconcileRequestDto outcome)
     {
         var targetClusterName = ClusterKey.TryParse(target, out var key) ? $"{key}" : null;
         var repositories = (status.Repositories ?? []).FindAll(repository => IsRepositoryRequested(repository.Name!, outcome));

@@ -68,22 +68,23 @@ internal sealed class SuspendCommands(string? reason, Terminal terminal)
         var previousStatuses = shouldQueryFirst
             ? await Task.WhenAll(shardClients.Select(shard => shard.ReadStatusAsync(cancellationToken).ReturnNullOnFailureAsync()))
             : new OperatorStatusDto?[shardClients.Count];
-        var outcomes = new List<Problem>();
-        if (shardClients.Count > 1)
-        {
-            // All shards watch this ConfigMap, so the stop also applies to shards that are added later.
-            var sharedConfigMap = operatorShards.SharedClient.GetConfigMap(status: null);
-            var refusal = await AnnotateOrGetRefusalAsync(sharedConfigMap, cancellationToken);
-            if (refusal is not null)
-            {
-                outcomes.Add(refusal);
-            }
-        }
 
+        // All shards watch the shared ConfigMap, so the stop also applies to shards that are added later.
+        var isSharded = shardClients.Count > 1;
+        var sharedConfigMapRefusal = isSharded
+            ? await AnnotateOrGetRefusalAsync(operatorShards.SharedClient.GetConfigMap(status: null), cancellationToken)
+            : null;
         var shardUpdates = shardClients.Zip(previousStatuses, (shard, status) => UpdateShardAsync(shard, status, cancellationToken));
-        outcomes.AddRange(await Task.WhenAll(shardUpdates));
-        terminal.Print(outcomes.Where(outcome => outcome.Verdict == Verdict.Done).Select(outcome => outcome.Text).Distinct());
-        return Problem.PrintAndCombineVerdicts(terminal, outcomes.FindAll(outcome => outcome.Verdict != Verdict.Done));
+        var shardOutcomes = await Task.WhenAll(shardUpdates);
+        return PrintOutcomesAndGetVerdict([.. shardOutcomes.Prepend(sharedConfigMapRefusal).OfType<Problem>()]);
+    }
+
+    private Verdict PrintOutcomesAndGetVerdict(List<Problem> outcomes)
+    {
+        var successes = outcomes.FindAll(outcome => outcome.Verdict == Verdict.Done);
+        var problems = outcomes.FindAll(outcome => outcome.Verdict != Verdict.Done);
+        terminal.Print(successes.Select(success => success.Text).Distinct());
+        return Problem.PrintAndCombineVerdicts(terminal, problems);
     }
 
     private async Task<Problem> UpdateShardAsync(

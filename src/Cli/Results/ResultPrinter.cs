@@ -20,21 +20,27 @@ internal static class ResultPrinter
             var asOf = review.MissingLiveStateReason is null ? TimeProvider.System.GetUtcNow() : (DateTimeOffset?)null;
             terminal.PrintText(ReviewMarkdown.Render(review with { AsOf = asOf }, MaxReviewLength));
             terminal.Warn(result.Findings.Except(review.Findings).Select(finding => finding.ToString()));
-            return result.Verdict;
+        }
+        else if (format is "json" or "json-list")
+        {
+            PrintDiagnostics(result, terminal);
+            terminal.Warn(result.Warnings.Select(warning => $"Warning: {warning}").Concat(result.SkippedCheckNotes).Distinct());
+            terminal.PrintJson(format == "json" ? FormatJson(result) : FormatClusterListJson(result));
+        }
+        else
+        {
+            PrintDiagnostics(result, terminal);
+            PrintParagraphs(result, isMarkdown: format == "markdown", terminal);
         }
 
+        return result.Verdict;
+    }
+
+    private static void PrintDiagnostics(CommandResult result, Terminal terminal)
+    {
         terminal.Warn(result.CommitDescriptions.Distinct());
         Problem.PrintAndCombineVerdicts(terminal, result.Problems);
         terminal.Warn(result.Findings.Distinct().Select(finding => finding.ToString()));
-        if (format is "json" or "json-list")
-        {
-            terminal.Warn(result.Warnings.Select(warning => $"Warning: {warning}").Concat(result.SkippedCheckNotes).Distinct());
-            terminal.PrintJson(format == "json" ? FormatJson(result) : FormatClusterListJson(result));
-            return result.Verdict;
-        }
-
-        PrintParagraphs(result, isMarkdown: format == "markdown", terminal);
-        return result.Verdict;
     }
 
     private static void PrintParagraphs(CommandResult result, bool isMarkdown, Terminal terminal)

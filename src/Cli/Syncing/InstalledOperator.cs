@@ -26,6 +26,9 @@ internal sealed class InstalledOperator(IKubernetes client, OperatorConfiguratio
         "If no installed operator manages these clusters, set leaderElection.namespace to a namespace without an operator, such as "
         + "default, and set leaderElection.enabled to false";
 
+    private const string OverlapHint =
+        "To make that operator apply a commit now, run gitops-operator reconcile. To use sync, shut the operator down";
+
     private readonly (string Namespace, string Name) _syncLeaseKey = configuration.LeaderElection.GetLeaseKey(
         configuration.OperatorId,
         configuration.Kubeconfig
@@ -129,12 +132,21 @@ internal sealed class InstalledOperator(IKubernetes client, OperatorConfiguratio
     /// <exception cref="CommandException">The operator manages one of the clusters, or might manage one.</exception>
     public async Task ThrowIfClustersOverlapAsync(IEnumerable<RepositoryFollower> repositories, CancellationToken cancellationToken)
     {
-        const string Fix = "To make that operator apply a commit now, run gitops-operator reconcile. To use sync, shut the operator down";
-        if (_status is not { } status)
+        if (_status is not { } operatorStatus)
         {
             return;
         }
 
+        ThrowIfOperatorFollowsSameRepository(operatorStatus);
+        ThrowIfOperatorHasUnreadRepository(operatorStatus);
+        foreach (var repository in repositories)
+        {
+            await ThrowIfOperatorManagesSameClusterAsync(operatorStatus, repository, cancellationToken);
+        }
+    }
+
+    private void ThrowIfOperatorFollowsSameRepository(OperatorStatusDto status)
+    {
         var urlIdentities = configuration
             .Repositories.SelectMany(repository => repository.FormerUrls.Append(repository.Url))
             .Select(RepositoryUrl.GetIdentity);
@@ -143,26 +155,33 @@ internal sealed class InstalledOperator(IKubernetes client, OperatorConfiguratio
         );
         if (sharedRepository is not null)
         {
-            throw CreateRefusal($"follows {sharedRepository.Url}. {Fix}");
+            throw CreateRefusal($"follows {sharedRepository.Url}. {OverlapHint}");
         }
+    }
 
-        if (status.Repositories?.Find(operatorRepository => operatorRepository.Polled is null) is { } unreadRepository)
+    private void ThrowIfOperatorHasUnreadRepository(OperatorStatusDto status)
+    {
+        if (status.Repositories?.Find(repository => repository.Polled is null) is { } unreadRepository)
         {
             throw CreateRefusal(
                 $"has not read repository {unreadRepository.Name}, which might define the same clusters. {NoInstalledOperatorHint}"
             );
         }
+    }
 
-        foreach (var repository in repositories)
+    private async Task ThrowIfOperatorManagesSameClusterAsync(
+        OperatorStatusDto status,
+        RepositoryFollower repository,
+        CancellationToken cancellationToken
+    )
+    {
+        var (manifests, findings) = await repository.ReadWithoutApplyingAsync(cancellationToken);
+        var manifestClusterNames = manifests.Select(manifest => $"{manifest.Cluster}");
+        var clusterNames = manifestClusterNames.Concat(findings.Select(finding => $"{finding.Subject}")).ToHashSet();
+        var managedReports = status.Reports.Where(report => report.Phase != ClusterPhase.Orphaned);
+        if (managedReports.FirstOrDefault(report => clusterNames.Contains($"{report.Cluster}")) is { } managedReport)
         {
-            var (manifests, findings) = await repository.ReadWithoutApplyingAsync(cancellationToken);
-            var manifestClusterNames = manifests.Select(manifest => $"{manifest.Cluster}");
-            var clusterNames = manifestClusterNames.Concat(findings.Select(finding => $"{finding.Subject}")).ToHashSet();
-            var managedReports = status.Reports.Where(report => report.Phase != ClusterPhase.Orphaned);
-            if (managedReports.FirstOrDefault(report => clusterNames.Contains($"{report.Cluster}")) is { } managedReport)
-            {
-                throw CreateRefusal($"manages {managedReport.Cluster}. {Fix}");
-            }
+            throw CreateRefusal($"manages {managedReport.Cluster}. {OverlapHint}");
         }
     }
 

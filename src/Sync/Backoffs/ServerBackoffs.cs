@@ -43,13 +43,9 @@ public sealed class ServerBackoffs(TimeProvider time)
         var key = CreateKey(call, scope);
         lock (_lock)
         {
-            // A call that fails during a backoff was sent before the backoff started, so it does not count as another failure.
             var previousEntry = _entries.GetValueOrDefault(key);
-            var isDuringBackoff = previousEntry is not null && IsActive(previousEntry);
-            var previousFailureCount = previousEntry?.Failures ?? 0;
-            var failureCount = isDuringBackoff ? previousFailureCount : previousFailureCount + 1;
-            var requestedTicks = Math.Min(failure.RetryAfter?.Ticks ?? 0, MaxRequestedDelay.Ticks);
-            var delay = TimeSpan.FromTicks(Math.Max(backoff.GetDelay(failureCount).Ticks, requestedTicks));
+            var failureCount = GetNextFailureCount(previousEntry);
+            var delay = ExtendToRetryAfter(backoff.GetDelay(failureCount), failure.RetryAfter);
             var entry = new Entry(new(failure, time.GetUtcNow() + delay), time.GetTimestamp(), delay, failureCount);
             var hasLongerBackoff = previousEntry is not null && GetRemainingDelay(previousEntry) > delay;
             if (!hasLongerBackoff)
@@ -58,6 +54,23 @@ public sealed class ServerBackoffs(TimeProvider time)
             }
             return entry.Backoff;
         }
+    }
+
+    private int GetNextFailureCount(Entry? previousEntry)
+    {
+        if (previousEntry is null)
+        {
+            return 1;
+        }
+
+        // A call that fails during a backoff was sent before the backoff started, so it does not count as another failure.
+        return IsActive(previousEntry) ? previousEntry.Failures : previousEntry.Failures + 1;
+    }
+
+    private static TimeSpan ExtendToRetryAfter(TimeSpan delay, TimeSpan? retryAfter)
+    {
+        var requestedTicks = Math.Min(retryAfter?.Ticks ?? 0, MaxRequestedDelay.Ticks);
+        return TimeSpan.FromTicks(Math.Max(delay.Ticks, requestedTicks));
     }
 
     /// <summary>Resets the number of consecutive failures. A backoff that a concurrent call has started remains in effect.</summary>

@@ -129,6 +129,18 @@ internal sealed class FolderReader(Repository repository, RepositoryLimits limit
         }
 
         chargeBytes?.Invoke(0);
+        var entries = ListEntriesAndCountTowardLimit(folder);
+        LoadIgnoreFile(folder, path);
+        if (_ignoreFiles.HasPatterns)
+        {
+            entries.RemoveAll(entry => _ignoreFiles.IsIgnored(JoinPath(path, entry.Name), entry.Kind == SourceEntryKind.Folder));
+        }
+
+        ReadEntries(entries, path, depth);
+    }
+
+    private List<SourceEntry> ListEntriesAndCountTowardLimit(SourceEntry folder)
+    {
         var entries = new List<SourceEntry>();
         foreach (var entry in folder.Entries)
         {
@@ -141,13 +153,7 @@ internal sealed class FolderReader(Repository repository, RepositoryLimits limit
             entries.Add(entry);
         }
 
-        LoadIgnoreFile(folder, path);
-        if (_ignoreFiles.HasPatterns)
-        {
-            entries.RemoveAll(entry => _ignoreFiles.IsIgnored(JoinPath(path, entry.Name), entry.Kind == SourceEntryKind.Folder));
-        }
-
-        ReadEntries(entries, path, depth);
+        return entries;
     }
 
     private static string JoinPath(string folder, string name) => folder.Length == 0 ? name : $"{folder}/{name}";

@@ -42,24 +42,23 @@ internal sealed partial class BuildRelevance(SourceTree tree)
 
     private FileSummary Summarize(string file)
     {
-        if (_summariesByFile.TryGetValue(file, out var summary))
+        if (!_summariesByFile.TryGetValue(file, out var summary))
         {
-            return summary;
+            summary = SummarizeText(tree.ReadText(file));
+            _summariesByFile[file] = summary;
         }
 
-        var text = tree.ReadText(file);
+        return summary;
+    }
+
+    private FileSummary SummarizeText(string text)
+    {
+        const int MaxNames = 1000;
         var isDamaged = !text.Contains("apiVersion", StringComparison.Ordinal) && DocumentSplitter.Count(text) > 0;
         string[] configMapOrSecretNames = DefinesDataPattern().IsMatch(text)
-            ? [.. NamePattern().Matches(text).Select(match => match.Groups["name"].Value).Distinct().Take(1000)]
+            ? [.. NamePattern().Matches(text).Select(match => match.Groups["name"].Value).Distinct().Take(MaxNames)]
             : [];
-        summary = new(
-            tree.Filter.MentionsOwnKind(text),
-            DeliveryManifests.MayContain(text, tree.Filter),
-            isDamaged,
-            configMapOrSecretNames
-        );
-        _summariesByFile[file] = summary;
-        return summary;
+        return new(tree.Filter.MentionsOwnKind(text), DeliveryManifests.MayContain(text, tree.Filter), isDamaged, configMapOrSecretNames);
     }
 
     [GeneratedRegex("""kind["']?: *["']?(?:ConfigMap|Secret)|(?:configMap|secret)Generator""", RegexOptions.CultureInvariant)]

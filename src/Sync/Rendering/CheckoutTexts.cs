@@ -70,8 +70,7 @@ internal sealed class CheckoutTexts(SourceTree tree, IgnoreRules ignoreRules, IR
             return;
         }
 
-        var text = entry.Size <= RepositoryLimits.MaxInspectedFileBytes ? tree.Decode(entry.Read().Content) : null;
-        if (text is not null && !text.Contains('\0'))
+        if (ReadTextUnlessLargeOrBinary(entry) is { } text)
         {
             _textsByPath[path] = text;
         }
@@ -79,6 +78,18 @@ internal sealed class CheckoutTexts(SourceTree tree, IgnoreRules ignoreRules, IR
         {
             AddUnreadablePathIfChanged(path);
         }
+    }
+
+    private string? ReadTextUnlessLargeOrBinary(SourceEntry file)
+    {
+        if (file.Size is null or > RepositoryLimits.MaxInspectedFileBytes)
+        {
+            return null;
+        }
+
+        var text = tree.Decode(file.Read().Content);
+        var isBinary = text.Contains('\0');
+        return isBinary ? null : text;
     }
 
     private void AddUnreadablePathIfChanged(string path)

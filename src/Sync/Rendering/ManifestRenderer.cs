@@ -27,30 +27,42 @@ public sealed class ManifestRenderer(ImmutableArray<ManifestKind> kinds, TimePro
 
     internal RevisionFiles Render(SourceTree tree, Repository repository, RenderRequest request)
     {
-        var link = TreePath.ListFromRoot(request.Path).FirstOrDefault(prefix => tree.Find(prefix)?.Kind == SourceEntryKind.SymbolicLink);
-        if (link is not null)
+        if (FindSymbolicLinkError(tree, request.Path) is { } linkError)
         {
-            var message =
-                $"the configured path uses a symbolic link to {DisplayText.Quote(tree.Find(link)!.ReadLink())}. "
-                + "Set the repository's path to the target of the link";
-            return new RevisionFiles.BuildFailed(
-                new(FindingSeverity.Error, tree.GetStartLocation(link), "", message, RevisionFiles.LinkRule)
-            );
+            return new RevisionFiles.BuildFailed(linkError);
         }
 
         tree.IsKustomizeV1 = request.Mode == RenderMode.KustomizeV1;
         using var scanner = new FolderScanner(tree, repository, request.Name, request.MissingIsCorrupt);
-        if (request.Mode == RenderMode.Plain)
+        return request.Mode == RenderMode.Plain
+            ? WithDisplayPaths(tree, scanner.ScanPlain(request.Path))
+            : RenderWithKustomize(tree, scanner, request);
+    }
+
+    private static Finding? FindSymbolicLinkError(SourceTree tree, string configuredPath)
+    {
+        foreach (var prefix in TreePath.ListFromRoot(configuredPath))
         {
-            return WithDisplayPaths(tree, scanner.ScanPlain(request.Path));
+            if (tree.Find(prefix) is { Kind: SourceEntryKind.SymbolicLink } link)
+            {
+                var message =
+                    $"the configured path uses a symbolic link to {DisplayText.Quote(link.ReadLink())}. "
+                    + "Set the repository's path to the target of the link";
+                return new(FindingSeverity.Error, tree.GetStartLocation(prefix), "", message, RevisionFiles.LinkRule);
+            }
         }
 
+        return null;
+    }
+
+    private RevisionFiles RenderWithKustomize(SourceTree tree, FolderScanner scanner, RenderRequest request)
+    {
         var budget = new BuildBudget(tree.Limits, request.Share, request.IsPullRequest);
         var builder = new KustomizeBuilder(tree, Program, _cache, budget, time);
         try
         {
-            var sources = new SourceRenderer(tree, scanner, new BuildRelevance(tree), builder);
-            return new FolderRenderer(tree, scanner, sources, request.Identity, request.Path).Render();
+            var sourceRenderer = new SourceRenderer(tree, scanner, new BuildRelevance(tree), builder);
+            return new FolderRenderer(tree, scanner, sourceRenderer, request.Identity, request.Path).Render();
         }
         catch (BuildException failure)
         {

@@ -175,10 +175,7 @@ internal sealed class GitLabStatuses(ForgeApi api, TimeProvider time)
             .Where(status => status.Name == job.Name && status.PipelineId == pipeline.Id)
             .MaxBy(status => status.Id);
 
-        // GitLab cannot change the description of a pending status.
-        var canKeepDescription = job.State == "pending" || currentStatus?.Description == job.Description;
-        var isUpToDate = currentStatus?.Status == job.State && canKeepDescription;
-        if (isUpToDate)
+        if (IsUpToDate(currentStatus, job))
         {
             return true;
         }
@@ -188,17 +185,15 @@ internal sealed class GitLabStatuses(ForgeApi api, TimeProvider time)
             return true;
         }
 
-        return await TryPostJobAsync(
-            targetProjectId,
-            pipelineProjectId,
-            commit,
-            job with
-            {
-                Ref = pipeline.Ref,
-                PipelineId = pipeline.Id,
-            },
-            cancellationToken
-        );
+        var pipelineJob = job with { Ref = pipeline.Ref, PipelineId = pipeline.Id };
+        return await TryPostJobAsync(targetProjectId, pipelineProjectId, commit, pipelineJob, cancellationToken);
+    }
+
+    private static bool IsUpToDate(GitLabStatus? currentStatus, Job job)
+    {
+        // GitLab cannot change the description of a pending status.
+        var canKeepDescription = job.State == "pending" || currentStatus?.Description == job.Description;
+        return currentStatus?.Status == job.State && canKeepDescription;
     }
 
     /// <summary>

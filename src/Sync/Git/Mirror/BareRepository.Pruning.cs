@@ -1,3 +1,5 @@
+using GitOpsOperator.Sync.Budgets;
+
 namespace GitOpsOperator.Sync.Git.Mirror;
 
 /// <summary>Removes unreachable objects and limits the number of files in the mirror.</summary>
@@ -88,6 +90,19 @@ internal sealed partial class BareRepository
 
     private async Task<bool> RepackAndRemoveOldObjectsAsync(CancellationToken cancellationToken)
     {
+        EnsureInitializedUnderReadLock();
+
+        // Use the system clock, because file timestamps come from the system clock too.
+        var cutoff = TimeProvider.System.GetUtcNow().UtcDateTime - MinLooseObjectAge;
+        using var reservation = _options.Share?.Disk.CreateTemporaryClaim();
+        var packName = await PackWithCleanupOnFailureAsync(reservation, cancellationToken);
+        RemoveOldObjectsExceptPack(packName, cutoff);
+        RecordDiskUsage();
+        return true;
+    }
+
+    private void EnsureInitializedUnderReadLock()
+    {
         _filesLock.EnterReadLock();
         try
         {
@@ -97,21 +112,23 @@ internal sealed partial class BareRepository
         {
             _filesLock.ExitReadLock();
         }
+    }
 
-        // Use the system clock, because file timestamps come from the system clock too.
-        var cutoff = TimeProvider.System.GetUtcNow().UtcDateTime - MinLooseObjectAge;
-        using var reservation = _options.Share?.Disk.CreateTemporaryClaim();
-        string packName;
+    private async Task<string> PackWithCleanupOnFailureAsync(BudgetClaim? reservation, CancellationToken cancellationToken)
+    {
         try
         {
-            packName = await PackWithinBudgetAsync(reservation, cancellationToken);
+            return await PackWithinBudgetAsync(reservation, cancellationToken);
         }
         catch
         {
             BareFolder.RemoveStaleLocksAndPartialPacks(_directory);
             throw;
         }
+    }
 
+    private void RemoveOldObjectsExceptPack(string packName, DateTime cutoff)
+    {
         _filesLock.EnterWriteLock();
         try
         {
@@ -121,9 +138,6 @@ internal sealed partial class BareRepository
         {
             _filesLock.ExitWriteLock();
         }
-
-        RecordDiskUsage();
-        return true;
     }
 
     private ObjectUsage MeasureObjects()

@@ -44,12 +44,8 @@ internal sealed partial class SourceMatcher(SourceTree tree, RepositoryIdentity 
         }
 
         var isOwnRepository = hasOwnUrl || isBootstrapSource;
-        if (hasOwnUrl)
-        {
-            skipReason ??= ExplainOtherRevision(revision);
-        }
-
-        if (skipReason is null)
+        var otherRevisionReason = hasOwnUrl && skipReason is null ? ExplainOtherRevision(revision) : null;
+        if ((skipReason ?? otherRevisionReason) is not { } reason)
         {
             return isOwnRepository ? FindOwnFolder(manifest, path) : AssumeOwnFolderOrSkip(manifest, path, url);
         }
@@ -60,7 +56,7 @@ internal sealed partial class SourceMatcher(SourceTree tree, RepositoryIdentity 
         }
 
         ClaimPath(path);
-        return isOwnRepository ? ClaimFolderAndSkipSource(manifest, path, skipReason) : SkipSource(manifest, path, skipReason);
+        return isOwnRepository ? ClaimFolderAndSkipSource(manifest, path, reason) : SkipSource(manifest, path, reason);
     }
 
     private string? AssumeOwnFolderOrSkip(YamlMapping manifest, string path, string? url)

@@ -62,38 +62,60 @@ internal static partial class SourceAnnotation
     private static string AddToManifest(string text, string file)
     {
         var root = YamlTrees.ParseHeader(text);
-        var metadata = root.Find("metadata") as YamlMapping;
-        if (metadata is null || root.GetText("kind").EndsWith("List", StringComparison.Ordinal))
-        {
-            return text;
-        }
-
-        var existingAnnotations = metadata["annotations"];
-        var editedNode = existingAnnotations ?? metadata;
-        var isEditable = editedNode is YamlMapping && editedNode.Find(Key) is null && !SharedNodePattern().IsMatch(text);
-        var insertionOffset = isEditable ? FindInsertionOffset(text, editedNode) : null;
-        if (insertionOffset is not { } offset)
+        if (root.Find("metadata") is not YamlMapping metadata || root.GetText("kind").EndsWith("List", StringComparison.Ordinal))
         {
             return text;
         }
 
         var annotation = $"\"{Key}\": \"{Uri.EscapeDataString(file)}\"";
-        var insertion = existingAnnotations is null ? $"\"annotations\": {{{annotation}}}" : annotation;
+        return metadata["annotations"] is { } annotations
+            ? PrependEntryIfSafe(text, annotations, annotation)
+            : PrependEntryIfSafe(text, metadata, $"\"annotations\": {{{annotation}}}");
+    }
+
+    private static string PrependEntryIfSafe(string text, YamlNode node, string entry)
+    {
+        var isEditable = node is YamlMapping && node.Find(Key) is null && !SharedNodePattern().IsMatch(text);
+        if (!isEditable || FindInsertionOffset(text, node) is not { } offset)
+        {
+            return text;
+        }
+
         var isFlowMapping = text[offset] == '{';
         if (isFlowMapping)
         {
-            return text.Insert(offset + 1, $"{insertion}, ");
+            return text.Insert(offset + 1, $"{entry}, ");
         }
 
-        var indentation = new string(' ', editedNode.Location.Column - 1);
-        return text.Insert(offset, $"{insertion}\n{indentation}");
+        var indentation = new string(' ', node.Location.Column - 1);
+        return text.Insert(offset, $"{entry}\n{indentation}");
     }
 
     /// <summary>Returns the offset of a flow mapping's brace or a block mapping's first key. Returns null for any other syntax.</summary>
     private static int? FindInsertionOffset(string text, YamlNode mapping)
     {
+        if (FindLineStart(text, mapping.Location.Line) is not { } lineStart)
+        {
+            return null;
+        }
+
+        var offset = lineStart + mapping.Location.Column - 1;
+        if (offset >= text.Length)
+        {
+            return null;
+        }
+
+        var isFirstOnLine = !text.AsSpan(lineStart, offset - lineStart).ContainsAnyExcept(' ');
+        var startsKey = char.IsAsciiLetter(text[offset]) || text[offset] == '"';
+        var startsBlockMapping = isFirstOnLine && startsKey;
+        var startsFlowMapping = text[offset] == '{';
+        return startsBlockMapping || startsFlowMapping ? offset : null;
+    }
+
+    private static int? FindLineStart(string text, int lineNumber)
+    {
         var lineStart = 0;
-        for (var line = 1; line < mapping.Location.Line; line++)
+        for (var line = 1; line < lineNumber; line++)
         {
             var lineEnd = text.IndexOf('\n', lineStart);
             if (lineEnd < 0)
@@ -104,17 +126,7 @@ internal static partial class SourceAnnotation
             lineStart = lineEnd + 1;
         }
 
-        var offset = lineStart + mapping.Location.Column - 1;
-        if (offset >= text.Length)
-        {
-            return null;
-        }
-
-        var startsLine = !text.AsSpan(lineStart, offset - lineStart).ContainsAnyExcept(' ');
-        var startsKey = char.IsAsciiLetter(text[offset]) || text[offset] == '"';
-        var isFirstKey = startsLine && startsKey;
-        var startsMapping = text[offset] == '{' || isFirstKey;
-        return startsMapping ? offset : null;
+        return lineStart;
     }
 
     /// <summary>

@@ -84,31 +84,42 @@ internal static class SourceMap
     /// </summary>
     private static List<YamlNode> FindItemLayers(YamlNode item, int index, IReadOnlyList<YamlNode> layers)
     {
-        var maxScore = CountMatchingScalars(item, item);
         var indexKey = index.ToString(CultureInfo.InvariantCulture);
-        (YamlNode? Item, int Layer, int Score) bestMatch = (null, -1, -1);
+        var (sourceItem, sourceLayerIndex) = FindMostSimilarItem(item, index, indexKey, layers);
+        var laterEdits = layers.Skip(sourceLayerIndex + 1).OfType<YamlMapping>().Select(layer => layer[indexKey]);
+        return [.. laterEdits.Prepend(sourceItem).OfType<YamlNode>()];
+    }
+
+    private static (YamlNode? Item, int LayerIndex) FindMostSimilarItem(
+        YamlNode item,
+        int index,
+        string indexKey,
+        IReadOnlyList<YamlNode> layers
+    )
+    {
+        var perfectScore = CountMatchingScalars(item, item);
+        (YamlNode? Item, int LayerIndex, int Score) bestMatch = (Item: null, LayerIndex: -1, Score: -1);
         foreach (var (layerIndex, layer) in layers.Index())
         {
             foreach (var candidate in ListCandidateItems(layer, index, indexKey))
             {
                 var score = CountMatchingScalars(item, candidate);
-                var isInLaterList = layer is YamlSequence && layerIndex > bestMatch.Layer;
-                var winsTie = score == maxScore || isInLaterList;
-                var isBetter = score == bestMatch.Score ? winsTie : score > bestMatch.Score;
-                if (isBetter)
+                var isPerfectMatch = score == perfectScore;
+                var isInLaterList = layer is YamlSequence && layerIndex > bestMatch.LayerIndex;
+                var winsTie = score == bestMatch.Score && (isPerfectMatch || isInLaterList);
+                if (score > bestMatch.Score || winsTie)
                 {
                     bestMatch = (candidate, layerIndex, score);
                 }
 
-                if (score == maxScore)
+                if (isPerfectMatch)
                 {
                     break;
                 }
             }
         }
 
-        var edits = layers.Skip(bestMatch.Layer + 1).OfType<YamlMapping>().Select(layer => layer[indexKey]);
-        return [.. edits.Prepend(bestMatch.Item).OfType<YamlNode>()];
+        return (bestMatch.Item, bestMatch.LayerIndex);
     }
 
     private static IEnumerable<YamlNode> ListCandidateItems(YamlNode layer, int index, string indexKey)
