@@ -61,6 +61,12 @@ public sealed class RemoteServerOptions(string prefix, string description)
             Timeout = Timeout.InfiniteTimeSpan,
             MaxResponseContentBufferSize = ServerSession.MaxBytes,
         };
+        AddHeaders(http, parseResult, url);
+        return new(http, prefix);
+    }
+
+    private void AddHeaders(HttpClient http, ParseResult parseResult, Uri url)
+    {
         var customHeaders = parseResult.GetValue(_headers) ?? [];
         var authorizationHeader = ReadAuthorizationHeader(parseResult, url);
         foreach (var header in customHeaders.Append(authorizationHeader).OfType<string>())
@@ -70,8 +76,6 @@ public sealed class RemoteServerOptions(string prefix, string description)
                 throw new CommandException($"invalid {_headers.Name} or token. Use one line of ASCII text, and NAME:VALUE for a header");
             }
         }
-
-        return new(http, prefix);
     }
 
     /// <summary>Returns the content of the file that a flag names, or null if the flag is not set.</summary>

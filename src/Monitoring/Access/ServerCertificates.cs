@@ -29,15 +29,13 @@ public sealed class ServerCertificates(ReadEntry readEntry)
         var key = (@namespace, certificateEntry);
         var previousTrust = _trustByEntry.GetValueOrDefault(key, ServerTrust.None);
         var pem = await readEntry(@namespace, certificateEntry, cancellationToken);
-        var trust = previousTrust;
-        if (pem is not null)
-        {
-            trust = _trustByEntry.AddOrUpdate(
+        var trust = pem is null
+            ? previousTrust
+            : _trustByEntry.AddOrUpdate(
                 key,
                 addValueFactory: _ => previousTrust.WithCertificate(pem),
                 updateValueFactory: (_, currentTrust) => currentTrust.WithCertificate(pem)
             );
-        }
 
         var unreadCertificate = trust == ServerTrust.None ? certificateEntry.Describe(@namespace) : null;
         return address with { Trust = trust, UnreadCertificate = unreadCertificate };

@@ -126,14 +126,14 @@ internal sealed class CheckTracker(HealthCheck check)
 
         _trackersByDestination = trackersByDestination;
         var areAllFailing = problems.Count > 0 && problems.Count >= trackersByDestination.Count;
-        if (!areAllFailing || sample.TotalFailure is null)
-        {
-            return problems;
-        }
+        return areAllFailing && sample.TotalFailure is { } totalFailure ? SummarizeAsTotalFailure(problems, totalFailure) : problems;
+    }
 
+    private static List<HealthProblem> SummarizeAsTotalFailure(List<HealthProblem> problems, HealthProblem totalFailure)
+    {
         var weakestState = problems.Min(problem => problem.State);
         var moreCertainProblems = problems.Where(problem => problem.State > weakestState);
-        return [sample.TotalFailure with { State = weakestState }, .. moreCertainProblems];
+        return [totalFailure with { State = weakestState }, .. moreCertainProblems];
     }
 
     private sealed record Sighting(HealthProblem Problem, TimeSpan Since, TimeSpan LastSeen);

@@ -57,14 +57,20 @@ internal sealed class DeliveryTracker(TimeSpan grace)
             return;
         }
 
-        var hasNewSuccess = increase.Attempts > increase.Failures;
-        var isExpired = now >= _expiresAt;
-        HasEverSucceeded |= hasNewSuccess;
-        _hasSucceededSinceFailure |= hasNewSuccess;
         if (hasReloaded)
         {
             _isSuccessAmbiguous = false;
         }
+
+        var hasNewSuccess = increase.Attempts > increase.Failures;
+        HasEverSucceeded |= hasNewSuccess;
+        _hasSucceededSinceFailure |= hasNewSuccess;
+        ResolveOrExpireProblem(hasNewSuccess, now);
+    }
+
+    private void ResolveOrExpireProblem(bool hasNewSuccess, TimeSpan now)
+    {
+        var isExpired = now >= _expiresAt;
         var isCertainSuccess = hasNewSuccess && !_isSuccessAmbiguous;
         var isLastingSuccess = _hasSucceededSinceFailure && isExpired;
         if (isCertainSuccess || isLastingSuccess)

@@ -59,25 +59,39 @@ internal sealed class GroupTracker(IHealthProbe probe, TimeProvider time)
     )
     {
         var servingReplicas = replicas.FindAll(CanSample);
-        var configurations = servingReplicas.Select(replica => probe.IdentifyConfiguration(replica.Server!)).Distinct();
-        var requestNumber = BeginRequestIfDue(string.Join('\n', configurations.Order(StringComparer.Ordinal)), servingReplicas);
-        if (requestNumber is not null)
+        if (BeginRequestIfDue(IdentifyConfiguration(servingReplicas), servingReplicas) is { } requestNumber)
         {
-            var samples = await Task.WhenAll(
-                servingReplicas.Select(replica => probe.SampleAsync(replica.Address!, replica.Server!, cancellationToken))
-            );
-            Dictionary<string, HealthSample> samplesByPodUid = [];
-            foreach (var (replica, sample) in servingReplicas.Zip(samples))
-            {
-                if (sample is not null)
-                {
-                    samplesByPodUid.Add(replica.PodUid, sample);
-                }
-            }
-            RecordSamples(requestNumber.Value, replicas.ConvertAll(replica => replica.PodUid), samplesByPodUid);
+            var samplesByPodUid = await SampleReplicasAsync(servingReplicas, cancellationToken);
+            RecordSamples(requestNumber, replicas.ConvertAll(replica => replica.PodUid), samplesByPodUid);
         }
 
         return servingReplicas.ToDictionary(replica => replica.PodUid, replica => ListResults(replica.PodUid));
+    }
+
+    private string IdentifyConfiguration(List<ReplicaLive> servingReplicas)
+    {
+        var configurations = servingReplicas.Select(replica => probe.IdentifyConfiguration(replica.Server!)).Distinct();
+        return string.Join('\n', configurations.Order(StringComparer.Ordinal));
+    }
+
+    private async Task<Dictionary<string, HealthSample>> SampleReplicasAsync(
+        List<ReplicaLive> servingReplicas,
+        CancellationToken cancellationToken
+    )
+    {
+        var samples = await Task.WhenAll(
+            servingReplicas.Select(replica => probe.SampleAsync(replica.Address!, replica.Server!, cancellationToken))
+        );
+        Dictionary<string, HealthSample> samplesByPodUid = [];
+        foreach (var (replica, sample) in servingReplicas.Zip(samples))
+        {
+            if (sample is not null)
+            {
+                samplesByPodUid.Add(replica.PodUid, sample);
+            }
+        }
+
+        return samplesByPodUid;
     }
 
     /// <summary>Returns the number of a new request, or null if the last sample is recent enough.</summary>
@@ -87,15 +101,18 @@ internal sealed class GroupTracker(IHealthProbe probe, TimeProvider time)
         {
             var now = Now;
             var interval = _results.Any(healthResult => healthResult.IsPending) ? PendingInterval : Interval;
-            var isRecent = now - _requestedAt < interval;
-            if (configuration != _configuration)
+            var wasRecentlyRequested = now - _requestedAt < interval;
+            var hasNewConfiguration = configuration != _configuration;
+            var isDue = hasNewConfiguration || !wasRecentlyRequested || servingReplicas.Exists(IsNewReplica);
+            if (!isDue)
+            {
+                return null;
+            }
+
+            if (hasNewConfiguration)
             {
                 _configuration = configuration;
                 _loadedAt = now;
-            }
-            else if (isRecent && servingReplicas.TrueForAll(replica => _sampledAtByPodUid.ContainsKey(replica.PodUid)))
-            {
-                return null;
             }
 
             _requestedAt = now;
@@ -107,40 +124,52 @@ internal sealed class GroupTracker(IHealthProbe probe, TimeProvider time)
         }
     }
 
-    private void RecordSamples(long requestNumber, List<string> podUids, Dictionary<string, HealthSample> samples)
+    private bool IsNewReplica(ReplicaLive replica) => !_sampledAtByPodUid.ContainsKey(replica.PodUid);
+
+    private void RecordSamples(long requestNumber, List<string> podUids, Dictionary<string, HealthSample> samplesByPodUid)
     {
         lock (_gate)
         {
             // A response that a later request has overtaken would look like a counter reset.
-            if (requestNumber != _requestCount || samples.Count == 0)
+            if (requestNumber != _requestCount || samplesByPodUid.Count == 0)
             {
                 return;
             }
 
             var now = Now;
-            var lastReloadUnixSeconds = samples.Values.Max(sample => sample.LoadedAt);
-            var secondsSinceReload = time.GetUtcNow().ToUnixTimeSeconds() - lastReloadUnixSeconds;
-            if (!_hasSample && secondsSinceReload >= SettledAge.TotalSeconds)
+            var wasSettledBeforeFirstSample = HasSettledSinceLastReload(samplesByPodUid) && !_hasSample;
+            if (wasSettledBeforeFirstSample)
             {
                 _loadedAt = now - SettledAge;
             }
 
-            foreach (var podUid in samples.Keys)
+            foreach (var podUid in samplesByPodUid.Keys)
             {
                 _sampledAtByPodUid[podUid] = now;
             }
 
             _hasSample = true;
-            var checkSamples = _counters.RecordSamples(podUids, samples);
-            _trackersByCheck = checkSamples.ToDictionary(
-                sample => sample.Check,
-                sample => _trackersByCheck.GetValueOrDefault(sample.Check) ?? new(sample.Check)
-            );
-            _results =
-            [
-                .. checkSamples.Select(sample => _trackersByCheck[sample.Check].RecordSample(sample, now, _loadedAt, probe.SettleTime)),
-            ];
+            UpdateCheckResults(_counters.RecordSamples(podUids, samplesByPodUid), now);
         }
+    }
+
+    private bool HasSettledSinceLastReload(Dictionary<string, HealthSample> samplesByPodUid)
+    {
+        var lastReloadUnixSeconds = samplesByPodUid.Values.Max(sample => sample.LoadedAt);
+        var secondsSinceReload = time.GetUtcNow().ToUnixTimeSeconds() - lastReloadUnixSeconds;
+        return secondsSinceReload >= SettledAge.TotalSeconds;
+    }
+
+    private void UpdateCheckResults(ImmutableArray<CheckSample> checkSamples, TimeSpan now)
+    {
+        _trackersByCheck = checkSamples.ToDictionary(
+            sample => sample.Check,
+            sample => _trackersByCheck.GetValueOrDefault(sample.Check) ?? new(sample.Check)
+        );
+        _results =
+        [
+            .. checkSamples.Select(sample => _trackersByCheck[sample.Check].RecordSample(sample, now, _loadedAt, probe.SettleTime)),
+        ];
     }
 
     private ImmutableArray<HealthResult> ListResults(string podUid)

@@ -45,12 +45,15 @@ public static class HealthCanary
 
         var comparisons = CompareCanaries(context, shard, canaries, outdatedReplicas).ToList();
 
-        // A problem of another check may explain why work has stopped, so it takes precedence.
-        if (!comparisons.Exists(HoldsRollout))
-        {
-            comparisons = comparisons.ConvertAll(comparison => AddStoppedWork(comparison, context.Desired));
-        }
+        return DecideHoldForProblems(context, AddStoppedWorkUnlessAlreadyHeld(comparisons, context.Desired));
+    }
 
+    /// <summary>A problem of another check may explain why work has stopped, so it takes precedence.</summary>
+    private static List<CanaryComparison> AddStoppedWorkUnlessAlreadyHeld(List<CanaryComparison> comparisons, ServersDesired desired) =>
+        comparisons.Exists(HoldsRollout) ? comparisons : comparisons.ConvertAll(comparison => AddStoppedWork(comparison, desired));
+
+    private static Decision<ServerStep>? DecideHoldForProblems(ServerComparison context, List<CanaryComparison> comparisons)
+    {
         var mustHold = comparisons.Exists(HoldsRollout) && !HealthApproval.IsApproved(context.Desired.Source);
         return mustHold ? DecideBlockOrWait(context, comparisons) : null;
     }

@@ -58,13 +58,30 @@ internal sealed class OperatorValues(StackRelease release)
             ["ref"] = repository.Ref,
             ["path"] = repository.Folder,
         };
-        (string Setting, ImmutableArray<string> Names)[] allowLists = [("namespaces", Namespaces), ("privileges", Privileges)];
-        foreach (var (setting, names) in allowLists.Where(allowList => !allowList.Names.IsEmpty))
+        var allowLists = RenderAllowLists();
+        if (allowLists.Count > 0)
         {
-            repositoryConfig["allow"] ??= new JsonObject();
-            repositoryConfig["allow"]![setting] = new JsonArray([.. names.Select(name => JsonValue.Create(name))]);
+            repositoryConfig["allow"] = allowLists;
         }
 
         return repositoryConfig;
+    }
+
+    private JsonObject RenderAllowLists()
+    {
+        static JsonArray ToJsonArray(ImmutableArray<string> names) => new([.. names.Select(name => JsonValue.Create(name))]);
+
+        var allowLists = new JsonObject();
+        if (!Namespaces.IsEmpty)
+        {
+            allowLists["namespaces"] = ToJsonArray(Namespaces);
+        }
+
+        if (!Privileges.IsEmpty)
+        {
+            allowLists["privileges"] = ToJsonArray(Privileges);
+        }
+
+        return allowLists;
     }
 }

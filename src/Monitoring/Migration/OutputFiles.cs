@@ -10,28 +10,7 @@ internal static class OutputFiles
     /// <exception cref="CommandException">A file exists with different content, and <paramref name="overwrite"/> is false.</exception>
     public static async Task WriteAsync(IReadOnlyList<OutputFile> files, bool overwrite, CancellationToken cancellationToken)
     {
-        var conflicts = new List<string>();
-        foreach (var file in files)
-        {
-            if (Directory.Exists(file.Path))
-            {
-                throw new CommandException($"cannot write {file.Path}, because it is a directory. Nothing was written");
-            }
-
-            if (!overwrite && File.Exists(file.Path) && await File.ReadAllTextAsync(file.Path, cancellationToken) != file.Text)
-            {
-                conflicts.Add(file.Path);
-            }
-        }
-
-        if (conflicts.Count > 0)
-        {
-            throw new CommandException(
-                $"cannot overwrite files that have different content: {string.Join(", ", conflicts)}. Nothing was written. "
-                    + "Use --force to overwrite the files, or choose other folders with --manifests and --values-dir"
-            );
-        }
-
+        await ThrowIfPathsConflictAsync(files, overwrite, cancellationToken);
         foreach (var file in files)
         {
             Directory.CreateDirectory(Path.GetDirectoryName(Path.GetFullPath(file.Path))!);
@@ -42,4 +21,36 @@ internal static class OutputFiles
             await File.WriteAllTextAsync(file.Path, file.Text, cancellationToken);
         }
     }
+
+    private static async Task ThrowIfPathsConflictAsync(
+        IReadOnlyList<OutputFile> files,
+        bool overwrite,
+        CancellationToken cancellationToken
+    )
+    {
+        var conflictingPaths = new List<string>();
+        foreach (var file in files)
+        {
+            if (Directory.Exists(file.Path))
+            {
+                throw new CommandException($"cannot write {file.Path}, because it is a directory. Nothing was written");
+            }
+
+            if (!overwrite && await ExistsWithOtherContentAsync(file, cancellationToken))
+            {
+                conflictingPaths.Add(file.Path);
+            }
+        }
+
+        if (conflictingPaths.Count > 0)
+        {
+            throw new CommandException(
+                $"cannot overwrite files that have different content: {string.Join(", ", conflictingPaths)}. Nothing was written. "
+                    + "Use --force to overwrite the files, or choose other folders with --manifests and --values-dir"
+            );
+        }
+    }
+
+    private static async Task<bool> ExistsWithOtherContentAsync(OutputFile file, CancellationToken cancellationToken) =>
+        File.Exists(file.Path) && await File.ReadAllTextAsync(file.Path, cancellationToken) != file.Text;
 }

@@ -33,8 +33,44 @@ internal static class ServerManifest
     /// <param name="approval">The approval digest to add, or null.</param>
     public static string RenderYaml(StackRelease release, ReleaseObject server, string? approval)
     {
+        var manifest = new JsonObject
+        {
+            ["apiVersion"] = server.ApiVersion,
+            ["kind"] = server.Kind,
+            ["metadata"] = RenderMetadata(release, server, approval),
+        };
+        if (!release.FollowsChart)
+        {
+            manifest["spec"] = RenderManifestSpec(release, server);
+        }
+
+        return YamlOutput.Serialize(
+            "GitOps Operator reads this manifest from Git. Do not apply it with kubectl, Flux or Argo CD, because it would overwrite\n"
+                + "the paused object that belongs to the Helm release.",
+            manifest
+        );
+    }
+
+    private static JsonObject RenderMetadata(StackRelease release, ReleaseObject server, string? approval)
+    {
         var metadata = new JsonObject { ["name"] = server.Name, ["namespace"] = server.Namespace };
         var labels = CopyUserMetadata(server.Metadata["labels"], ReleaseLabels);
+        if (labels.Count > 0)
+        {
+            metadata["labels"] = labels;
+        }
+
+        var annotations = RenderAnnotations(release, server, approval);
+        if (annotations.Count > 0)
+        {
+            metadata["annotations"] = annotations;
+        }
+
+        return metadata;
+    }
+
+    private static JsonObject RenderAnnotations(StackRelease release, ReleaseObject server, string? approval)
+    {
         var annotations = CopyUserMetadata(server.Metadata["annotations"], []);
         if (release.FollowsChart)
         {
@@ -52,32 +88,7 @@ internal static class ServerManifest
             annotations[TakeoverComparison.RemoveJobsAnnotation] = $"serviceMonitor/{deployment.Namespace}/{deployment.Name}/0";
         }
 
-        if (labels.Count > 0)
-        {
-            metadata["labels"] = labels;
-        }
-
-        if (annotations.Count > 0)
-        {
-            metadata["annotations"] = annotations;
-        }
-
-        var manifest = new JsonObject
-        {
-            ["apiVersion"] = server.ApiVersion,
-            ["kind"] = server.Kind,
-            ["metadata"] = metadata,
-        };
-        if (!release.FollowsChart)
-        {
-            manifest["spec"] = RenderManifestSpec(release, server);
-        }
-
-        return YamlOutput.Serialize(
-            "GitOps Operator reads this manifest from Git. Do not apply it with kubectl, Flux or Argo CD, because it would overwrite\n"
-                + "the paused object that belongs to the Helm release.",
-            manifest
-        );
+        return annotations;
     }
 
     private static JsonObject RenderManifestSpec(StackRelease release, ReleaseObject server)

@@ -65,26 +65,35 @@ internal sealed partial record StackRelease(
         ImmutableArray<ReleaseObject> servers = [.. serversWithAlertmanagerLast];
         if (servers.IsEmpty)
         {
-            var otherReleases = releaseNames.Where(name => name != releaseName).ToList();
-            var remediation =
-                otherReleases.Count > 0 ? $"Set --release to one of these releases: {string.Join(", ", otherReleases)}" : ManualSteps;
-            throw new CommandException($"cannot find a Prometheus or Alertmanager of the release {releaseName}. {remediation}");
+            throw CreateNoServersException(releaseName, releaseNames);
         }
 
         ThrowIfNotConvertible(releaseName, servers);
         var remainingServers = objects.Where(resource => resource.IsServer && !servers.Contains(resource) && !IsPaused(resource));
         var releaseObjects = objects.Where(resource => BelongsToRelease(resource, releaseName, isLive));
         var release = new StackRelease(releaseName, servers, [.. remainingServers], [.. releaseObjects]) { IsLive = isLive };
-        if (release.Operator is null && servers.All(IsPaused))
+        ThrowIfAlreadyConverted(release);
+        return release;
+    }
+
+    private static CommandException CreateNoServersException(ReleaseName releaseName, ReleaseName[] foundReleases)
+    {
+        var otherReleases = foundReleases.Where(name => name != releaseName).ToList();
+        var remediation =
+            otherReleases.Count > 0 ? $"Set --release to one of these releases: {string.Join(", ", otherReleases)}" : ManualSteps;
+        return new($"cannot find a Prometheus or Alertmanager of the release {releaseName}. {remediation}");
+    }
+
+    private static void ThrowIfAlreadyConverted(StackRelease release)
+    {
+        if (release.Operator is null && release.Servers.All(IsPaused))
         {
             throw new CommandException(
-                $"the release {releaseName} is already paused and has no prometheus-operator, so a conversion would lose "
+                $"the release {release.Name} is already paused and has no prometheus-operator, so a conversion would lose "
                     + "prometheus-operator's settings. Keep the files of the first conversion, or convert an earlier revision with "
                     + "helm get manifest --revision"
             );
         }
-
-        return release;
     }
 
     /// <summary>Returns the value of a prometheus-operator flag, or null if the flag is not set.</summary>

@@ -16,44 +16,55 @@ internal static class StackValues
 
     public static string RenderYaml(StackRelease release, string operatorNamespace)
     {
-        var values = new JsonObject();
+        var chartValues = new JsonObject();
         foreach (var server in release.Servers)
         {
-            var spec = new JsonObject { ["paused"] = true };
-            if (release.FindDefaultThanosImage(server) is { } image)
-            {
-                spec["thanos"] = new JsonObject { ["image"] = image };
-            }
-
-            var serverValues = new JsonObject
-            {
-                [$"{server.Section}Spec"] = spec,
-                ["annotations"] = new JsonObject { [UpstreamStatusWriter.ControllerAnnotation] = ObjectLabels.FieldManager },
-            };
-            if (release.FindNetworkPolicy(server) is { } policy)
-            {
-                serverValues["networkPolicy"] = RenderOperatorIngress(server, policy, operatorNamespace);
-            }
-
-            values[server.Section] = serverValues;
+            chartValues[server.Section] = RenderServerValues(release, server, operatorNamespace);
         }
 
         if (release.RemovesOperator)
         {
-            values["prometheusOperator"] = new JsonObject { ["enabled"] = false };
-        }
-
-        foreach (var parentKey in release.ValuesPrefix.Reverse())
-        {
-            values = new JsonObject { [parentKey] = values };
+            chartValues["prometheusOperator"] = new JsonObject { ["enabled"] = false };
         }
 
         return YamlOutput.Serialize(
             "Values for kube-prometheus-stack that hand its servers over to GitOps Operator. Keep them in every later upgrade.\n"
                 + "Do not set prometheus.enabled or alertmanager.enabled to false, because the servers still need the chart's Services,\n"
                 + "ServiceAccounts, roles and Secrets.",
-            values
+            NestUnderValuesPrefix(release, chartValues)
         );
+    }
+
+    private static JsonObject RenderServerValues(StackRelease release, ReleaseObject server, string operatorNamespace)
+    {
+        var spec = new JsonObject { ["paused"] = true };
+        if (release.FindDefaultThanosImage(server) is { } image)
+        {
+            spec["thanos"] = new JsonObject { ["image"] = image };
+        }
+
+        var serverValues = new JsonObject
+        {
+            [$"{server.Section}Spec"] = spec,
+            ["annotations"] = new JsonObject { [UpstreamStatusWriter.ControllerAnnotation] = ObjectLabels.FieldManager },
+        };
+        if (release.FindNetworkPolicy(server) is { } policy)
+        {
+            serverValues["networkPolicy"] = RenderOperatorIngress(server, policy, operatorNamespace);
+        }
+
+        return serverValues;
+    }
+
+    private static JsonObject NestUnderValuesPrefix(StackRelease release, JsonObject chartValues)
+    {
+        var nestedValues = chartValues;
+        foreach (var parentKey in release.ValuesPrefix.Reverse())
+        {
+            nestedValues = new JsonObject { [parentKey] = nestedValues };
+        }
+
+        return nestedValues;
     }
 
     /// <summary>Lets the operator query and reload a server. Helm replaces lists, so the values repeat the existing rules.</summary>

@@ -99,24 +99,34 @@ public abstract class ReplicaReader(
             return replica;
         }
 
-        replica = replica with { Address = await certificates.WithTrustAsync(pod.Metadata.NamespaceProperty, address, cancellationToken) };
-        if (replica is not { Running: true, Terminating: false })
+        var trustedAddress = await certificates.WithTrustAsync(pod.Metadata.NamespaceProperty, address, cancellationToken);
+        var replicaWithAddress = replica with { Address = trustedAddress };
+        if (!replica.Running || replica.Terminating)
         {
-            return replica;
+            return replicaWithAddress;
         }
 
+        var queriedReplica = await AddResponseOrDenialAsync(desired, replicaWithAddress, trustedAddress, cancellationToken);
+        var isUnresponsive = queriedReplica is { Ready: true, Server: null };
+        var isUnreachable = _unresponsivePods.RecordResponseAndCheckLastingOutage(replica.PodUid, isUnresponsive);
+        return TrackWhetherReadyLongEnough(desired, queriedReplica with { IsUnreachable = isUnreachable });
+    }
+
+    private async Task<ReplicaLive> AddResponseOrDenialAsync(
+        ServersDesired desired,
+        ReplicaLive replica,
+        ServerAddress address,
+        CancellationToken cancellationToken
+    )
+    {
         try
         {
-            replica = replica with { Server = await QueryServerAsync(desired, replica.PodUid, replica.Address, cancellationToken) };
+            return replica with { Server = await QueryServerAsync(desired, replica.PodUid, address, cancellationToken) };
         }
         catch (AccessDeniedException exception)
         {
-            replica = replica with { DenialStatus = exception.Status };
+            return replica with { DenialStatus = exception.Status };
         }
-
-        var isUnresponsive = replica is { Ready: true, Server: null };
-        var isUnreachable = _unresponsivePods.RecordResponseAndCheckLastingOutage(replica.PodUid, isUnresponsive);
-        return TrackWhetherReadyLongEnough(desired, replica with { IsUnreachable = isUnreachable });
     }
 
     private ReplicaLive ReadPodStatus(ServersDesired desired, V1Pod pod, int ordinal, DateTime? filesWrittenAt)

@@ -170,13 +170,10 @@ internal static class FileRules
         {
             if (!context.Processes.RunsPublishedFiles(shard, replica) && FindLoadError(context, replica, files) is { } error)
             {
-                var previousRejection = context.Live.Rejected;
-                var repeatCount =
-                    previousRejection is not null && previousRejection.Digest == files.Digest ? previousRejection.RepeatCount + 1 : 0;
                 var rejectedFiles = new RejectedFiles(files.Digest, $"{context.GetPodName(shard, replica)}: {error}")
                 {
                     TemplateHash = replica.TemplateHash,
-                    RepeatCount = repeatCount,
+                    RepeatCount = CountEarlierRejections(context, files),
                 };
                 return new(shard, files, rejectedFiles);
             }
@@ -184,6 +181,9 @@ internal static class FileRules
 
         return null;
     }
+
+    private static int CountEarlierRejections(ServerComparison context, ServerFiles files) =>
+        context.Live.Rejected is { } lastRejection && lastRejection.Digest == files.Digest ? lastRejection.RepeatCount + 1 : 0;
 
     private static IEnumerable<(ShardLive Shard, ReplicaLive Replica)> ListReplicasExpectedToLoad(ServerComparison context)
     {

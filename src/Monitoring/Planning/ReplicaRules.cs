@@ -257,6 +257,11 @@ public static class ReplicaRules
                 : new Progress(WaitKind.PodStart, $"pod {podName} to be ready{FormatReason(replica.NotReadyReason)}");
         }
 
+        return DecideWaitForCatchUp(context, replica, podName);
+    }
+
+    private static Decision<ServerStep> DecideWaitForCatchUp(ServerComparison context, ReplicaLive replica, string podName)
+    {
         var peerWait = ProcessComparison.IsServing(replica)
             ? DecideWaitForUnresponsiveReplica(context, context.Pods.UpToDateReplicas, $"before {podName} drops any targets")
             : null;

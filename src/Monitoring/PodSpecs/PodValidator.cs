@@ -39,6 +39,13 @@ public sealed partial class PodValidator(string[] generatedContainerNames, strin
 
     private void CheckNames(Fields spec, SpecNode parsedSpec)
     {
+        CheckPortName(spec, parsedSpec);
+        CheckServiceName(spec, parsedSpec);
+        CheckClaimName(spec, parsedSpec);
+    }
+
+    private void CheckPortName(Fields spec, SpecNode parsedSpec)
+    {
         bool IsValidPortName(string name) => name.Length <= 15 && PortNameRegex().IsMatch(name) && !reservedPortNames.Contains(name);
         if (UsesPortName(parsedSpec) && parsedSpec["portName"].NonEmptyText is { } portName && !IsValidPortName(portName))
         {
@@ -50,7 +57,10 @@ public sealed partial class PodValidator(string[] generatedContainerNames, strin
                 ManifestRules.FieldValue
             );
         }
+    }
 
+    private static void CheckServiceName(Fields spec, SpecNode parsedSpec)
+    {
         var isStatefulSet = parsedSpec["mode"].Text != "DaemonSet";
         if (isStatefulSet && parsedSpec["serviceName"].NonEmptyText is { } serviceName && !VolumeName.IsDnsLabel(serviceName))
         {
@@ -60,7 +70,10 @@ public sealed partial class PodValidator(string[] generatedContainerNames, strin
                 ManifestRules.FieldValue
             );
         }
+    }
 
+    private static void CheckClaimName(Fields spec, SpecNode parsedSpec)
+    {
         var claimName = parsedSpec["storage"]["volumeClaimTemplate"]["metadata"]["name"].NonEmptyText;
         if (claimName is not null && !VolumeName.IsDnsLabel(claimName))
         {

@@ -93,11 +93,16 @@ public sealed partial class UnreadChanges
                 : null;
         }
 
+        var change = DescribeChange(fileVersions[0], oldValues, newValues);
+        return $"{change} can affect alerts, but {ExplainWhyNotCompared(fileVersions[^1])}";
+    }
+
+    private static string DescribeChange(CheckoutFile file, List<FileValue> oldValues, List<FileValue> newValues)
+    {
         var changedValues = oldValues.Except(newValues).Concat(newValues.Except(oldValues));
         var changedFields = changedValues.Select(value => value.Field).Where(field => field.Length > 0).Distinct().ToList();
-        var canNameFields = changedFields.Count > 0 && fileVersions[0].HasYamlName;
-        var subject = canNameFields ? $"the change to {FormatFieldList(changedFields)}" : "the change";
-        return $"{subject} can affect alerts, but {ExplainWhyNotCompared(fileVersions[^1])}";
+        var canNameFields = changedFields.Count > 0 && file.HasYamlName;
+        return canNameFields ? $"the change to {FormatFieldList(changedFields)}" : "the change";
     }
 
     private static string FormatFieldList(List<string> fields)

@@ -201,36 +201,38 @@ public sealed class ClusterObjects : ISelectableObjects
     /// </summary>
     private CustomObject CacheYamlAndTrimObject(ManifestKind kind, CustomObject resource)
     {
-        var metadata = resource.Metadata;
-        var trimmedResource = new CustomObject
-        {
-            Metadata = new()
-            {
-                Name = metadata.Name,
-                NamespaceProperty = metadata.NamespaceProperty,
-                ResourceVersion = metadata.ResourceVersion,
-                Uid = metadata.Uid,
-                Generation = metadata.Generation,
-                Labels = metadata.Labels,
-            },
-            Status = resource.Status,
-        };
+        var trimmedResource = CopyIdentityAndStatus(resource);
         var yaml = CustomObjectYaml.Write(kind, resource);
-        if (
-            FindCachedObject(kind.Name, resource) is { } cachedResource
-            && FilesByObject.TryGetValue(cachedResource, out var cachedFile)
-            && cachedFile.Content.Span.SequenceEqual(yaml.Span)
-        )
+        if (FindCachedFile(kind.Name, resource) is { } cachedFile && cachedFile.Content.Span.SequenceEqual(yaml.Span))
         {
             FilesByObject.Add(trimmedResource, cachedFile);
             StatusOnlyUpdates.Add(trimmedResource, cachedFile);
             return trimmedResource;
         }
 
+        var metadata = resource.Metadata;
         var path = $"{kind.Name} {metadata.NamespaceProperty}/{metadata.Name}.yaml";
         FilesByObject.Add(trimmedResource, new(path, $"{metadata.Uid} {metadata.ResourceVersion}", yaml));
         return trimmedResource;
     }
+
+    private SourceFile? FindCachedFile(string kindName, CustomObject resource) =>
+        FindCachedObject(kindName, resource) is { } cachedResource && FilesByObject.TryGetValue(cachedResource, out var file) ? file : null;
+
+    private static CustomObject CopyIdentityAndStatus(CustomObject resource) =>
+        new()
+        {
+            Metadata = new()
+            {
+                Name = resource.Metadata.Name,
+                NamespaceProperty = resource.Metadata.NamespaceProperty,
+                ResourceVersion = resource.Metadata.ResourceVersion,
+                Uid = resource.Metadata.Uid,
+                Generation = resource.Metadata.Generation,
+                Labels = resource.Metadata.Labels,
+            },
+            Status = resource.Status,
+        };
 
     private sealed class WatchHandles(ImmutableArray<IDisposable> watches) : IDisposable
     {

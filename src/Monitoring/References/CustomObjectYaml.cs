@@ -21,17 +21,7 @@ public static partial class CustomObjectYaml
             json.WriteStartObject();
             json.WriteString("apiVersion", kind.ApiVersion);
             json.WriteString("kind", kind.Name);
-            json.WriteStartObject("metadata");
-            json.WriteString("name", resource.Metadata.Name);
-            json.WriteString("namespace", resource.Metadata.NamespaceProperty);
-            json.WriteStartObject("labels");
-            foreach (var (label, value) in resource.Metadata.Labels ?? new Dictionary<string, string>())
-            {
-                json.WriteString(label, value);
-            }
-
-            json.WriteEndObject();
-            json.WriteEndObject();
+            WriteMetadata(json, resource);
             if (resource.Spec is not null)
             {
                 json.WritePropertyName("spec");
@@ -43,6 +33,21 @@ public static partial class CustomObjectYaml
 
         var jsonText = Encoding.UTF8.GetString(buffer.WrittenSpan);
         return Encoding.UTF8.GetBytes(EscapeRegex().Replace(jsonText, ToYamlEscape));
+    }
+
+    private static void WriteMetadata(Utf8JsonWriter json, CustomObject resource)
+    {
+        json.WriteStartObject("metadata");
+        json.WriteString("name", resource.Metadata.Name);
+        json.WriteString("namespace", resource.Metadata.NamespaceProperty);
+        json.WriteStartObject("labels");
+        foreach (var (label, value) in resource.Metadata.Labels ?? new Dictionary<string, string>())
+        {
+            json.WriteString(label, value);
+        }
+
+        json.WriteEndObject();
+        json.WriteEndObject();
     }
 
     private static string ToYamlEscape(Match escape)

@@ -45,11 +45,7 @@ public static class ServerConditions
 
     public static Condition CreateConfirmedCondition(ServerComparison context)
     {
-        // The pods keep their listen address until they restart, so the manifest decides only if no replica serves.
-        var servingReplicas = context.Live.Shards.SelectMany(shard => shard.Replicas).Where(ProcessComparison.IsServing).ToList();
-        var listensLocally =
-            servingReplicas.Count == 0 ? context.Desired.ListensLocally : servingReplicas.Exists(replica => replica.Server!.IsAssumed);
-        if (listensLocally)
+        if (ListensLocally(context))
         {
             return new(
                 "Confirmed",
@@ -73,6 +69,13 @@ public static class ServerConditions
         return confirmedFiles.Digest == context.FilePlan.DesiredFiles?.Digest
             ? new("Confirmed", Status: true, "AtWork", DescribeLoadedReplicas(context))
             : new("Confirmed", Status: false, "NotYet", "The configuration from Git differs from the last known good configuration");
+    }
+
+    /// <summary>The pods keep their listen address until they restart, so the manifest decides only if no replica serves.</summary>
+    private static bool ListensLocally(ServerComparison context)
+    {
+        var servingReplicas = context.Live.Shards.SelectMany(shard => shard.Replicas).Where(ProcessComparison.IsServing).ToList();
+        return servingReplicas.Count == 0 ? context.Desired.ListensLocally : servingReplicas.Exists(replica => replica.Server!.IsAssumed);
     }
 
     public static Condition CreateAcceptedCondition(Decision<ServerStep> decision) =>

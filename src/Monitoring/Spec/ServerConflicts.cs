@@ -13,6 +13,11 @@ public static class ServerConflicts
         CheckWebConfigFile(spec, parsedSpec);
         CheckReplacedArguments(spec, containerName);
         CheckImageHasShell(spec, parsedSpec, containerName);
+        CheckNamespaceSelectors(spec, parsedSpec, selectorPrefixes);
+    }
+
+    private static void CheckNamespaceSelectors(Fields spec, SpecNode parsedSpec, IEnumerable<string> selectorPrefixes)
+    {
         var unusedPrefixes = selectorPrefixes.Where(prefix =>
             !parsedSpec[$"{prefix}NamespaceSelector"].IsBlank && !parsedSpec[$"{prefix}Selector"].Exists
         );
@@ -111,14 +116,18 @@ public static class ServerConflicts
         // Only the default Prometheus image includes the suffix of the version in its tag.
         var usesDefaultPrometheusImage = parsedSpec["image"].NonEmptyText is null && containerName == "prometheus";
         var imageField = usesDefaultPrometheusImage ? "version" : "image";
-        var isUsedByProbes = listensLocally && !HasImagePatch(spec, "containers", containerName);
-        var isUsedByInitContainer = isDaemonSet && !HasImagePatch(spec, "initContainers", "init-config-reloader");
-        var isUsedByReloader = !HasImagePatch(spec, "containers", "config-reloader");
-        var isImageUsed = isUsedByProbes || isUsedByInitContainer || isUsedByReloader;
-        if (isImageUsed && IsDistroless(parsedSpec[imageField].Text))
+        if (RunsShellInSpecImage(spec, containerName, listensLocally, isDaemonSet) && IsDistroless(parsedSpec[imageField].Text))
         {
             spec.Warn(imageField, message, ServerValidationRules.ImageWithoutShell);
         }
+    }
+
+    private static bool RunsShellInSpecImage(Fields spec, string containerName, bool listensLocally, bool isDaemonSet)
+    {
+        var isUsedByProbes = listensLocally && !HasImagePatch(spec, "containers", containerName);
+        var isUsedByInitContainer = isDaemonSet && !HasImagePatch(spec, "initContainers", "init-config-reloader");
+        var isUsedByReloader = !HasImagePatch(spec, "containers", "config-reloader");
+        return isUsedByProbes || isUsedByInitContainer || isUsedByReloader;
     }
 
     private static bool HasImagePatch(Fields spec, string listName, string containerName) =>

@@ -35,22 +35,14 @@ internal sealed class SpecFollower(IKubernetes client, ManifestKind kind)
         }
 
         var spec = resource is null ? null : ObjectSpec.ReadFollowed(kind, desiredFromGit.Source, resource.Spec?.ToJsonString());
-        ServersDesired desired;
-        if (spec?.Manifest is { } manifest)
-        {
-            desired = desiredFromGit.WithManifest(manifest);
-        }
-        else
-        {
-            var acceptedManifest = readAcceptedManifest();
-            var rejectionReason = readError ?? spec!.DescribeFindings(FindingSeverity.Error).First();
-            desired = UseAcceptedSpec(desiredFromGit, acceptedManifest, rejectionReason);
-        }
-
+        var errors = spec is null ? [] : spec.DescribeFindings(FindingSeverity.Error);
+        var desiredWithSpec = spec?.Manifest is { } manifest
+            ? desiredFromGit.WithManifest(manifest)
+            : UseAcceptedSpec(desiredFromGit, readAcceptedManifest(), readError ?? errors.First());
         var warnings = spec?.DescribeFindings(FindingSeverity.Warning) ?? [];
 
         // A review of the manifest in Git says nothing about later changes of the object.
-        desired = desired with
+        var desired = desiredWithSpec with
         {
             Reviewed = null,
             SpecOrigin = new(resource?.GetLabel("chart"), resource?.Generation(), [.. warnings]),

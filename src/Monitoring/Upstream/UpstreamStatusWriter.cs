@@ -68,7 +68,7 @@ internal sealed partial class UpstreamStatusWriter(DomainServices services, Mani
             if (resource is not null && IsOnlyWriter(cluster, resource, context))
             {
                 var status = new UpstreamStatus(kind, desired, resource, services.Time.GetUtcNow()).Render(context, report);
-                await PatchStatusIfChangedAsync(desired, resource, status, cancellationToken);
+                _lastWritesByCluster[cluster] = await PatchStatusIfChangedAsync(desired, resource, status, cancellationToken);
             }
 
             _loggedErrorsByCluster.TryRemove(cluster, out _);
@@ -114,32 +114,32 @@ internal sealed partial class UpstreamStatusWriter(DomainServices services, Mani
         return context is { Live.OtherOperator: null or OtherOperatorState.Released };
     }
 
-    private async Task PatchStatusIfChangedAsync(
+    private async Task<CustomObject> PatchStatusIfChangedAsync(
         ServersDesired desired,
         CustomObject resource,
         JsonObject status,
         CancellationToken cancellationToken
     )
     {
-        var hasChanged = status.Any(field => !JsonNode.DeepEquals(field.Value, resource.Status?[field.Key]));
-        if (hasChanged)
+        var isUpToDate = status.All(field => JsonNode.DeepEquals(field.Value, resource.Status?[field.Key]));
+        if (isUpToDate)
         {
-            services.Leadership.EnsureLeader();
-            var upstream = desired.Names.Upstream;
-            var patch = new V1Patch(new JsonObject { ["status"] = status }.ToJsonString(), V1Patch.PatchType.MergePatch);
-            resource = await services.Kubernetes.CustomObjects.PatchNamespacedCustomObjectStatusAsync<CustomObject>(
-                patch,
-                upstream.Group,
-                upstream.Version,
-                resource.Namespace(),
-                upstream.Plural,
-                resource.Name(),
-                fieldManager: ObjectLabels.FieldManager,
-                cancellationToken: cancellationToken
-            );
+            return resource;
         }
 
-        _lastWritesByCluster[desired.Cluster] = resource;
+        services.Leadership.EnsureLeader();
+        var upstream = desired.Names.Upstream;
+        var patch = new V1Patch(new JsonObject { ["status"] = status }.ToJsonString(), V1Patch.PatchType.MergePatch);
+        return await services.Kubernetes.CustomObjects.PatchNamespacedCustomObjectStatusAsync<CustomObject>(
+            patch,
+            upstream.Group,
+            upstream.Version,
+            resource.Namespace(),
+            upstream.Plural,
+            resource.Name(),
+            fieldManager: ObjectLabels.FieldManager,
+            cancellationToken: cancellationToken
+        );
     }
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "{Cluster}: cannot update the status of the {Kind} object: {Cause}")]

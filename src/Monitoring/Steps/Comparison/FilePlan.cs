@@ -87,6 +87,8 @@ public sealed class FilePlan
             MayMountUnsafeFiles = _context.Processes.MayMountUnsafeFiles(replica),
         };
 
+    private bool CanRollBack => !HasNoEarlierFiles;
+
     /// <summary>
     /// Returns false if reloading a replica with <see cref="FilesToLoad"/> is unsafe or cannot help. The pod must mount all files. A server
     /// that has rejected the files is retried only if its pod is up to date and a rollback is possible.
@@ -111,9 +113,7 @@ public sealed class FilePlan
         }
 
         var isPodUpToDate = replica.TemplateHash == shard.Set?.TemplateHash && _context.Pods.IsTemplateAsDesired(shard);
-        bool CanRollBack() => !HasNoEarlierFiles;
-
-        return isPodUpToDate && CanRollBack();
+        return isPodUpToDate && CanRollBack;
     }
 
     /// <summary>Returns true if a reload or restart of the replica would drop targets that no other replica scrapes yet.</summary>
