@@ -68,10 +68,15 @@ internal sealed class DisruptionLimiter(int limit, ChangeSignal changes, TimePro
                 return null;
             }
 
-            var verb = isUrgent ? "repaired" : "changed";
-            var holdersSuffix = competingHolders.Count > 0 ? $" (in progress: {string.Join(", ", competingHolders)})" : "";
-            return $"its turn: only {Plural.Format(limit, "cluster")} can be {verb} at a time{holdersSuffix}";
+            return DescribeWait(competingHolders, isUrgent);
         }
+    }
+
+    private string DescribeWait(List<ClusterKey> competingHolders, bool isUrgent)
+    {
+        var verb = isUrgent ? "repaired" : "changed";
+        var holdersSuffix = competingHolders.Count > 0 ? $" (in progress: {string.Join(", ", competingHolders)})" : "";
+        return $"its turn: only {Plural.Format(limit, "cluster")} can be {verb} at a time{holdersSuffix}";
     }
 
     public void Renew(ClusterKey cluster)

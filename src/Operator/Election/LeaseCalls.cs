@@ -69,39 +69,51 @@ internal sealed class LeaseCalls(IKubernetes client, LeaseOptions options, TimeP
 
     private V1Lease BuildLease(V1Lease? currentLease, string holder, Uri? pageUrl)
     {
+        var spec = BuildSpec(currentLease, holder);
+        var metadata = currentLease?.Metadata ?? new V1ObjectMeta { Name = options.Name, NamespaceProperty = options.Namespace };
+        metadata.ManagedFields = null;
+        metadata.Annotations = BuildAnnotations(metadata.Annotations, pageUrl);
+        return new V1Lease
+        {
+            ApiVersion = "coordination.k8s.io/v1",
+            Kind = "Lease",
+            Metadata = metadata,
+            Spec = spec,
+        };
+    }
+
+    private V1LeaseSpec BuildSpec(V1Lease? currentLease, string holder)
+    {
         var now = time.GetUtcNow().UtcDateTime;
         var isNewHolder = currentLease?.Spec?.HolderIdentity != holder;
         var isTakeover = isNewHolder && holder.Length > 0 && currentLease is not null;
         var previousTransitions = currentLease?.Spec?.LeaseTransitions ?? 0;
-        var lease = new V1Lease
+        return new V1LeaseSpec
         {
-            ApiVersion = "coordination.k8s.io/v1",
-            Kind = "Lease",
-            Metadata = currentLease?.Metadata ?? new V1ObjectMeta { Name = options.Name, NamespaceProperty = options.Namespace },
-            Spec = new V1LeaseSpec
-            {
-                HolderIdentity = holder,
-                LeaseDurationSeconds = (int)Math.Ceiling(options.Duration.TotalSeconds),
-                AcquireTime = isNewHolder ? now : currentLease?.Spec?.AcquireTime,
-                RenewTime = now,
-                LeaseTransitions = isTakeover ? previousTransitions + 1 : previousTransitions,
-            },
+            HolderIdentity = holder,
+            LeaseDurationSeconds = (int)Math.Ceiling(options.Duration.TotalSeconds),
+            AcquireTime = isNewHolder ? now : currentLease?.Spec?.AcquireTime,
+            RenewTime = now,
+            LeaseTransitions = isTakeover ? previousTransitions + 1 : previousTransitions,
         };
-        lease.Metadata.ManagedFields = null;
-        lease.Metadata.Annotations = new Dictionary<string, string>(lease.Metadata.Annotations ?? new Dictionary<string, string>());
-        lease.Metadata.Annotations.Remove(PageAnnotation);
+    }
+
+    private Dictionary<string, string> BuildAnnotations(IDictionary<string, string>? currentAnnotations, Uri? pageUrl)
+    {
+        var annotations = new Dictionary<string, string>(currentAnnotations ?? new Dictionary<string, string>());
+        annotations.Remove(PageAnnotation);
         if (pageUrl is not null)
         {
-            lease.Metadata.Annotations[PageAnnotation] = pageUrl.ToString();
+            annotations[PageAnnotation] = pageUrl.ToString();
         }
 
-        lease.Metadata.Annotations.Remove(PodNamespaceAnnotation);
+        annotations.Remove(PodNamespaceAnnotation);
         if (options is { IsShared: false, PodNamespace: { } podNamespace } && podNamespace != options.Namespace)
         {
-            lease.Metadata.Annotations[PodNamespaceAnnotation] = podNamespace;
+            annotations[PodNamespaceAnnotation] = podNamespace;
         }
 
-        return lease;
+        return annotations;
     }
 
     private async Task<T> CallWithTimeoutAsync<T>(Func<CancellationToken, Task<T>> call, CancellationToken cancellationToken)

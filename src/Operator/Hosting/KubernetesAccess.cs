@@ -25,38 +25,42 @@ internal static class KubernetesAccess
     {
         try
         {
-            if (context is null && LeaderElectionConfiguration.IsInPod(kubeconfigPath))
-            {
-                return KubernetesClientConfiguration.InClusterConfig();
-            }
-
-            IReadOnlyList<string> files = kubeconfigPath.Length > 0 ? [kubeconfigPath] : KubeconfigFiles.ExistingPaths;
-            if (files.Count == 0)
-            {
-                throw new KubeConfigException("the file does not exist");
-            }
-
-            var mergedKubeconfig = UserKubeconfig.Merge([.. files.Select(ParseKubeconfigFile)]);
-            return BuildConfiguration(mergedKubeconfig, context);
+            return context is null && LeaderElectionConfiguration.IsInPod(kubeconfigPath)
+                ? KubernetesClientConfiguration.InClusterConfig()
+                : BuildConfiguration(ReadAndMergeKubeconfigs(kubeconfigPath), context);
         }
-        catch (Exception exception)
-            when (exception
-                    is KubeConfigException
-                        or YamlException
-                        or FormatException
-                        or IOException
-                        or UnauthorizedAccessException
-                        or CryptographicException
-            )
+        catch (Exception exception) when (IsLoadError(exception))
         {
-            var searchedPaths =
-                kubeconfigPath.Length > 0 ? kubeconfigPath : string.Join(Path.PathSeparator, KubeconfigFiles.CandidatePaths);
-            var lineSuffix = exception is YamlException { Start.Line: > 0 } yamlError ? $":{yamlError.Start.Line}" : "";
-            throw new CommandException(
-                $"Cannot load kubeconfig {searchedPaths}{lineSuffix}: {exception.Message.TrimEnd('.')}. "
-                    + "Specify a different file with --kubeconfig"
-            );
+            throw new CommandException(DescribeLoadError(kubeconfigPath, exception));
         }
+    }
+
+    private static K8SConfiguration ReadAndMergeKubeconfigs(string kubeconfigPath)
+    {
+        IReadOnlyList<string> files = kubeconfigPath.Length > 0 ? [kubeconfigPath] : KubeconfigFiles.ExistingPaths;
+        if (files.Count == 0)
+        {
+            throw new KubeConfigException("the file does not exist");
+        }
+
+        return UserKubeconfig.Merge([.. files.Select(ParseKubeconfigFile)]);
+    }
+
+    private static bool IsLoadError(Exception exception) =>
+        exception
+            is KubeConfigException
+                or YamlException
+                or FormatException
+                or IOException
+                or UnauthorizedAccessException
+                or CryptographicException;
+
+    private static string DescribeLoadError(string kubeconfigPath, Exception exception)
+    {
+        var searchedPaths = kubeconfigPath.Length > 0 ? kubeconfigPath : string.Join(Path.PathSeparator, KubeconfigFiles.CandidatePaths);
+        var lineSuffix = exception is YamlException { Start.Line: > 0 } yamlError ? $":{yamlError.Start.Line}" : "";
+        return $"Cannot load kubeconfig {searchedPaths}{lineSuffix}: {exception.Message.TrimEnd('.')}. "
+            + "Specify a different file with --kubeconfig";
     }
 
     /// <summary>Creates the connector through which a command reaches pods, from inside or outside the Kubernetes cluster.</summary>

@@ -21,9 +21,7 @@ internal sealed class ManifestTexts(IEnumerable<SourceFile> files)
         if (!_plainFilesByPath.TryGetValue(location.Path, out var file))
         {
             // The finding points to a line in a Kustomize base or patch, so search the built manifests by name instead.
-            var nameLine = Encoding.UTF8.GetBytes($"\n  name: {finding.Subject?.Name}\n");
-            var manifests = _builtFiles.Where(output => output.Content.Span.IndexOf(nameLine) >= 0 && HasSource(output, location.Path));
-            return string.Concat(manifests.Select(output => Encoding.UTF8.GetString(output.Content.Span)));
+            return GetBuiltManifestText(finding.Subject?.Name, location.Path);
         }
 
         if (!_linesByPath.TryGetValue(location.Path, out var lines))
@@ -32,7 +30,19 @@ internal sealed class ManifestTexts(IEnumerable<SourceFile> files)
             _linesByPath[location.Path] = lines;
         }
 
-        var lineIndex = Math.Clamp(location.Line - 1, 0, lines.Length - 1);
+        return ExtractDocumentAtLine(lines, location.Line);
+    }
+
+    private string GetBuiltManifestText(string? name, string sourcePath)
+    {
+        var nameLine = Encoding.UTF8.GetBytes($"\n  name: {name}\n");
+        var manifests = _builtFiles.Where(output => output.Content.Span.IndexOf(nameLine) >= 0 && HasSource(output, sourcePath));
+        return string.Concat(manifests.Select(output => Encoding.UTF8.GetString(output.Content.Span)));
+    }
+
+    private static string ExtractDocumentAtLine(string[] lines, int lineNumber)
+    {
+        var lineIndex = Math.Clamp(lineNumber - 1, 0, lines.Length - 1);
         var firstLineIndex = Array.FindLastIndex(lines, lineIndex, IsSeparator) + 1;
         var nextSeparatorIndex = Array.FindIndex(lines, lineIndex, IsSeparator);
         var endLineIndex = nextSeparatorIndex < firstLineIndex ? lines.Length : nextSeparatorIndex;

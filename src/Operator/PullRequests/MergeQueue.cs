@@ -82,24 +82,36 @@ internal sealed class MergeQueue(
         var review = await reviewer.ReviewAsync(proposal, offlineReason: null, cancellationToken);
         var plans = PullOutcome.ListReviewedPlans(merge.Pull.Number, proposal, review, reviewedPlans.Find);
         reviewedPlans.SetPlans(merge.Pull.Number, plans, isQueued: true);
-
-        // If the entry exceeds the memory budget, set its commit status to pending. A failed status would remove the entry from the queue,
-        // although enough memory may become available later.
-        var commitState = proposal.IsOverBudget ? CommitState.Pending : GetCommitState(review);
-        var status = new CommitStatus(settings.StatusContext, commitState, ReviewMessages.DescribeVerdict(review), null)
-        {
-            Findings = forge.ShowsFindings ? review.Findings : [],
-        };
-        if (cache.Status != (head, status))
-        {
-            await forge.SetStatusAsync(merge.Pull, status, cancellationToken);
-            cache.Status = (head, status);
-        }
-
+        await SetStatusIfChangedAsync(merge.Pull, cache, CreateStatus(proposal, review), cancellationToken);
         if (proposal.IsOverBudget)
         {
             // Throwing triggers the backoff, so that the operator does not read the merge queue entry again on every poll.
             throw new IOException(proposal.Blocker!.Cause.Reason);
+        }
+    }
+
+    private CommitStatus CreateStatus(Proposal proposal, Review review)
+    {
+        // If the entry exceeds the memory budget, set its commit status to pending. A failed status would remove the entry from the queue,
+        // although enough memory may become available later.
+        var commitState = proposal.IsOverBudget ? CommitState.Pending : GetCommitState(review);
+        return new(settings.StatusContext, commitState, ReviewMessages.DescribeVerdict(review), null)
+        {
+            Findings = forge.ShowsFindings ? review.Findings : [],
+        };
+    }
+
+    private async Task SetStatusIfChangedAsync(
+        PullRequest pull,
+        PullRequestCache cache,
+        CommitStatus status,
+        CancellationToken cancellationToken
+    )
+    {
+        if (cache.Status != (pull.Head, status))
+        {
+            await forge.SetStatusAsync(pull, status, cancellationToken);
+            cache.Status = (pull.Head, status);
         }
     }
 

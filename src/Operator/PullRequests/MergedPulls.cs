@@ -96,9 +96,9 @@ internal sealed class MergedPulls(
             cache.MergedPull = pull is { State: PullRequestState.Merged } ? pull : null;
         }
 
-        if (cache is { MergedPull: { MergeCommit: not null } mergedPull, Comment: not null })
+        if (cache is { MergedPull: { MergeCommit: { } mergeCommit } mergedPull, Comment: not null })
         {
-            await UpdateProgressCommentAsync(number, mergedPull, cache, cancellationToken);
+            await UpdateProgressCommentAsync(number, mergedPull, mergeCommit, cache, cancellationToken);
         }
         else
         {
@@ -109,11 +109,11 @@ internal sealed class MergedPulls(
     private async Task UpdateProgressCommentAsync(
         int number,
         PullRequest mergedPull,
+        string mergeCommit,
         PullRequestCache cache,
         CancellationToken cancellationToken
     )
     {
-        var mergeCommit = mergedPull.MergeCommit!;
         var wasMergedHeadReviewed =
             cache.Proposal is { Blocker: null, Changes.IsEmpty: false } lastProposal && lastProposal.Head == mergedPull.Head;
         if (!cache.HasMergedManifests && mirror.FindParent(mergeCommit) is { } parentCommit)
@@ -121,7 +121,7 @@ internal sealed class MergedPulls(
             var proposal = wasMergedHeadReviewed
                 ? proposals.WithMergedManifests(cache.FullProposal ?? cache.Proposal!, mergeCommit)
                 : proposals.MeasureOrRejectOverBudget(
-                    await FindMergedChangesAsync(mergedPull, parentCommit, cancellationToken),
+                    await FindMergedChangesAsync(mergedPull, mergeCommit, parentCommit, cancellationToken),
                     isTrusted: true
                 );
             CacheMergedProposalOrThrow(cache, proposal);
@@ -163,32 +163,21 @@ internal sealed class MergedPulls(
     }
 
     /// <summary>After a rebase or fast-forward, the merge commit is only the last of the pull request's commits.</summary>
-    private async Task<Proposal> FindMergedChangesAsync(PullRequest pull, string parentCommit, CancellationToken cancellationToken)
+    private async Task<Proposal> FindMergedChangesAsync(
+        PullRequest pull,
+        string mergeCommit,
+        string parentCommit,
+        CancellationToken cancellationToken
+    )
     {
-        var mergeCommit = pull.MergeCommit!;
         var isFastForward = mergeCommit == pull.Head;
         if (!isFastForward && mirror.RevisionContainsCommit(mergeCommit, pull.Head))
         {
             return proposals.CompareWithTarget(parentCommit, mergeCommit);
         }
 
-        if (!mirror.HasCommit(pull.Head))
-        {
-            var (_, error) = await mirror.FetchProposalAsync(forge.GetHeadRef(pull.Number), $"{pull.Number}", cancellationToken);
-            if (error is not null)
-            {
-                throw new IOException(error.Message);
-            }
-        }
-
-        // Git does not record where a fast-forward began. GitLab reports that commit only for a single merge request.
-        var targetBeforeMerge = isFastForward ? pull.Base : parentCommit;
-        if (targetBeforeMerge is null)
-        {
-            var detailedPull = await forge.FindPullAsync(pull.Number, cancellationToken);
-            targetBeforeMerge = detailedPull?.Base;
-        }
-
+        await FetchHeadIfMissingAsync(pull, cancellationToken);
+        var targetBeforeMerge = isFastForward ? await FindFastForwardStartAsync(pull, cancellationToken) : parentCommit;
         var mergeBase = mirror.FindMergeBase(targetBeforeMerge ?? "", pull.Head);
         if (mergeBase is null || mergeBase == pull.Head)
         {
@@ -197,6 +186,24 @@ internal sealed class MergedPulls(
 
         return proposals.WithMergedManifests(proposals.CompareWithTarget(mergeBase, pull.Head), mergeCommit);
     }
+
+    private async Task FetchHeadIfMissingAsync(PullRequest pull, CancellationToken cancellationToken)
+    {
+        if (mirror.HasCommit(pull.Head))
+        {
+            return;
+        }
+
+        var (_, error) = await mirror.FetchProposalAsync(forge.GetHeadRef(pull.Number), $"{pull.Number}", cancellationToken);
+        if (error is not null)
+        {
+            throw new IOException(error.Message);
+        }
+    }
+
+    /// <summary>Git does not record where a fast-forward began. GitLab reports that commit only for a single merge request.</summary>
+    private async Task<string?> FindFastForwardStartAsync(PullRequest pull, CancellationToken cancellationToken) =>
+        pull.Base ?? (await forge.FindPullAsync(pull.Number, cancellationToken))?.Base;
 
     private async Task StopTrackingAsync(int number, CancellationToken cancellationToken)
     {

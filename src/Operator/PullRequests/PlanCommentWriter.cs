@@ -48,10 +48,7 @@ internal sealed class PlanCommentWriter(IForge forge, string markerPrefix, TimeP
     {
         if (!cache.HasSearchedForComment)
         {
-            cache.Comment = await FindCommentAsync(pullNumber, cancellationToken);
-            cache.CommentDigest = cache.Comment is { } ownComment ? FindValidDigest(ownComment) : null;
-            cache.HasSearchedForComment = true;
-            cache.CommentCheckedAt = time.GetUtcNow();
+            await LoadCommentIntoCacheAsync(pullNumber, cache, cancellationToken);
         }
 
         if (cache.CommentDigest == comment.Digest)
@@ -61,21 +58,7 @@ internal sealed class PlanCommentWriter(IForge forge, string markerPrefix, TimeP
 
         try
         {
-            if (cache.Comment is { } liveComment)
-            {
-                // The result is null if a user deleted the comment. The operator then recreates the comment, because it has new text to
-                // post.
-                cache.Comment = await EditCommentAsync(pullNumber, liveComment.Id, comment.Body, cancellationToken);
-            }
-
-            if (cache.Comment is null && createIfMissing)
-            {
-                // The Git provider may create the comment even if the request fails. After a failure, search for the comment again to avoid
-                // posting a duplicate.
-                cache.HasSearchedForComment = false;
-                cache.Comment = await forge.PostCommentAsync(pullNumber, comment.Body, cancellationToken);
-                cache.HasSearchedForComment = true;
-            }
+            await EditOrPostCommentAsync(pullNumber, cache, comment, createIfMissing, cancellationToken);
         }
         catch (ForgeException error) when (error.Kind == ForgeErrorKind.Locked && (cache.IsLocked || cache.MergedPull is not null))
         {
@@ -86,6 +69,38 @@ internal sealed class PlanCommentWriter(IForge forge, string markerPrefix, TimeP
 
         cache.CommentDigest = comment.Digest;
         cache.CommentCheckedAt = time.GetUtcNow();
+    }
+
+    private async Task LoadCommentIntoCacheAsync(int pullNumber, PullRequestCache cache, CancellationToken cancellationToken)
+    {
+        cache.Comment = await FindCommentAsync(pullNumber, cancellationToken);
+        cache.CommentDigest = cache.Comment is { } ownComment ? FindValidDigest(ownComment) : null;
+        cache.HasSearchedForComment = true;
+        cache.CommentCheckedAt = time.GetUtcNow();
+    }
+
+    private async Task EditOrPostCommentAsync(
+        int pullNumber,
+        PullRequestCache cache,
+        PlanComment comment,
+        bool createIfMissing,
+        CancellationToken cancellationToken
+    )
+    {
+        if (cache.Comment is { } liveComment)
+        {
+            // The result is null if a user deleted the comment. The operator then recreates the comment, because it has new text to post.
+            cache.Comment = await EditCommentAsync(pullNumber, liveComment.Id, comment.Body, cancellationToken);
+        }
+
+        if (cache.Comment is null && createIfMissing)
+        {
+            // The Git provider may create the comment even if the request fails. After a failure, search for the comment again to avoid
+            // posting a duplicate.
+            cache.HasSearchedForComment = false;
+            cache.Comment = await forge.PostCommentAsync(pullNumber, comment.Body, cancellationToken);
+            cache.HasSearchedForComment = true;
+        }
     }
 
     /// <summary>Returns null if the comment was deleted, or if it belongs to the user of an earlier token.</summary>

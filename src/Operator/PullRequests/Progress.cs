@@ -129,31 +129,39 @@ internal sealed class Progress(GitMirror mirror, Proposals proposals, ILiveClust
 
     private ClusterProgress EvaluateReport(ProposedChange change, ClusterReport report)
     {
-        var stopReason = SkippedByChange.FindEditedResources(change.Fields, report.Skipped).FirstOrDefault()?.Message;
+        var skipReason = SkippedByChange.FindEditedResources(change.Fields, report.Skipped).FirstOrDefault()?.Message;
+        var forecast = FindPlanIfInactive(change.Cluster, report);
+        var stopReason = skipReason ?? FindStopReason(forecast);
+        var isSuspended = report.Phase == ClusterPhase.Suspended || forecast?.Verdict == PlanVerdict.Suspended;
+        if (!report.IsAtRest && !isSuspended)
+        {
+            return EvaluateUnfinishedCluster(change, report, stopReason);
+        }
 
-        // A cluster that is hibernating or in report mode is at rest even if it has not accepted its manifest. Only its plan shows that.
+        if (stopReason is not null)
+        {
+            return new(change.Cluster, ProgressStage.Stopped, report.Summary, stopReason);
+        }
+
+        return new(change.Cluster, isSuspended ? ProgressStage.Suspended : ProgressStage.Done, report.Summary, stopReason);
+    }
+
+    /// <summary>
+    /// A cluster that is hibernating or in report mode is at rest even if it has not accepted its manifest. Only its plan shows that.
+    /// </summary>
+    private PlanForecast? FindPlanIfInactive(ClusterKey cluster, ClusterReport report)
+    {
         var isBlockedOrDown = report.Blocker is not null || !report.Members.Any(member => member.Healthy);
-        var isInactive = report.IsAtRest && isBlockedOrDown;
-        var forecast = isInactive ? clusters.FindCurrentPlan(change.Cluster) : null;
-        stopReason ??= forecast?.Verdict switch
+        return report.IsAtRest && isBlockedOrDown ? clusters.FindCurrentPlan(cluster) : null;
+    }
+
+    private static string? FindStopReason(PlanForecast? forecast) =>
+        forecast?.Verdict switch
         {
             PlanVerdict.Refused or PlanVerdict.Unknown => forecast.Stop?.Reason,
             PlanVerdict.Waits => "the change is on hold, and report mode prevents the repairs that would let it continue",
             _ => null,
         };
-        var isSuspended = report.Phase == ClusterPhase.Suspended || forecast?.Verdict == PlanVerdict.Suspended;
-        if (report.IsAtRest || isSuspended)
-        {
-            if (stopReason is not null)
-            {
-                return new(change.Cluster, ProgressStage.Stopped, report.Summary, stopReason);
-            }
-
-            return new(change.Cluster, isSuspended ? ProgressStage.Suspended : ProgressStage.Done, report.Summary, stopReason);
-        }
-
-        return EvaluateUnfinishedCluster(change, report, stopReason);
-    }
 
     private ClusterProgress EvaluateUnfinishedCluster(ProposedChange change, ClusterReport report, string? stopReason)
     {

@@ -97,7 +97,12 @@ internal sealed partial class PullRequestPass(
         await Publisher.CheckOldestCommentForEditsAsync(pulls, cancellationToken);
         await Scheduler.ReviewAllAsync(pulls, targetRevision, cancellationToken);
         openPullRequests.Set(settings.Repository, [.. ListReviewedPulls(pulls)]);
-        foreach (var number in _tracker.ListNumbersExcept(pulls.Select(pull => pull.Number)))
+        await UpdateClosedPullsAsync(pulls, cancellationToken);
+    }
+
+    private async Task UpdateClosedPullsAsync(IReadOnlyList<PullRequest> openPulls, CancellationToken cancellationToken)
+    {
+        foreach (var number in _tracker.ListNumbersExcept(openPulls.Select(pull => pull.Number)))
         {
             Publisher.Forget(number);
             await _tracker.RunWithBackoffAsync(

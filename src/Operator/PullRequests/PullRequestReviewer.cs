@@ -1,3 +1,4 @@
+using GitOpsOperator.Reconcile.Reviews;
 using GitOpsOperator.Sync.Forges;
 using GitOpsOperator.Sync.Git.Mirror;
 
@@ -50,17 +51,31 @@ internal sealed class PullRequestReviewer(
         }
 
         cache.RecordLockState(pull.IsLocked);
-        proposal = await IncludeHeldChangesAsync(proposal, cancellationToken);
-        cache.FullProposal = proposal;
+        var fullProposal = await IncludeHeldChangesAsync(proposal, cancellationToken);
+        cache.FullProposal = fullProposal;
+        var review = await CreateReviewAsync(pull, cache, fullProposal, cancellationToken);
+        await publisher.PublishAsync(pull, cache, fullProposal, review, cancellationToken);
+    }
+
+    private async Task<Review> CreateReviewAsync(
+        PullRequest pull,
+        PullRequestCache cache,
+        Proposal proposal,
+        CancellationToken cancellationToken
+    )
+    {
         var untrustedReason = settings.FindUntrustedReason(pull);
-        var review = await reviewer.ReviewAsync(proposal, untrustedReason, cancellationToken);
-        review = review with { AsOf = untrustedReason is null ? time.GetUtcNow() : null };
-        if (previewer is not null && review.MissingLiveStateReason is null)
+        var undatedReview = await reviewer.ReviewAsync(proposal, untrustedReason, cancellationToken);
+        var review = undatedReview with { AsOf = untrustedReason is null ? time.GetUtcNow() : null };
+        if (previewer is null || review.MissingLiveStateReason is not null)
         {
-            review = review with { Alerts = await previewer.PreviewAsync(proposal, cache, time.GetUtcNow(), cancellationToken) };
+            return review;
         }
 
-        await publisher.PublishAsync(pull, cache, proposal, review, cancellationToken);
+        return review with
+        {
+            Alerts = await previewer.PreviewAsync(proposal, cache, time.GetUtcNow(), cancellationToken),
+        };
     }
 
     /// <returns>Null if the head commit has changed in the meantime.</returns>

@@ -44,20 +44,26 @@ internal sealed class WaveReviewer(
             return RolloutForecast.None;
         }
 
-        if (_cachedTargetRevision != proposal.Target)
-        {
-            _cachedTargetRevision = proposal.Target;
-            _manifestsByRevision.Clear();
-        }
-
+        ClearCacheIfTargetChanged(proposal.Target);
         var liveRollout = canUseLiveState ? currentRollout : null;
         var mergeTarget = CreateTarget(proposal, liveRollout);
         var liveInput = liveRollout is null ? null : await liveRollout.CreateInputAsync(mergeTarget, cancellationToken);
-        if (liveInput is { Rollout.Base: not null })
-        {
-            return CreateForecast(proposal, liveInput);
-        }
+        return liveInput is { Rollout.Base: not null }
+            ? CreateForecast(proposal, liveInput)
+            : ForecastAssumingIdleRollout(proposal, mergeTarget);
+    }
 
+    private void ClearCacheIfTargetChanged(string targetRevision)
+    {
+        if (_cachedTargetRevision != targetRevision)
+        {
+            _cachedTargetRevision = targetRevision;
+            _manifestsByRevision.Clear();
+        }
+    }
+
+    private RolloutForecast ForecastAssumingIdleRollout(Proposal proposal, RolloutTarget mergeTarget)
+    {
         var idleRollout = Rollout.None with { Base = proposal.Target, SeenRevision = proposal.Target };
         var assumedInput = new RolloutInput(waves, idleRollout, mergeTarget, findReport: _ => null, DateTimeOffset.UnixEpoch);
         var forecast = CreateForecast(proposal, assumedInput);

@@ -25,14 +25,21 @@ internal sealed class LostSourceGuard(RepositoryScope scope, GitMirror mirror, R
             return;
         }
 
-        var baselineRevision = await records.ReadAsync(BulkChangeBaseline.GetRecordKey(scope.Name), cancellationToken);
-        var hasOlderBaseline = baselineRevision is not null && baselineRevision != head && mirror.HasCommit(baselineRevision);
-        var files = hasOlderBaseline ? mirror.ReadFiles(baselineRevision!) : null;
-        _baselineFailure = files is RevisionFiles.BuildFailed or RevisionFiles.TooLarge ? (RevisionFiles.Unusable)files : null;
-        if (_baselineFailure is null)
+        var baselineFiles = await ReadOlderBaselineFilesAsync(head, cancellationToken);
+        if (baselineFiles is RevisionFiles.Unusable failure and (RevisionFiles.BuildFailed or RevisionFiles.TooLarge))
         {
-            _appliedSources = (files as RevisionFiles.Read)?.Sources ?? SourceSummary.Empty;
+            _baselineFailure = failure;
+            return;
         }
+
+        _baselineFailure = null;
+        _appliedSources = (baselineFiles as RevisionFiles.Read)?.Sources ?? SourceSummary.Empty;
+    }
+
+    private async Task<RevisionFiles?> ReadOlderBaselineFilesAsync(string head, CancellationToken cancellationToken)
+    {
+        var revision = await records.ReadAsync(BulkChangeBaseline.GetRecordKey(scope.Name), cancellationToken);
+        return revision is not null && revision != head && mirror.HasCommit(revision) ? mirror.ReadFiles(revision) : null;
     }
 
     public RevisionFiles RejectLostSources(string revision, RevisionFiles files)

@@ -58,7 +58,8 @@ internal sealed class RenderChoice(
         {
             var shouldKeepPlain = effectiveMode == RenderMode.Plain && mirror.Mode == RenderMode.Auto;
             _isEarlierModeKept = shouldKeepPlain || effectiveMode == RenderMode.KustomizeV1;
-            mirror.Mode = _isEarlierModeKept ? effectiveMode!.Value : RenderMode.KustomizeV2;
+            var earlierMode = shouldKeepPlain ? RenderMode.Plain : RenderMode.KustomizeV1;
+            mirror.Mode = _isEarlierModeKept ? earlierMode : RenderMode.KustomizeV2;
         }
 
         PreviousMode = effectiveMode == mirror.Mode ? null : effectiveMode;

@@ -240,17 +240,25 @@ internal sealed class RevisionHandover(
         foreach (var manifest in validManifests)
         {
             var hold = holds.GetValueOrDefault(manifest.Cluster);
-            var effectiveManifest = hold is null ? rollout.RestoreReview(manifest) : FindEffectiveManifest(manifest, hold);
-            if (effectiveManifest is null)
+            if (hold is null)
             {
-                assignments.Blockers[manifest.Cluster] = hold!.Reason;
-                continue;
+                AssignOrRecordClaim(rollout.RestoreReview(manifest));
+            }
+            else if (FindEffectiveManifest(manifest, hold) is { } heldManifest)
+            {
+                AssignOrRecordClaim(heldManifest);
+            }
+            else
+            {
+                assignments.Blockers[manifest.Cluster] = hold.Reason;
             }
 
-            var isAssigned = TryAssignManifest(effectiveManifest, assignments.Owners);
-            if (!isAssigned)
+            void AssignOrRecordClaim(SourcedManifest effectiveManifest)
             {
-                RecordConcurrentClaim(assignments, manifest);
+                if (!TryAssignManifest(effectiveManifest, assignments.Owners))
+                {
+                    RecordConcurrentClaim(assignments, manifest);
+                }
             }
         }
     }

@@ -76,8 +76,7 @@ internal static class ChangeLedger
         var openChanges = changes.Select(change => AddMatchingMembers(change, membersWithOriginalCommits)).ToList();
 
         var correctedMembers = members.Values.Where(member => IsCorrected(changes, member)).ToList();
-        var uncorrectedMembers = editedMembers.ExceptBy(correctedMembers.Select(member => member.Key), member => member.Key);
-        var newestFields = uncorrectedMembers.SelectMany(member => member.Edits).Select(edit => edit.Field).ToHashSet();
+        var newestFields = ListFieldsOfUncorrectedMembers(editedMembers, correctedMembers);
         foreach (var member in correctedMembers)
         {
             var assignedEdits = AssignCorrectedEditsToChanges(openChanges, member, newestFields);
@@ -92,6 +91,12 @@ internal static class ChangeLedger
 
         var newChange = new RolloutChange(ComputeChangeId(previousRevision, parts), parts);
         return [.. openChanges, newChange, .. InheritedTests.ListInheritedChanges(newChange, openChanges, members)];
+    }
+
+    private static HashSet<string> ListFieldsOfUncorrectedMembers(List<RolloutMember> editedMembers, List<RolloutMember> correctedMembers)
+    {
+        var uncorrectedMembers = editedMembers.ExceptBy(correctedMembers.Select(member => member.Key), member => member.Key);
+        return [.. uncorrectedMembers.SelectMany(member => member.Edits).Select(edit => edit.Field)];
     }
 
     private static string ComputeChangeId(string previousRevision, ImmutableSortedDictionary<ClusterKey, ChangePart> parts)

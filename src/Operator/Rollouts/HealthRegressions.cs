@@ -139,9 +139,13 @@ internal sealed class HealthRegressions
         foreach (var check in HealthCheck.All.Where(_baseline.WasObserved))
         {
             // A check has no result if the change has deleted its section of the manifest.
-            var checkResult = _scope.CanAlterServerWorkload ? _comparableResults.Find(healthResult => healthResult.Check == check) : null;
-            var lossMessage = checkResult?.DescribeSilentFailure(_hasServerChanged && _baseline.HadMoreWork(checkResult));
-            if (lossMessage is not null)
+            if (!_scope.CanAlterServerWorkload || _comparableResults.Find(result => result.Check == check) is not { } checkResult)
+            {
+                continue;
+            }
+
+            var hasLostWork = _hasServerChanged && _baseline.HadMoreWork(checkResult);
+            if (checkResult.DescribeSilentFailure(hasLostWork) is { } lossMessage)
             {
                 return new(check, lossMessage);
             }

@@ -63,23 +63,15 @@ internal sealed class RepositoryRollout(
 
         var currentRollout = await LoadRolloutAsync(cancellationToken);
         var input = CreateInput(currentRollout, target, pause: null);
-        var plan = RolloutPlanner.Decide(input);
-        await _reviews.StorePlansAsync(ListUnappliedManifests(plan, target), cancellationToken);
+        var unpausedPlan = RolloutPlanner.Decide(input);
+        await _reviews.StorePlansAsync(ListUnappliedManifests(unpausedPlan, target), cancellationToken);
         var writeResult = currentRollout is null
             ? RecordWrite.Denied
-            : await records.WriteRequiredAsync(_key, RolloutRecord.Write(plan.Rollout), cancellationToken);
-        var pauseHold = writeResult switch
-        {
-            RecordWrite.Denied => RolloutHold.CreateForUnwritableRecord(records.Location),
-            RecordWrite.Inactive => RolloutHold.CreateForInactiveReplica(),
-            _ => null,
-        };
-        if (pauseHold is not null)
-        {
-            // A restarted operator would not know about a cluster that starts now.
-            plan = RolloutPlanner.Decide(CreateInput(currentRollout, target, pauseHold));
-        }
+            : await records.WriteRequiredAsync(_key, RolloutRecord.Write(unpausedPlan.Rollout), cancellationToken);
 
+        // Without the record, a restarted operator would not know about a cluster that starts now.
+        var pauseHold = CreateHoldIfWriteFailed(writeResult);
+        var plan = pauseHold is null ? unpausedPlan : RolloutPlanner.Decide(CreateInput(currentRollout, target, pauseHold));
         _rollout = currentRollout is null ? null : plan.Rollout;
 
         // Polls retry the write only during a rollout. At other times, nothing would clear the pause.
@@ -87,6 +79,14 @@ internal sealed class RepositoryRollout(
         _lastDecision = SummarizeDecision(plan);
         return plan.Holds.ToDictionary(hold => hold.Key, hold => new HeldCluster(hold.Value.Blocker, input.FindRunningManifest(hold.Key)));
     }
+
+    private RolloutHold? CreateHoldIfWriteFailed(RecordWrite writeResult) =>
+        writeResult switch
+        {
+            RecordWrite.Denied => RolloutHold.CreateForUnwritableRecord(records.Location),
+            RecordWrite.Inactive => RolloutHold.CreateForInactiveReplica(),
+            _ => null,
+        };
 
     private static IEnumerable<SourcedManifest> ListUnappliedManifests(RolloutPlan plan, RolloutTarget target)
     {

@@ -202,14 +202,12 @@ internal sealed class RolloutInput(
     private RolloutMember AddNewestRevisionEdits(RolloutMember member, SourcedManifest sourcedManifest, ClusterManifest? baseManifest)
     {
         var previousManifest = ReadRevision(PreviousRevision).GetValueOrDefault(member.Key);
-        var baselineDigest = ComputeDigest(previousManifest?.Manifest, baseManifest);
+        var previousDigest = ComputeDigest(previousManifest?.Manifest, baseManifest);
         var wasReadable =
-            previousManifest is not null && ManifestDigest.FromManifest(previousManifest.Manifest).Spec == baselineDigest?.Spec;
-        if (baselineDigest is null && member.IsBehind)
-        {
-            // The manifest was invalid, missing or named differently in the previous revision.
-            baselineDigest = FindRunningOrBaseDigest(member, baseManifest);
-        }
+            previousManifest is not null && ManifestDigest.FromManifest(previousManifest.Manifest).Spec == previousDigest?.Spec;
+
+        // The previous digest is null if the manifest was invalid, missing or named differently in the previous revision.
+        var baselineDigest = previousDigest is null && member.IsBehind ? FindRunningOrBaseDigest(member, baseManifest) : previousDigest;
 
         var edits = baselineDigest is null && !member.IsBehind ? [] : member.Desired!.ListEditsSince(baselineDigest);
         var isFromEarlierRelease = rollout.SeenRevision is null;

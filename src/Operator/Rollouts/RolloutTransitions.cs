@@ -139,22 +139,10 @@ internal static class RolloutTransitions
     private static RolloutEntry? RefreshEntry(RolloutInput input, RolloutMember member)
     {
         // If the cluster must wait later, its revision must not bring back earlier approval or tombstone annotations.
-        var hasNewAuthorizations =
-            input.Rollout.SeenRevision != input.Target.Revision
-            && member is { Desired: { } desired, IsBehind: false, IsSuspended: false }
-            && member.RunningManifest.Value is { } runningManifest
-            && !runningManifest.HasSameAuthorizations(desired);
+        var hasNewAuthorizations = HasNewAuthorizations(input, member);
         if (member.HasStarted)
         {
-            var entry = member.Entry!;
-            var isFailedOrRecovering = member.HasFailed || entry is { HasFailed: true, Problems: not null };
-            return entry with
-            {
-                Revision = hasNewAuthorizations ? input.Target.Revision : entry.Revision,
-                Kind = member.Stage == RolloutStage.Done ? EntryKind.Done : entry.Kind,
-                ChangedAt = isFailedOrRecovering ? member.SoakEnd - input.Waves.All[member.WaveIndex].Soak : entry.ChangedAt,
-                HasFailed = member.HasFailed,
-            };
+            return RefreshStartedEntry(input, member, hasNewAuthorizations);
         }
 
         if (member is { Entry: null, IsSuspended: true, RunningSpec: RolloutEntry.UnknownSpec })
@@ -167,5 +155,24 @@ internal static class RolloutTransitions
         var needsOwnEntry = member.Entry is not null || !input.HasActiveBase(member.Key) || hasNewAuthorizations || member.HasMoved;
         var isCurrent = member.Stage == RolloutStage.Settled || member is { Desired: not null, RunningSpec: null };
         return needsOwnEntry && isCurrent ? RolloutEntry.CreateSettled(input.Target.Revision, member.Desired!.Spec) : member.Entry;
+    }
+
+    private static bool HasNewAuthorizations(RolloutInput input, RolloutMember member) =>
+        input.Rollout.SeenRevision != input.Target.Revision
+        && member is { Desired: { } desired, IsBehind: false, IsSuspended: false }
+        && member.RunningManifest.Value is { } runningManifest
+        && !runningManifest.HasSameAuthorizations(desired);
+
+    private static RolloutEntry RefreshStartedEntry(RolloutInput input, RolloutMember member, bool hasNewAuthorizations)
+    {
+        var entry = member.Entry!;
+        var isFailedOrRecovering = member.HasFailed || entry is { HasFailed: true, Problems: not null };
+        return entry with
+        {
+            Revision = hasNewAuthorizations ? input.Target.Revision : entry.Revision,
+            Kind = member.Stage == RolloutStage.Done ? EntryKind.Done : entry.Kind,
+            ChangedAt = isFailedOrRecovering ? member.SoakEnd - input.Waves.All[member.WaveIndex].Soak : entry.ChangedAt,
+            HasFailed = member.HasFailed,
+        };
     }
 }

@@ -25,18 +25,39 @@ internal sealed class WaitingReviews(string repository, RepositoryRecords record
     /// <exception cref="IOException">The API server does not respond.</exception>
     public async Task StorePlansAsync(IEnumerable<SourcedManifest> manifests, CancellationToken cancellationToken)
     {
-        if (!_isRead)
+        if (!await TryLoadPlansOnceAsync(cancellationToken))
         {
-            var (text, isDenied) = await records.TryReadAsync(_key, cancellationToken);
-            if (isDenied)
-            {
-                return;
-            }
-
-            _plansByManifestDigest = ParsePlans(text);
-            _isRead = true;
+            return;
         }
 
+        _plansByManifestDigest = CollectPlansByDigest(manifests);
+        var planGroups = _plansByManifestDigest
+            .GroupBy(entry => entry.Value, entry => entry.Key)
+            .Select(group => new PlanGroup(group.Key, [.. group]));
+        await records.WriteRequiredAsync(_key, JsonSerializer.Serialize(planGroups), cancellationToken);
+    }
+
+    /// <returns>False if the API server denies the read.</returns>
+    private async Task<bool> TryLoadPlansOnceAsync(CancellationToken cancellationToken)
+    {
+        if (_isRead)
+        {
+            return true;
+        }
+
+        var (text, isDenied) = await records.TryReadAsync(_key, cancellationToken);
+        if (isDenied)
+        {
+            return false;
+        }
+
+        _plansByManifestDigest = ParsePlans(text);
+        _isRead = true;
+        return true;
+    }
+
+    private Dictionary<string, ReviewedPlan> CollectPlansByDigest(IEnumerable<SourcedManifest> manifests)
+    {
         Dictionary<string, ReviewedPlan> plansByDigest = [];
         foreach (var manifest in manifests)
         {
@@ -46,11 +67,7 @@ internal sealed class WaitingReviews(string repository, RepositoryRecords record
             }
         }
 
-        _plansByManifestDigest = plansByDigest;
-        var planGroups = _plansByManifestDigest
-            .GroupBy(entry => entry.Value, entry => entry.Key)
-            .Select(group => new PlanGroup(group.Key, [.. group]));
-        await records.WriteRequiredAsync(_key, JsonSerializer.Serialize(planGroups), cancellationToken);
+        return plansByDigest;
     }
 
     /// <summary>Adds the stored plan to a manifest that this process has not reviewed itself.</summary>

@@ -120,13 +120,7 @@ internal sealed class WaveEvidence(
             List<ClusterTest> failedTests = [];
             foreach (var fieldName in awaitedFields)
             {
-                var testedParts = SelectTests(parts, domain, fieldName, droppedFields);
-                if (restoredFields.Contains(fieldName))
-                {
-                    testedParts.RemoveAll(test => test.Part.Edits[0].Field != fieldName);
-                }
-
-                var tests = testedParts.Select(EvaluatePart).ToImmutableArray();
+                var tests = EvaluateFieldTests(parts, domain, fieldName, droppedFields, isRestored: restoredFields.Contains(fieldName));
                 failedTests.AddRange(tests.Where(test => test.State == TestState.Failed));
                 if (isEarlierWave && !tests.IsEmpty && tests.All(test => test.State != TestState.Passed))
                 {
@@ -173,6 +167,23 @@ internal sealed class WaveEvidence(
         return tests;
     }
 
+    private ImmutableArray<ClusterTest> EvaluateFieldTests(
+        IGrouping<int, KeyValuePair<ClusterKey, ChangePart>> waveParts,
+        string domain,
+        string fieldName,
+        List<string> droppedFields,
+        bool isRestored
+    )
+    {
+        var testedParts = SelectTests(waveParts, domain, fieldName, droppedFields);
+        if (isRestored)
+        {
+            testedParts.RemoveAll(test => test.Part.Edits[0].Field != fieldName);
+        }
+
+        return [.. testedParts.Select(EvaluatePart)];
+    }
+
     private ClusterTest EvaluatePart(ClusterPart test)
     {
         var openEdits = test.Part.Edits.RemoveAll(edit => edit.Result == EditResult.Passed);
@@ -192,16 +203,33 @@ internal sealed class WaveEvidence(
 
         var readableEdits = openEdits.Where(edit => edit != FieldEdit.Unreadable);
         var areEditsInGit = member.Desired is null || readableEdits.All(member.Desired.HasEdit);
-        var isClusterStopped = areEditsInGit && member.Desired is not null && !readableEdits.All(member.Desired.CanTestEdit);
-        var isInProgress = member.Stage is RolloutStage.Pending or RolloutStage.Updating or RolloutStage.Soaking or RolloutStage.Invalid;
-        return member.Stage switch
+        if (!areEditsInGit)
         {
-            _ when isInProgress && areEditsInGit && !isClusterStopped => TestState.Running,
-            _ when hasFailedEdit => TestState.Failed,
-            RolloutStage.Failed when areEditsInGit => TestState.Failed,
-            RolloutStage.Suspended when areEditsInGit => TestState.Suspended,
-            _ when isClusterStopped => TestState.Stopped,
-            _ => TestState.Reverted,
-        };
+            return hasFailedEdit ? TestState.Failed : TestState.Reverted;
+        }
+
+        var isClusterStopped = member.Desired is not null && !readableEdits.All(member.Desired.CanTestEdit);
+        return EvaluateEditsInGit(member.Stage, hasFailedEdit, isClusterStopped);
+    }
+
+    private static TestState EvaluateEditsInGit(RolloutStage stage, bool hasFailedEdit, bool isClusterStopped)
+    {
+        var isInProgress = stage is RolloutStage.Pending or RolloutStage.Updating or RolloutStage.Soaking or RolloutStage.Invalid;
+        if (isInProgress && !isClusterStopped)
+        {
+            return TestState.Running;
+        }
+
+        if (hasFailedEdit || stage == RolloutStage.Failed)
+        {
+            return TestState.Failed;
+        }
+
+        if (stage == RolloutStage.Suspended)
+        {
+            return TestState.Suspended;
+        }
+
+        return isClusterStopped ? TestState.Stopped : TestState.Reverted;
     }
 }

@@ -257,29 +257,48 @@ internal sealed class ClusterReportStore
             }
 
             var reports = GetOrAddReports(repository);
-            var deletedClusters = reports
-                .Keys.Where(cluster => !_repositoriesByCluster.ContainsKey(cluster) && !orphans.Contains(cluster))
-                .ToList();
-            foreach (var deletedCluster in deletedClusters)
-            {
-                reports.Remove(deletedCluster);
-                changedClusters.Add(deletedCluster);
-            }
-
-            foreach (var orphan in orphans.Where(cluster => !_repositoriesByCluster.ContainsKey(cluster)))
-            {
-                if (reports.GetValueOrDefault(orphan) is not { Phase: ClusterPhase.Orphaned })
-                {
-                    reports[orphan] = ClusterReport.CreateOrphaned(orphan);
-                    changedClusters.Add(orphan);
-                }
-            }
+            changedClusters.AddRange(RemoveReportsOfDeletedClusters(reports, orphans));
+            changedClusters.AddRange(AddReportsOfNewOrphans(reports, orphans));
         }
 
         foreach (var cluster in changedClusters)
         {
             Changed?.Invoke(new(repository, cluster));
         }
+    }
+
+    private List<ClusterKey> RemoveReportsOfDeletedClusters(
+        SortedDictionary<ClusterKey, ClusterReport> reports,
+        IReadOnlyCollection<ClusterKey> orphans
+    )
+    {
+        var deletedClusters = reports
+            .Keys.Where(cluster => !_repositoriesByCluster.ContainsKey(cluster) && !orphans.Contains(cluster))
+            .ToList();
+        foreach (var deletedCluster in deletedClusters)
+        {
+            reports.Remove(deletedCluster);
+        }
+
+        return deletedClusters;
+    }
+
+    private List<ClusterKey> AddReportsOfNewOrphans(
+        SortedDictionary<ClusterKey, ClusterReport> reports,
+        IReadOnlyCollection<ClusterKey> orphans
+    )
+    {
+        List<ClusterKey> newOrphans = [];
+        foreach (var orphan in orphans.Where(cluster => !_repositoriesByCluster.ContainsKey(cluster)))
+        {
+            if (reports.GetValueOrDefault(orphan) is not { Phase: ClusterPhase.Orphaned })
+            {
+                reports[orphan] = ClusterReport.CreateOrphaned(orphan);
+                newOrphans.Add(orphan);
+            }
+        }
+
+        return newOrphans;
     }
 
     /// <summary>
