@@ -47,23 +47,13 @@ internal sealed class ValkeyStateDrift(ValkeyDesired desired, ValkeyLive live, V
     {
         var memberName = live.Names.GetMember(member.Index);
         var isRolePending = roles.ObserveAndCheckIfRolePending(member, record);
-        var server = member.Server;
-        if (server?.Settings is null || record is not { IsApplied: true, Operation: null })
+        if (member.Server is not { Settings: { } liveSettings } server || record is not { IsApplied: true, Operation: null })
         {
             return [DriftFact.CreateNotChecked(Servers, memberName, member.Error ?? "a change is in progress")];
         }
 
-        int? expectedUpstream = member.Index == record.Primary ? null : record.Primary;
-        var expectedFence = record.IsFenced ? "1" : "0";
-        (string Name, string Live, string Git)[] comparisons =
-        [
-            .. record.Spec.Settings.DescribeChangesFrom(server.Settings),
-            .. server.Edits.Select(edit => (edit.Name, edit.Found, edit.Expected)),
-            (Role, DescribeRole(server.Follows), DescribeRole(expectedUpstream)),
-            (ServerQueries.FenceSetting, DescribeFence(server), expectedFence),
-        ];
         var facts = new List<DriftFact>();
-        foreach (var (settingName, liveValue, gitValue) in comparisons.Where(comparison => comparison.Live != comparison.Git))
+        foreach (var (settingName, liveValue, gitValue) in ListDifferences(member.Index, server, liveSettings))
         {
             var path = $"{memberName}.{settingName}";
             var isSetWithRole = settingName is Role or ServerQueries.FenceSetting;
@@ -75,6 +65,24 @@ internal sealed class ValkeyStateDrift(ValkeyDesired desired, ValkeyLive live, V
         }
 
         return facts;
+    }
+
+    private IEnumerable<(string Name, string Live, string Git)> ListDifferences(
+        int memberIndex,
+        ServerState server,
+        ServerSettings liveSettings
+    )
+    {
+        int? expectedUpstream = memberIndex == record.Primary ? null : record.Primary;
+        var expectedFence = record.IsFenced ? "1" : "0";
+        (string Name, string Live, string Git)[] comparisons =
+        [
+            .. record.Spec.Settings.DescribeChangesFrom(liveSettings),
+            .. server.Edits.Select(edit => (edit.Name, edit.Found, edit.Expected)),
+            (Role, DescribeRole(server.Follows), DescribeRole(expectedUpstream)),
+            (ServerQueries.FenceSetting, DescribeFence(server), expectedFence),
+        ];
+        return comparisons.Where(comparison => comparison.Live != comparison.Git);
     }
 
     private static string DescribeFence(ServerState server) =>

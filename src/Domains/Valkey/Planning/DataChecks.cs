@@ -14,7 +14,12 @@ internal static class DataChecks
     /// <summary>A new limit must leave room for the allocator and the process, which the memory in use omits.</summary>
     public const double Headroom = 1.1;
 
-    public static Decision<ValkeyStep>? DecideDataSafetyBlock(PlanningContext context, ValkeySpec spec)
+    public static Decision<ValkeyStep>? DecideDataSafetyBlock(PlanningContext context, ValkeySpec spec) =>
+        DecideDowngradeRefusal(context, spec)
+        ?? DecideMemoryLimitRefusal(context, spec)
+        ?? (context.IsBootstrapping ? null : DecideEvictionApproval(context, spec));
+
+    private static Refused? DecideDowngradeRefusal(PlanningContext context, ValkeySpec spec)
     {
         if (context.Record.HighestVersion is { } highestVersion && spec.Version < new Version(highestVersion.Major, highestVersion.Minor))
         {
@@ -22,23 +27,29 @@ internal static class DataChecks
             return new Refused(ValkeyBlockers.Downgrade, reason, $"Set spec.version to {highestVersion} or later");
         }
 
+        return null;
+    }
+
+    private static Refused? DecideMemoryLimitRefusal(PlanningContext context, ValkeySpec spec)
+    {
         // A starting member loads all data, whatever maxmemory is. A cache evicts keys before the first restart.
-        var maxDataBytes = CanEvict(context, spec) ? spec.Settings.GetMaxMemory() : long.MaxValue;
-        if (
+        var canEvict = CanEvict(context, spec);
+        var maxDataBytes = canEvict ? spec.Settings.GetMaxMemory() : long.MaxValue;
+        var isLimitTooLow =
             spec.Resources.Limits.TryGetValue("memory", out var limit)
-            && context.Live.Members.Any(member => ExceedsMemoryLimit(member, limit, maxDataBytes))
-        )
+            && context.Live.Members.Any(member => ExceedsMemoryLimit(member, limit, maxDataBytes));
+        if (!isLimitTooLow)
         {
-            return new Refused(
-                ValkeyBlockers.MemoryLimit,
-                $"cannot restart members with a memory limit of {limit}, because their data would not fit",
-                CanEvict(context, spec)
-                    ? "Raise the limit, or set config.maxmemory below 90% of it"
-                    : "Set a limit that holds the data, or delete keys. For a cache, set config.maxmemory-policy to allkeys-lru"
-            );
+            return null;
         }
 
-        return context.IsBootstrapping ? null : DecideEvictionApproval(context, spec);
+        return new Refused(
+            ValkeyBlockers.MemoryLimit,
+            $"cannot restart members with a memory limit of {limit}, because their data would not fit",
+            canEvict
+                ? "Raise the limit, or set config.maxmemory below 90% of it"
+                : "Set a limit that holds the data, or delete keys. For a cache, set config.maxmemory-policy to allkeys-lru"
+        );
     }
 
     /// <summary>
@@ -77,31 +88,26 @@ internal static class DataChecks
     /// <summary>
     /// A failing rewrite can fill the volume, and the server retries with its own backoff. The operator therefore tries once for each spec.
     /// </summary>
-    public static Decision<ValkeyStep> DecideFileRewrite(PlanningContext context, MemberLive member)
-    {
-        var hasRewriteError = member.Server is { HasRewriteError: true };
-        var failsWithAppliedSpec = hasRewriteError && context.Record.IsApplied;
-        if (member.Server is { IsRewriting: true } && !failsWithAppliedSpec)
+    public static Decision<ValkeyStep> DecideFileRewrite(PlanningContext context, MemberLive member) =>
+        member.Server switch
         {
-            return DecideWaitForRewrite(context, member);
-        }
+            { HasRewriteError: true } when context.Record.IsApplied => CreateFailedRewriteBlock(context, member),
+            { IsRewriting: true } => DecideWaitForRewrite(context, member),
+            { HasRewriteError: true } => DecideRewriteRetry(context, member),
+            _ => new Act(new RewriteFiles(member.Index)),
+        };
 
-        if (!hasRewriteError)
-        {
-            return new Act(new RewriteFiles(member.Index));
-        }
+    private static Decision<ValkeyStep> DecideRewriteRetry(PlanningContext context, MemberLive member) =>
+        member.HasAttemptedRewrite
+            ? CreateFailedRewriteBlock(context, member)
+            : ObjectRules.DecideWaitForVolumeExpansion(context) ?? new Act(new RewriteFiles(member.Index));
 
-        if (failsWithAppliedSpec || member.HasAttemptedRewrite)
-        {
-            return new Blocked(
-                ValkeyBlockers.MemberDown,
-                $"{context.GetName(member)} cannot rewrite its append-only file, so the file keeps growing",
-                "Check its log, and raise spec.storage.size or the memory limit. The operator retries after any change of the spec"
-            );
-        }
-
-        return ObjectRules.DecideWaitForVolumeExpansion(context) ?? new Act(new RewriteFiles(member.Index));
-    }
+    private static Blocked CreateFailedRewriteBlock(PlanningContext context, MemberLive member) =>
+        new(
+            ValkeyBlockers.MemberDown,
+            $"{context.GetName(member)} cannot rewrite its append-only file, so the file keeps growing",
+            "Check its log, and raise spec.storage.size or the memory limit. The operator retries after any change of the spec"
+        );
 
     public static Decision<ValkeyStep> DecideWaitForRewrite(PlanningContext context, MemberLive member) =>
         new Progress(WaitKind.DataTask, $"{context.GetName(member)} to rewrite its append-only file");

@@ -235,14 +235,9 @@ internal static class FailoverRules
     private static Decision<ValkeyStep> DecideEmptyStart(PlanningContext context)
     {
         var live = context.Live;
-        var isEphemeral = context.AcceptedSpec.Storage is MemberStorage.Ephemeral;
         var members = live.Replicas.Prepend(live.Primary).ToList();
         var emptyMembers = members.FindAll(member => member.Server is { IsLoading: false });
-        var membersWithUnknownData = members.Except(emptyMembers).ToList();
-        if (isEphemeral)
-        {
-            membersWithUnknownData.RemoveAll(member => member.Pod is { HasNeverStarted: true });
-        }
+        var membersWithUnknownData = members.Except(emptyMembers).Where(member => !IsEphemeralAndNeverStarted(context, member)).ToList();
 
         var awaitedMember = membersWithUnknownData.Find(member => !member.IsOverdue);
         if (emptyMembers.Count == 0 || awaitedMember is not null)
@@ -250,15 +245,31 @@ internal static class FailoverRules
             return context.DecideWaitForMember(awaitedMember ?? live.Primary);
         }
 
+        return DecideEmptyStartApproval(context, members, membersWithUnknownData)
+            ?? new Act(new Promote(Successors.Rank(live, emptyMembers).First().Index, IsFailover: true));
+    }
+
+    private static bool IsEphemeralAndNeverStarted(PlanningContext context, MemberLive member) =>
+        context.AcceptedSpec.Storage is MemberStorage.Ephemeral && member.Pod is { HasNeverStarted: true };
+
+    private static Decision<ValkeyStep>? DecideEmptyStartApproval(
+        PlanningContext context,
+        List<MemberLive> members,
+        List<MemberLive> membersWithUnknownData
+    )
+    {
         var areAllEmpty = membersWithUnknownData.Count == 0;
+        if (areAllEmpty && context.AcceptedSpec.Storage is MemberStorage.Ephemeral)
+        {
+            return null;
+        }
+
         var lossDescription = areAllEmpty
             ? "all members have lost their data, so the cluster would start empty"
             : $"starting empty discards any data on {string.Join(" and ", membersWithUnknownData.Select(context.GetName))}, "
                 + "which may be the only copy. To keep that data, repair the pods that do not respond instead";
         var runIds = string.Join(',', members.Select(member => member.Server?.RunId));
-        var approvalBlock =
-            isEphemeral && areAllEmpty ? null : context.DecideApprovalBlock(CreateEffect(context, "start empty", runIds, lossDescription));
-        return approvalBlock ?? new Act(new Promote(Successors.Rank(live, emptyMembers).First().Index, IsFailover: true));
+        return context.DecideApprovalBlock(CreateEffect(context, "start empty", runIds, lossDescription));
     }
 
     /// <summary>The approval covers one state of all members, so a forgotten annotation cannot approve a later failover.</summary>

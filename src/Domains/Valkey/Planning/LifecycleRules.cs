@@ -32,6 +32,11 @@ internal static class LifecycleRules
             return null;
         }
 
+        return DecideFlagWrite(context, record);
+    }
+
+    private static Act? DecideFlagWrite(PlanningContext context, ValkeyRecord record)
+    {
         // A deletion may wait for a window. It counts from the moment when it stops the primary.
         var isSuspended = context.Desired.Manifest.IsSuspended;
         var hasDeletionStarted = IsPrimaryStatefulSetGoneOrTerminating(context.Live) && context.Desired.RequestsDeletionOf(record);

@@ -49,25 +49,21 @@ internal static class ObjectRules
     /// <summary>Deletes the objects of removed members, so that a member that is added later starts without an old role.</summary>
     public static Decision<ValkeyStep>? DecideRemovedMemberCleanup(PlanningContext context)
     {
-        var live = context.Live;
-        foreach (var member in live.Slots.Skip(context.Record.Size))
+        var removedSlots = context.Live.Slots.Skip(context.Record.Size);
+        return removedSlots.Select(slot => DecideSlotCleanup(context, slot)).FirstOrDefault(cleanup => cleanup is not null);
+    }
+
+    private static Act? DecideSlotCleanup(PlanningContext context, MemberLive slot)
+    {
+        var statefulSet = ObjectId.ForMember(slot.Index);
+        if (context.Live.Objects.ContainsKey(statefulSet))
         {
-            var id = ObjectId.ForMember(member.Index);
-            if (live.Objects.ContainsKey(id))
-            {
-                var needsDeletion = !live.Terminating.Contains(id) && !IsJoiningWithCurrentTemplate(context, member);
-                if (needsDeletion)
-                {
-                    return new Act(new DeleteObject(id, EndsService: false));
-                }
-            }
-            else if (member is { Pod: null, Claim: { IsTerminating: false, IsForeign: false } })
-            {
-                return new Act(new DeleteClaim(member.Index, LosesData: false));
-            }
+            var needsDeletion = !context.Live.Terminating.Contains(statefulSet) && !IsJoiningWithCurrentTemplate(context, slot);
+            return needsDeletion ? new Act(new DeleteObject(statefulSet, EndsService: false)) : null;
         }
 
-        return null;
+        var hasLeftoverClaim = slot is { Pod: null, Claim: { IsTerminating: false, IsForeign: false } };
+        return hasLeftoverClaim ? new Act(new DeleteClaim(slot.Index, LosesData: false)) : null;
     }
 
     /// <summary>Returns true for the joining member if it has the current template. With another template, it is created again.</summary>

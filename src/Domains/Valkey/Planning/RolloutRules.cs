@@ -73,18 +73,11 @@ internal static class RolloutRules
             return member.Server is null;
         }
 
-        if (member == live.Primary)
-        {
-            return hasStopped;
-        }
-
-        if (live.HasPrimary)
-        {
-            return member.IsDown && !context.IsLeaving(member);
-        }
-
-        return member.IsDown && hasStopped;
+        return member == live.Primary ? hasStopped : MayReplaceReplicaPod(context, member);
     }
+
+    private static bool MayReplaceReplicaPod(PlanningContext context, MemberLive replica) =>
+        context.Live.HasPrimary ? replica.IsDown && !context.IsLeaving(replica) : replica is { IsDown: true, Pod.IsRunning: false };
 
     public static Decision<ValkeyStep>? DecideSettingsUpdate(PlanningContext context)
     {
@@ -216,13 +209,16 @@ internal static class RolloutRules
             return context.Live.Members.Any(member => member.HasLastingFailure) ? null : waitForMember;
         }
 
-        if (!hasCurrentStatefulSet)
-        {
-            return ObjectRules.DecideWaitForRemoval(context, [joiningMember])
-                ?? PodStartChecks.DecidePodRejectionBlock(context)
-                ?? new Act(new AddReplica(joiningMember.Index));
-        }
+        return hasCurrentStatefulSet ? DecideWaitForJoiningMember(context, joiningMember) : DecideReplicaAddition(context, joiningMember);
+    }
 
+    private static Decision<ValkeyStep> DecideReplicaAddition(PlanningContext context, MemberLive joiningMember) =>
+        ObjectRules.DecideWaitForRemoval(context, [joiningMember])
+        ?? PodStartChecks.DecidePodRejectionBlock(context)
+        ?? new Act(new AddReplica(joiningMember.Index));
+
+    private static Decision<ValkeyStep> DecideWaitForJoiningMember(PlanningContext context, MemberLive joiningMember)
+    {
         const string Alternative = "If the other members must make room first, revert spec.size and raise it in a later commit";
         var wait = context.DecideWaitForMember(joiningMember);
         return wait.Blocker is { } blocker ? new Blocked(blocker.Kind, blocker.Reason, $"{blocker.Remediation}. {Alternative}") : wait;
@@ -269,26 +265,27 @@ internal static class RolloutRules
             return null;
         }
 
-        // The primary need not be ready, because the change may be the fix for a failing sidecar.
-        var replicas = ListMembersNeededForRestart(context).Where(member => member != primary).ToList();
-        var successor = Successors.Rank(context.Live, replicas).FirstOrDefault();
         if (primary.Server is { HasDiskError: true })
         {
             return context.DecideWaitForMember(primary);
         }
 
-        if (successor is not null)
+        // The primary need not be ready, because the change may be the fix for a failing sidecar.
+        var replicas = ListMembersNeededForRestart(context).Where(member => member != primary).ToList();
+        if (Successors.Rank(context.Live, replicas).FirstOrDefault() is { } successor)
         {
             return DecideWaitUntilStable(context, replicas) ?? DecideHandover(context, successor);
         }
 
-        var needsSuccessor = context.AcceptedSpec.Size > 1 && !primary.IsOutOfService;
-        if (context.IsLeaving(primary) || needsSuccessor)
-        {
-            return null;
-        }
+        return NeedsSuccessor(context, primary)
+            ? null
+            : DecideWaitUntilStable(context, replicas) ?? PodStartChecks.DecideRestart(context, primary);
+    }
 
-        return DecideWaitUntilStable(context, replicas) ?? PodStartChecks.DecideRestart(context, primary);
+    private static bool NeedsSuccessor(PlanningContext context, MemberLive primary)
+    {
+        var mustKeepServing = context.AcceptedSpec.Size > 1 && !primary.IsOutOfService;
+        return context.IsLeaving(primary) || mustKeepServing;
     }
 
     /// <summary>A member that has restarted with TLS keeps its stored link, because its primary may not have had TLS yet.</summary>

@@ -164,16 +164,31 @@ internal static class ValkeyModel
             return member;
         }
 
-        if (server.Follows == ServerState.ImportedServer && live.Source.State is { } source)
-        {
-            server = server with { History = source.History, Offset = source.Offset, Keys = source.Keys, UsedMemory = source.UsedMemory };
-        }
+        var serverAfterImport = PredictAfterImport(live, server);
+        return PredictCaughtUpMember(live, member, pod, PredictAfterEviction(live, serverAfterImport));
+    }
 
-        if (live.Primary.Server is { IsPrimary: true, IsFull: false, Settings: { } settings } && settings.RankEvictionPolicy() > 0)
-        {
-            server = server with { UsedMemory = Math.Min(server.UsedMemory, settings.GetMaxMemory()) };
-        }
+    private static ServerState PredictAfterImport(ValkeyLive live, ServerState server) =>
+        server.Follows == ServerState.ImportedServer && live.Source.State is { } source
+            ? server with
+            {
+                History = source.History,
+                Offset = source.Offset,
+                Keys = source.Keys,
+                UsedMemory = source.UsedMemory,
+            }
+            : server;
 
+    private static ServerState PredictAfterEviction(ValkeyLive live, ServerState server) =>
+        live.Primary.Server is { IsPrimary: true, IsFull: false, Settings: { } settings } && settings.RankEvictionPolicy() > 0
+            ? server with
+            {
+                UsedMemory = Math.Min(server.UsedMemory, settings.GetMaxMemory()),
+            }
+            : server;
+
+    private static MemberLive PredictCaughtUpMember(ValkeyLive live, MemberLive member, PodLive pod, ServerState server)
+    {
         var followsPrimary = live.HasPrimary && server.Follows == live.Primary.Index;
         var isLinked = followsPrimary || server.Follows == ServerState.ImportedServer;
         return member with

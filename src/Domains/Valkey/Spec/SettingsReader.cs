@@ -76,29 +76,34 @@ internal sealed class SettingsReader
 
         config.Ignore([name]);
         var value = node is YamlScalar { Type: not ScalarType.Null } scalar ? setting.Format.Normalize(scalar.Text) : null;
-        var error = setting.Kind switch
+        if (FindReservedSettingError(setting, value) is { } error)
+        {
+            config.AddError(name, error, ValkeyFields.Config);
+        }
+        else if (value is null)
+        {
+            config.AddError(name, $"invalid value: found {node.Description}. {setting.Format.Advice}", ValkeyFields.Config);
+        }
+        else if (!_valueByName.TryAdd(setting.Name, value))
+        {
+            config.AddError(name, $"{setting.Name} is already set under another name. Remove one of the two", ValkeyFields.Config);
+        }
+        else if (FindLikelyMistake(setting.Name, value) is { } warning)
+        {
+            config.Warn(name, warning, ValkeyFields.Config);
+        }
+    }
+
+    private static string? FindReservedSettingError(SettingDefinition setting, string? value) =>
+        setting.Kind switch
         {
             SettingKind.Owned => $"cannot be set, because {setting.Default}. Remove the setting",
             SettingKind.Fixed when setting.Name == "appendonly" && value != setting.Default =>
                 "cannot be set. For a cache that writes no files, set storage: {ephemeral: true, persistence: false} instead",
             SettingKind.Fixed when value != setting.Default =>
                 $"must be \"{setting.Default}\", because restarts and failovers depend on it. Remove the setting",
-            _ when value is null => $"invalid value: found {node.Description}. {setting.Format.Advice}",
-            _ when _valueByName.ContainsKey(setting.Name) => $"{setting.Name} is already set under another name. Remove one of the two",
             _ => null,
         };
-        if (error is not null)
-        {
-            config.AddError(name, error, ValkeyFields.Config);
-            return;
-        }
-
-        _valueByName[setting.Name] = value!;
-        if (FindLikelyMistake(setting.Name, value!) is { } warning)
-        {
-            config.Warn(name, warning, ValkeyFields.Config);
-        }
-    }
 
     private static string? FindLikelyMistake(string name, string value)
     {

@@ -1,4 +1,5 @@
 using GitOpsOperator.Domains.Valkey.Live;
+using GitOpsOperator.Domains.Valkey.Spec;
 using GitOpsOperator.Reconcile.Steps;
 
 namespace GitOpsOperator.Domains.Valkey.Steps;
@@ -16,28 +17,29 @@ internal sealed record Promote(int Index, bool IsFailover = false) : ValkeyStep
         );
         if (liveBefore.Record!.Operation is Operation.Bootstrap bootstrap)
         {
-            if (bootstrap.Import is { } importSource)
-            {
-                description = description with { Undo = null, ClientImpact = $"later writes to {importSource} are not copied" };
-            }
-
+            var bootstrapDescription = bootstrap.Import is { } importSource ? AddImportCutover(description, importSource) : description;
             var mayEvict = liveBefore.Primary.Server!.Keys > 0 && liveBefore.IsNearlyFull(liveBefore.Record.Settings);
-            return mayEvict ? AddEvictionRisk(description) : description;
+            return mayEvict ? AddEvictionRisk(bootstrapDescription) : bootstrapDescription;
         }
 
-        if (!IsFailover)
+        return IsFailover ? AddFailoverRisk(description, liveBefore) : description;
+    }
+
+    private static StepDescription AddImportCutover(StepDescription description, ImportSource importSource) =>
+        description with
         {
-            return description;
-        }
+            Undo = null,
+            ClientImpact = $"later writes to {importSource} are not copied",
+        };
 
-        return description with
+    private StepDescription AddFailoverRisk(StepDescription description, ValkeyLive liveBefore) =>
+        description with
         {
             Risk = RiskClass.Data,
             Undo = null,
             ClientImpact = "writes that did not reach the new primary are lost",
             Warning = new("FailedOver", DescribeFailoverLoss(liveBefore)),
         };
-    }
 
     private string DescribeFailoverLoss(ValkeyLive live)
     {

@@ -189,18 +189,17 @@ internal static class AcceptanceRules
         var fallbackSpec = isPreviousVersion ? context.PreviousSpec : context.Accepted.Spec;
         var pinsImage = requestedSpec.ImageDetails is { Tag: not null } or { Digest: not null };
         var spec = pinsImage ? WithImageOf(requestedSpec, fallbackSpec) : requestedSpec with { Version = version };
-
-        var supportedFlags = EtcdFlags.RemoveInvalidAndConflictingFlags(spec.Version, spec.Options.ExtraFlags);
-        if (supportedFlags.Count == spec.Options.ExtraFlags.Count)
-        {
-            return spec;
-        }
-
-        return spec with
-        {
-            Options = spec.Options with { ExtraFlags = fallbackSpec.Options.ExtraFlags },
-        };
+        return SupportsAllExtraFlags(spec) ? spec : WithExtraFlagsOf(spec, fallbackSpec);
     }
+
+    private static bool SupportsAllExtraFlags(EtcdSpec spec) =>
+        EtcdFlags.RemoveInvalidAndConflictingFlags(spec.Version, spec.Options.ExtraFlags).Count == spec.Options.ExtraFlags.Count;
+
+    private static EtcdSpec WithExtraFlagsOf(EtcdSpec spec, EtcdSpec otherSpec) =>
+        spec with
+        {
+            Options = spec.Options with { ExtraFlags = otherSpec.Options.ExtraFlags },
+        };
 
     private static EtcdSpec WithImageOf(EtcdSpec spec, EtcdSpec otherSpec) =>
         spec with

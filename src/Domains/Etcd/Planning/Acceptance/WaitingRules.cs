@@ -33,16 +33,31 @@ internal static class WaitingRules
             return newRecord with { Waiting = null };
         }
 
+        var newWaiting = oldWaiting is null
+            ? CreateWaitingMembers(context, waitingIndexes, recordedManifest)
+            : UpdateWaitingMembers(context, oldWaiting, waitingIndexes, recordedManifest, newManifest);
+        return newWaiting == oldWaiting ? newRecord : newRecord with { Waiting = newWaiting };
+    }
+
+    private static WaitingMembers CreateWaitingMembers(EtcdPlanningContext context, int[] waitingIndexes, AcceptedSpec oldestManifest) =>
+        new(oldestManifest, [.. waitingIndexes]) { Intermediate = ListIntermediateManifests(context, waitingIndexes, oldestManifest) };
+
+    private static WaitingMembers UpdateWaitingMembers(
+        EtcdPlanningContext context,
+        WaitingMembers oldWaiting,
+        int[] waitingIndexes,
+        AcceptedSpec recordedManifest,
+        AcceptedSpec newManifest
+    )
+    {
         // Record the oldest manifest that is still in use. A member whose own manifest is unknown reverts to it.
         var isAnyStillWaiting = waitingIndexes.Any(index => RunsPreviousManifest(context, index));
-        var oldestManifest = isAnyStillWaiting ? FindOldestManifestInUse(context, oldWaiting!) : recordedManifest;
-        var isOldestAlreadyRecorded = oldestManifest == recordedManifest || oldestManifest == oldWaiting?.Previous;
+        var oldestManifest = isAnyStillWaiting ? FindOldestManifestInUse(context, oldWaiting) : recordedManifest;
+        var isOldestAlreadyRecorded = oldestManifest == recordedManifest || oldestManifest == oldWaiting.Previous;
         var areManifestsUnchanged = recordedManifest == newManifest && isOldestAlreadyRecorded;
-        var intermediateManifests = areManifestsUnchanged
-            ? oldWaiting!.Intermediate
-            : ListIntermediateManifests(context, waitingIndexes, oldestManifest);
-        var newWaiting = new WaitingMembers(oldestManifest, [.. waitingIndexes]) { Intermediate = intermediateManifests };
-        return newWaiting == oldWaiting ? newRecord : newRecord with { Waiting = newWaiting };
+        return areManifestsUnchanged
+            ? new(oldestManifest, [.. waitingIndexes]) { Intermediate = oldWaiting.Intermediate }
+            : CreateWaitingMembers(context, waitingIndexes, oldestManifest);
     }
 
     /// <summary>
@@ -65,8 +80,9 @@ internal static class WaitingRules
         }
 
         var oldestManifest = manifests
-            .Where(manifest => manifest is not null && runningVersions.Contains(manifest.Spec.Version))
-            .MinBy(manifest => manifest!.Spec.Version);
+            .OfType<AcceptedSpec>()
+            .Where(manifest => runningVersions.Contains(manifest.Spec.Version))
+            .MinBy(manifest => manifest.Spec.Version);
 
         // The manifest may include the cure of a repair, so it does not match its Git blob.
         return oldestManifest is null ? waiting.Previous : oldestManifest with { BlobId = "" };

@@ -42,7 +42,7 @@ internal static class RequestedSnapshotRules
         if (context.Accepted.Spec.Storage is not MemberStorage.Persistent)
         {
             const string EphemeralStorageError = "the cluster uses ephemeral storage, so it has no volume for snapshots";
-            return DecideResultWrite(context, context.Record, file, EphemeralStorageError);
+            return DecideFailureWrite(context, file, EphemeralStorageError);
         }
 
         if (context.Live.Snapshot is { } pod)
@@ -51,7 +51,7 @@ internal static class RequestedSnapshotRules
         }
 
         return context.Live.RequestedSnapshotError is { } error
-            ? DecideResultWrite(context, context.Record, file, error)
+            ? DecideFailureWrite(context, file, error)
             : DecideSnapshotStart(context, file);
     }
 
@@ -118,14 +118,7 @@ internal static class RequestedSnapshotRules
     {
         if (livePod.State == SnapshotState.Verified)
         {
-            // Record the lowest version that any member runs. The members may not have restarted with the accepted version yet.
-            var versions = VersionChangeRules.ListKnownVoters(context).Select(member => context.GetTarget(member).LastVersion);
-            var version = versions.OfType<EtcdVersion>().DefaultIfEmpty(context.Accepted.Spec.Version).Min();
-
-            // This snapshot also serves a rescue. Otherwise, frequent backups could interrupt the rescue's own snapshot indefinitely.
-            var rescue = context.Record.Rescue is { } pendingRescue ? pendingRescue with { HasSnapshotEnded = true } : null;
-            var record = KeptSnapshots.WithNewSnapshot(context, livePod, version) with { Rescue = rescue };
-            return DecideResultWrite(context, record, file, error: null);
+            return DecideSuccessWrite(context, CreateRecordWithSnapshot(context, livePod), file);
         }
 
         // Deleting the pod would cancel the request for a new node.
@@ -141,7 +134,18 @@ internal static class RequestedSnapshotRules
             return null;
         }
 
-        return KeptSnapshots.DecideClaimReplacement(context) ?? DecideResultWrite(context, context.Record, file, error);
+        return KeptSnapshots.DecideClaimReplacement(context) ?? DecideFailureWrite(context, file, error);
+    }
+
+    private static EtcdRecord CreateRecordWithSnapshot(EtcdPlanningContext context, SnapshotLive verifiedPod)
+    {
+        // Record the lowest version that any member runs. The members may not have restarted with the accepted version yet.
+        var versions = VersionChangeRules.ListKnownVoters(context).Select(member => context.GetTarget(member).LastVersion);
+        var lowestVersion = versions.OfType<EtcdVersion>().DefaultIfEmpty(context.Accepted.Spec.Version).Min();
+
+        // This snapshot also serves a rescue. Otherwise, frequent backups could interrupt the rescue's own snapshot indefinitely.
+        var rescue = context.Record.Rescue is { } pendingRescue ? pendingRescue with { HasSnapshotEnded = true } : null;
+        return KeptSnapshots.WithNewSnapshot(context, verifiedPod, lowestVersion) with { Rescue = rescue };
     }
 
     private static ScheduledSnapshot CreateFailedBackupResult(EtcdPlanningContext context, DateTimeOffset startedAt, string error)
@@ -155,23 +159,30 @@ internal static class RequestedSnapshotRules
         };
     }
 
-    private static Decision<EtcdStep> DecideResultWrite(EtcdPlanningContext context, EtcdRecord record, string file, string? error)
+    private static Decision<EtcdStep> DecideSuccessWrite(EtcdPlanningContext context, EtcdRecord record, string requestedFile)
     {
-        var newestFile = record.Snapshot?.File;
-        var savedMessage = $"snapshot {newestFile} was saved to PVC {context.Names.SnapshotClaim}";
-        if (BackupSchedule.ParseStartTime(file) is { } startedAt)
+        var savedFile = record.Snapshot?.File;
+        var savedMessage = $"snapshot {savedFile} was saved to PVC {context.Names.SnapshotClaim}";
+        if (BackupSchedule.ParseStartTime(requestedFile) is { } startedAt)
         {
-            var backupResult = error is null
-                ? new ScheduledSnapshot(startedAt, LastSuccess: startedAt, Error: null)
-                : CreateFailedBackupResult(context, startedAt, error);
-            var backupReason = error is null ? $"scheduled {savedMessage}" : $"the scheduled snapshot failed: {error}";
-            return DecideRecordWrite(context, record with { Scheduled = backupResult }, backupReason);
+            var backupResult = new ScheduledSnapshot(startedAt, LastSuccess: startedAt, Error: null);
+            return DecideRecordWrite(context, record with { Scheduled = backupResult }, $"scheduled {savedMessage}");
         }
 
-        var isSavedUnderOtherName = error is null && newestFile != file;
-        var storedFile = isSavedUnderOtherName ? newestFile : null;
-        var newRecord = record with { LastRequestResult = new(file, error) { Path = storedFile } };
-        var reason = error is null ? $"on-demand {savedMessage}" : $"on-demand snapshot {file} failed: {error}";
-        return DecideRecordWrite(context, newRecord, reason);
+        var differingPath = savedFile == requestedFile ? null : savedFile;
+        var newRecord = record with { LastRequestResult = new(requestedFile, Error: null) { Path = differingPath } };
+        return DecideRecordWrite(context, newRecord, $"on-demand {savedMessage}");
+    }
+
+    private static Decision<EtcdStep> DecideFailureWrite(EtcdPlanningContext context, string requestedFile, string error)
+    {
+        if (BackupSchedule.ParseStartTime(requestedFile) is { } startedAt)
+        {
+            var backupResult = CreateFailedBackupResult(context, startedAt, error);
+            return DecideRecordWrite(context, context.Record with { Scheduled = backupResult }, $"the scheduled snapshot failed: {error}");
+        }
+
+        var newRecord = context.Record with { LastRequestResult = new(requestedFile, error) };
+        return DecideRecordWrite(context, newRecord, $"on-demand snapshot {requestedFile} failed: {error}");
     }
 }

@@ -92,22 +92,40 @@ internal static class ForeignMemberRules
             return null;
         }
 
+        return DecideConfirmationWaitOrBlocker(context, departedMembers) ?? DecideDepartureWrite(context, import, departedMembers);
+    }
+
+    private static Decision<EtcdStep>? DecideConfirmationWaitOrBlocker(EtcdPlanningContext context, ForeignMember[] departedMembers)
+    {
         var (knownCount, confirmedCount) = DepartureRules.CountConfirmations(context);
-        var departedNames = string.Join(", ", departedMembers.Select(member => member.Name));
         var quorum = Quorum.GetMajority(knownCount);
         var digest = context.Digests.HashImportWithout(context.Record.Incarnation, departedMembers.Select(member => member.Id));
-        if (confirmedCount < quorum && !context.IsApproved(digest))
+        if (confirmedCount >= quorum || context.IsApproved(digest))
         {
-            return context.Live.IsSettled
-                ? new Blocked(
-                    EtcdBlockers.DepartureUnconfirmed,
-                    $"the etcd member list no longer includes {departedNames}, but only {confirmedCount} of {knownCount} known members "
-                        + $"confirmed the removal ({quorum} required). The other members may have a different Raft history",
-                    $"Recover the other members. If the removal of {departedNames} was intentional, {DescribeApproval(context, digest)}"
-                )
-                : new Progress(WaitKind.Stability, $"a quorum of the known members to confirm the removal of {departedNames}");
+            return null;
         }
 
+        var departedNames = JoinNames(departedMembers);
+        if (!context.Live.IsSettled)
+        {
+            return new Progress(WaitKind.Stability, $"a quorum of the known members to confirm the removal of {departedNames}");
+        }
+
+        return new Blocked(
+            EtcdBlockers.DepartureUnconfirmed,
+            $"the etcd member list no longer includes {departedNames}, but only {confirmedCount} of {knownCount} known members "
+                + $"confirmed the removal ({quorum} required). The other members may have a different Raft history",
+            $"Recover the other members. If the removal of {departedNames} was intentional, {DescribeApproval(context, digest)}"
+        );
+    }
+
+    private static Decision<EtcdStep> DecideDepartureWrite(
+        EtcdPlanningContext context,
+        ImportedCluster import,
+        ForeignMember[] departedMembers
+    )
+    {
+        var departedNames = JoinNames(departedMembers);
         ForeignMember[] remainingMembers = [.. import.Members.Except(departedMembers)];
         if (remainingMembers.Length == 0)
         {
@@ -118,6 +136,8 @@ internal static class ForeignMemberRules
         var remainingImport = import with { Members = [.. remainingMembers], Leaving = null };
         return DecideRecordWrite(context, context.Record with { Import = remainingImport }, $"{departedNames} left the cluster");
     }
+
+    private static string JoinNames(ForeignMember[] members) => string.Join(", ", members.Select(member => member.Name));
 
     /// <summary>
     /// Removes the original members of the imported cluster once the operator has added the desired number of voters. Unhealthy members are

@@ -180,6 +180,11 @@ internal static class ImportRules
                 : CreateUnrequestedImportBlocker(context, import.From);
         }
 
+        return DecideManagedSourceBlocker(context, import);
+    }
+
+    private static Blocked? DecideManagedSourceBlocker(EtcdPlanningContext context, ImportedCluster import)
+    {
         var membership = context.Live.Membership;
         if (membership is null || IsReverting(context))
         {

@@ -60,16 +60,17 @@ internal static class DeletionRules
         }
 
         var volumeOwners = context.Desired.Spec.DeleteVolumes ? members.Where(member => member.Claim is not null).ToArray() : [];
-        var isDeletionRecorded =
-            context.Record.Deleted is { } deletion
-            && volumeOwners.All(member => deletion.Volumes.Contains(context.Names.GetClaimName(member.Index)));
-        if (!isDeletionRecorded)
+        if (!IsDeletionRecorded(context, volumeOwners))
         {
             return DecideDeletionRecording(context, members, volumeOwners);
         }
 
         return DecideNextObjectDeletion(context, members, context.Desired.Spec.DeleteVolumes) ?? new Converged();
     }
+
+    private static bool IsDeletionRecorded(EtcdPlanningContext context, MemberLive[] volumeOwners) =>
+        context.Record.Deleted is { } deletion
+        && volumeOwners.All(member => deletion.Volumes.Contains(context.Names.GetClaimName(member.Index)));
 
     /// <summary>
     /// The volumes can be kept only after the data has moved to intact PVCs. A recorded rescue cannot end without the etcd member list, so

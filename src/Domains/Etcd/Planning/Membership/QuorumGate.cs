@@ -73,33 +73,36 @@ internal static class QuorumGateChecks
         // A NOSPACE alarm does not block steps, because the fix is a restart with a larger quota and other changes are harmless. A corrupt
         // member could replicate its data to a new member, so the corrupt member must be removed first. A dead member may be removed even
         // during a corruption alarm.
-        var isRemoval = step.Effect is GatedEffect.Removes or GatedEffect.RemovesForeign;
-        var startsMember = step.Effect is GatedEffect.AddsLearner or GatedEffect.Promotes or GatedEffect.Restarts;
-        List<string> alarms = [];
-        if (step.Effect != GatedEffect.Removes)
+        string[] alarms = step.Effect switch
         {
-            var otherMembers = context.Voters.Concat(context.Learners).Where(member => member.Index != step.Subject);
-            var corruptMembers = otherMembers.Where(AlarmRules.IsCorrupt);
-            alarms.AddRange(corruptMembers.Select(member => $"{context.GetName(member.Index)} {MemberAlarm.Corrupt}"));
-        }
-
-        if (!isRemoval)
-        {
-            var corruptForeignVoters = context.ForeignVoters.Where(member =>
-                member.Status is { } status && status.Alarms.Contains(MemberAlarm.Corrupt)
-            );
-            alarms.AddRange(corruptForeignVoters.Select(member => $"{member.Member.Name} {MemberAlarm.Corrupt}"));
-        }
-
-        if (startsMember && AlarmRules.IsUnknownMemberCorrupt(context))
-        {
-            alarms.Add($"{MemberAlarm.Corrupt} on an unidentified member");
-        }
-
-        return alarms.Count == 0
+            GatedEffect.Removes => [],
+            GatedEffect.RemovesForeign => [.. ListOtherMemberAlarms(context, step)],
+            GatedEffect.AddsLearner or GatedEffect.Promotes or GatedEffect.Restarts =>
+            [
+                .. ListOtherMemberAlarms(context, step),
+                .. ListForeignVoterAlarms(context),
+                .. ListUnidentifiedAlarms(context),
+            ],
+            _ => [.. ListOtherMemberAlarms(context, step), .. ListForeignVoterAlarms(context)],
+        };
+        return alarms.Length == 0
             ? Pass(EtcdBlockers.NoAlarm, "no corruption alarm blocks this step")
             : Block(EtcdBlockers.NoAlarm, $"etcd has active alarms: {string.Join(", ", alarms)}");
     }
+
+    private static IEnumerable<string> ListOtherMemberAlarms(EtcdPlanningContext context, IGatedStep step) =>
+        context
+            .Voters.Concat(context.Learners)
+            .Where(member => member.Index != step.Subject && AlarmRules.IsCorrupt(member))
+            .Select(member => $"{context.GetName(member.Index)} {MemberAlarm.Corrupt}");
+
+    private static IEnumerable<string> ListForeignVoterAlarms(EtcdPlanningContext context) =>
+        context
+            .ForeignVoters.Where(member => member.Status is { } status && status.Alarms.Contains(MemberAlarm.Corrupt))
+            .Select(member => $"{member.Member.Name} {MemberAlarm.Corrupt}");
+
+    private static string[] ListUnidentifiedAlarms(EtcdPlanningContext context) =>
+        AlarmRules.IsUnknownMemberCorrupt(context) ? [$"{MemberAlarm.Corrupt} on an unidentified member"] : [];
 
     private static GateCheck CheckVotersRespond(EtcdPlanningContext context, IGatedStep step)
     {

@@ -81,17 +81,7 @@ internal static class ScalingRules
 
         if (context.Record.FailedJoins >= EtcdRecord.JoinsBeforePause && !context.Live.JoinIsDue)
         {
-            var importHint = context.Record.Import is null
-                ? ""
-                : "Make sure that the members of both clusters can reach each other at the addresses in etcdctl member list. ";
-            return new Blocked(
-                EtcdBlockers.JoinsKeepFailing,
-                $"{context.Record.FailedJoins} new members in a row failed to join and were removed",
-                importHint
-                    + "Check why the new pods did not start (image, storage class, node capacity). If they need more time to copy the "
-                    + "database, raise spec.grace. The operator retries automatically after a delay that grows from five minutes to one "
-                    + "hour. To retry immediately, commit a change to the manifest"
-            );
+            return CreateFailedJoinsBlocker(context);
         }
 
         var index = context.Record.NextIndex;
@@ -104,6 +94,21 @@ internal static class ScalingRules
         var purpose = addition is Addition.Growth or Addition.Repair ? RecordPurpose.Bookkeeping : RecordPurpose.PlannedDisruption;
         var announcement = new EtcdStep.WriteRecord(record, $"{context.GetName(index)} will be added") { Purpose = purpose };
         return DecideGatedStep(context, new EtcdStep.AddLearner(index), announcement);
+    }
+
+    private static Blocked CreateFailedJoinsBlocker(EtcdPlanningContext context)
+    {
+        var importHint = context.Record.Import is null
+            ? ""
+            : "Make sure that the members of both clusters can reach each other at the addresses in etcdctl member list. ";
+        return new Blocked(
+            EtcdBlockers.JoinsKeepFailing,
+            $"{context.Record.FailedJoins} new members in a row failed to join and were removed",
+            importHint
+                + "Check why the new pods did not start (image, storage class, node capacity). If they need more time to copy the "
+                + "database, raise spec.grace. The operator retries automatically after a delay that grows from five minutes to one "
+                + "hour. To retry immediately, commit a change to the manifest"
+        );
     }
 
     /// <summary>

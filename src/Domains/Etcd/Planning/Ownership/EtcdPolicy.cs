@@ -32,11 +32,13 @@ internal sealed class EtcdPolicy(ManifestPolicy policy, EtcdDesired storedDesire
             Members = [.. live.Members.Select(MarkMemberIfRefused)],
             Drifts = [.. live.Drifts.Select(drift => MarkDriftIfRefused(drift, serviceName, violations, hashes))],
         };
-        if (violations.OpenService is not { } serviceViolation)
-        {
-            return markedLive;
-        }
+        return violations.OpenService is { } serviceViolation
+            ? MarkServiceRefusedIfOutdated(markedLive, serviceName, serviceViolation, hashes)
+            : markedLive;
+    }
 
+    private EtcdLive MarkServiceRefusedIfOutdated(EtcdLive markedLive, string serviceName, Finding serviceViolation, EtcdHashes hashes)
+    {
         var serviceHash = hashes.Shared(_effectiveTarget, null).ClientServiceHash!;
         var isServiceIntact =
             live.Shared.ClientServiceHash == serviceHash && !live.Drifts.Any(drift => drift.Reverts && drift.Target == serviceName);

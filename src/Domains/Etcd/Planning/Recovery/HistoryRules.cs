@@ -51,6 +51,11 @@ internal static class HistoryRules
             );
         }
 
+        return DecideChoiceRecordingOrBlocker(context, membership);
+    }
+
+    private static Decision<EtcdStep> DecideChoiceRecordingOrBlocker(EtcdPlanningContext context, MembershipLive membership)
+    {
         var sides = HistoryChoice.ListSidesOfSplit(context.Live).Where(side => side.DiscardedHistory.Members.Count > 0).ToArray();
         if (sides.FirstOrDefault(side => IsChosen(context, side)) is { } chosenSide)
         {
@@ -161,20 +166,23 @@ internal static class HistoryRules
             return DecideRecordWrite(context, context.Record with { Discarded = null }, "all discarded members have been deleted");
         }
 
-        var member = discardedMembers.FirstOrDefault(candidate => candidate.Entry is not null);
-        if (member is null)
+        if (discardedMembers.FirstOrDefault(member => member.Entry is not null) is { Entry: { } memberEntry } listedMember)
         {
-            return discardedMembers.Any(context.IsLeaving)
-                ? null
-                : ObjectRules.DecideObjectDeletion(context, discardedMembers[0], shouldDeleteClaim: true, PodDescription);
+            return DecideRemovalFromMemberList(context, listedMember, memberEntry.Id);
         }
 
+        return discardedMembers.Any(context.IsLeaving)
+            ? null
+            : ObjectRules.DecideObjectDeletion(context, discardedMembers[0], shouldDeleteClaim: true, PodDescription);
+    }
+
+    private static Decision<EtcdStep>? DecideRemovalFromMemberList(EtcdPlanningContext context, MemberLive member, ulong memberId)
+    {
         if (context.IsLeaving(member) || !context.CanCancelIntent)
         {
             return null;
         }
 
-        var memberId = member.Entry!.Id;
         var record = context.Record with { Intent = new EtcdIntent.Remove(member.Index, memberId, RemovalReason.Discarded) };
         var reason = $"{context.GetName(member.Index)} will be removed because its Raft history was discarded";
         return DecideGatedStep(context, new EtcdStep.RemoveMember(member.Index, memberId), new EtcdStep.WriteRecord(record, reason));

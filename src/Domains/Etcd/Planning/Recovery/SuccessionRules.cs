@@ -69,33 +69,44 @@ internal static class SuccessionRules
         }
 
         var previousSpec = successor.Accepted.Spec;
-        var newestManifest = context.Desired.Source;
-        var isSameSource = restore.IsSameDataAs(newestManifest.Spec.Restore);
-
-        // Without quorum, a new etcd version can be checked only against the snapshot's version. FindPreconditionBlocker does that,
-        // but only for snapshots that the cluster record lists.
-        var isVersionChecked = !successor.OnlyWithoutQuorum || KeptSnapshots.FindRecordedSnapshot(context, restore) is not null;
-        var specWithSafeVersion = isVersionChecked
-            ? newestManifest.Spec
-            : AcceptanceRules.GetDesiredSpecWithVersion(context, previousSpec.Version);
-
-        // If spec.restore now names a different snapshot, finish the current restore first. The other snapshot needs its own approval.
-        var spec = isSameSource ? specWithSafeVersion : specWithSafeVersion with { Restore = previousSpec.Restore };
+        var spec = GetAcceptableSpec(context, successor, restore);
         if (spec == previousSpec || spec.Storage is not MemberStorage.Persistent)
         {
             return null;
         }
 
-        if (spec.Storage != previousSpec.Storage && context.Live.Restore is not null)
-        {
-            return ToolPod.ForRestore(context).DecideDeletion();
-        }
+        var hasOutdatedRestorePod = spec.Storage != previousSpec.Storage && context.Live.Restore is not null;
+        return hasOutdatedRestorePod
+            ? ToolPod.ForRestore(context).DecideDeletion()
+            : DecideAcceptanceWrite(context, successor, restore, spec);
+    }
 
-        var acceptedManifest = spec == newestManifest.Spec ? newestManifest : newestManifest.WithPartialSpec(spec);
+    private static EtcdSpec GetAcceptableSpec(EtcdPlanningContext context, SuccessorCluster successor, EtcdRestore restore)
+    {
+        var previousSpec = successor.Accepted.Spec;
+        var newestSpec = context.Desired.Source.Spec;
+
+        // Without quorum, a new etcd version can be checked only against the snapshot's version. FindPreconditionBlocker does that,
+        // but only for snapshots that the cluster record lists.
+        var isVersionChecked = !successor.OnlyWithoutQuorum || KeptSnapshots.FindRecordedSnapshot(context, restore) is not null;
+        var spec = isVersionChecked ? newestSpec : AcceptanceRules.GetDesiredSpecWithVersion(context, previousSpec.Version);
+
+        // If spec.restore now names a different snapshot, finish the current restore first. The other snapshot needs its own approval.
+        return restore.IsSameDataAs(newestSpec.Restore) ? spec : spec with { Restore = previousSpec.Restore };
+    }
+
+    private static Decision<EtcdStep> DecideAcceptanceWrite(
+        EtcdPlanningContext context,
+        SuccessorCluster successor,
+        EtcdRestore restore,
+        EtcdSpec spec
+    )
+    {
+        var newestManifest = context.Desired.Source;
         var correctedSuccessor = successor with
         {
-            Accepted = acceptedManifest,
-            From = isSameSource ? newestManifest.Spec.Restore : restore,
+            Accepted = spec == newestManifest.Spec ? newestManifest : newestManifest.WithPartialSpec(spec),
+            From = restore.IsSameDataAs(newestManifest.Spec.Restore) ? newestManifest.Spec.Restore : restore,
         };
         var reason =
             $"the restore from {RestoreRequest.DescribeSource(context, restore)} will use commit "
@@ -111,7 +122,7 @@ internal static class SuccessionRules
         }
 
         const string AlternativeFix = "or cancel the restore by removing the approval";
-        var decision = RestoreRules.DecideRestoreProgress(
+        var restoreDecision = RestoreRules.DecideRestoreProgress(
             context,
             successor.Seed,
             successor.Incarnation,
@@ -119,18 +130,22 @@ internal static class SuccessionRules
             AlternativeFix,
             DecideRestoreCompletion(context, successor, restore)
         );
+        return DecideConflictingSnapshotPodDeletion(context, successor, restoreDecision) ?? restoreDecision;
+    }
 
-        // The snapshot PVC may be mountable on only one node at a time, so a backup continues only while the restore is not reading the
-        // PVC.
-        var isReadingSnapshot = decision is Progress or Act { Step: EtcdStep.RestoreSnapshot };
+    /// <summary>
+    /// The snapshot PVC may be mountable on only one node at a time, so a backup continues only while the restore is not reading the PVC.
+    /// </summary>
+    private static Act? DecideConflictingSnapshotPodDeletion(
+        EtcdPlanningContext context,
+        SuccessorCluster successor,
+        Decision<EtcdStep> restoreDecision
+    )
+    {
+        var isReadingSnapshot = restoreDecision is Progress or Act { Step: EtcdStep.RestoreSnapshot };
         var isBackupRunning = RequestedSnapshotRules.OwnsSnapshotPod(context);
         var backupMayContinue = isBackupRunning && !isReadingSnapshot && !successor.OnlyWithoutQuorum;
-        if (!backupMayContinue && ToolPod.ForSnapshot(context).DecideDeletion() is { } snapshotPodDeletion)
-        {
-            return snapshotPodDeletion;
-        }
-
-        return decision;
+        return backupMayContinue ? null : ToolPod.ForSnapshot(context).DecideDeletion();
     }
 
     private static Decision<EtcdStep> DecideRestoreCompletion(EtcdPlanningContext context, SuccessorCluster successor, EtcdRestore restore)

@@ -112,18 +112,17 @@ public static class EtcdVersionRules
             );
         }
 
-        if (to < releases[0].Floor)
-        {
-            return new(
-                EtcdBlockers.VersionFloor,
-                $"cannot downgrade to {to}: etcd {from.MinorRelease} requires all members to run {releases[0].Floor} or later "
-                    + $"({releases[0].Source}). With {to}, you could neither cancel the downgrade partway through nor upgrade again",
-                $"Use {releases[0].Floor} or a later {to.MinorRelease} patch release"
-            );
-        }
-
-        return null;
+        var currentRelease = releases[0];
+        return to < currentRelease.Floor ? CreateDowngradeFloorBlocker(from, to, currentRelease) : null;
     }
+
+    private static Blocker CreateDowngradeFloorBlocker(EtcdVersion from, EtcdVersion to, EtcdRelease currentRelease) =>
+        new(
+            EtcdBlockers.VersionFloor,
+            $"cannot downgrade to {to}: etcd {from.MinorRelease} requires all members to run {currentRelease.Floor} or later "
+                + $"({currentRelease.Source}). With {to}, you could neither cancel the downgrade partway through nor upgrade again",
+            $"Use {currentRelease.Floor} or a later {to.MinorRelease} patch release"
+        );
 
     /// <param name="releases">The minor releases to downgrade from, newest first.</param>
     private static IEnumerable<string> ListDowngradePath(EtcdVersion from, EtcdVersion to, EtcdRelease[] releases)
@@ -156,16 +155,21 @@ public static class EtcdVersionRules
                 path.Add($"{reachedVersion} or later");
             }
 
-            // Choose a patch release that is recent enough to be upgraded to the next minor version.
-            var nextRelease = EtcdReleases.Known.FirstOrDefault(candidate =>
-                candidate.Major == release.Major && candidate.Minor == release.Minor + 1
-            );
-            var intermediateVersion = nextRelease?.Floor ?? new(release.Major, release.Minor, 0);
-            reachedVersion = release.Minor == to.Minor ? to : intermediateVersion;
-            path.Add(release.Minor == to.Minor ? to.ToString() : $"{reachedVersion} or later");
+            var isFinalRelease = release.Minor == to.Minor;
+            reachedVersion = isFinalRelease ? to : GetOldestUpgradablePatch(release);
+            path.Add(isFinalRelease ? to.ToString() : $"{reachedVersion} or later");
         }
 
         return path.ToImmutable();
+    }
+
+    /// <summary>Returns the oldest patch release that can be upgraded to the next minor version.</summary>
+    private static EtcdVersion GetOldestUpgradablePatch(EtcdRelease release)
+    {
+        var nextRelease = EtcdReleases.Known.FirstOrDefault(candidate =>
+            candidate.Major == release.Major && candidate.Minor == release.Minor + 1
+        );
+        return nextRelease?.Floor ?? new(release.Major, release.Minor, 0);
     }
 
     private static Blocker CreateUnknownVersionBlocker(IReadOnlyCollection<EtcdVersion> runningVersions, EtcdVersion desiredVersion)
