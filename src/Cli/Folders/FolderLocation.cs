@@ -42,11 +42,16 @@ internal sealed record FolderLocation(string Path, bool IsFile, ImmutableArray<R
             }
         }
 
-        if (runningCluster is null)
-        {
-            return null;
-        }
+        return runningCluster is null ? null : GuessFromRunningCluster(runningCluster, folder, checkout, configuredRepositories);
+    }
 
+    private static FolderLocation? GuessFromRunningCluster(
+        RunningCluster runningCluster,
+        string folder,
+        WorkingCopy? checkout,
+        IEnumerable<RepositoryConfiguration> configuredRepositories
+    )
+    {
         var guessedRepositories = configuredRepositories
             .Where(repository => MayBelongTo(runningCluster.Report, repository))
             .ToImmutableArray();

@@ -3,6 +3,7 @@ using GitOpsOperator.Cli.Running;
 using GitOpsOperator.Operator.Clusters;
 using GitOpsOperator.Operator.Configuration;
 using GitOpsOperator.Operator.Outputs.Reports;
+using GitOpsOperator.Operator.Repositories;
 using GitOpsOperator.Reconcile.Commands;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.References;
@@ -105,26 +106,28 @@ internal sealed class FolderPlan(LocalFolder localFolder, CommandResult result, 
         var syncCheck = new FolderSyncCheck(scopes, originsByCluster);
         var knownOrigins = session.DomainsByName.Values.SelectMany(domain => domain.KnownOrigins);
         var outcome = syncCheck.PredictSyncOutcome(folder, status?.Clusters ?? [], knownOrigins);
-        var orphanKeys = (status?.Reports ?? []).Where(report => report.Phase == ClusterPhase.Orphaned).Select(report => report.Cluster);
-        var replacedKeys = outcome.Renames.Select(rename => rename.Former).Except(orphanKeys);
-        foreach (var unmanagedCluster in outcome.RemovedKeys.Union(replacedKeys))
-        {
-            result.AddUnmanagedCluster(unmanagedCluster);
-        }
+        var reports = status?.Reports ?? [];
+        AddRemovedAndReplacedClusters(outcome, reports);
         var hasOtherClusters = originsByCluster.Keys.Except(folder.Manifests.Select(sourcedManifest => sourcedManifest.Cluster)).Any();
         if (status is null && folder.Location is not null && hasOtherClusters)
         {
             result.SkippedCheckNotes.Add("Not checked: whether manifests were removed from the folder. The operator does not respond.");
         }
 
-        folder = folder with { Manifests = outcome.SelectManifestsForPlans(folder.Manifests) };
+        var folderToPlan = folder with { Manifests = outcome.SelectManifestsForPlans(folder.Manifests) };
         result.Findings.AddRange(outcome.ConflictErrors);
-        result.SkippedCheckNotes.AddRange(syncCheck.DescribeSkippedChecks(folder, configuration.Limits.ClustersChangedAtOnce));
-        await new LiveResults(session, result, simulatedLoss).AddClusterResultsAsync(
-            folder.Manifests,
-            status?.Reports ?? [],
-            cancellationToken
-        );
+        result.SkippedCheckNotes.AddRange(syncCheck.DescribeSkippedChecks(folderToPlan, configuration.Limits.ClustersChangedAtOnce));
+        await new LiveResults(session, result, simulatedLoss).AddClusterResultsAsync(folderToPlan.Manifests, reports, cancellationToken);
+    }
+
+    private void AddRemovedAndReplacedClusters(RevisionOutcome outcome, IEnumerable<ClusterReport> reports)
+    {
+        var orphanKeys = reports.Where(report => report.Phase == ClusterPhase.Orphaned).Select(report => report.Cluster);
+        var replacedKeys = outcome.Renames.Select(rename => rename.Former).Except(orphanKeys);
+        foreach (var unmanagedCluster in outcome.RemovedKeys.Union(replacedKeys))
+        {
+            result.AddUnmanagedCluster(unmanagedCluster);
+        }
     }
 
     /// <summary>Only the running operator knows whether it has kept an earlier render mode for a repository.</summary>

@@ -124,29 +124,26 @@ internal sealed record PreviewSummary(Verdict Verdict, string Text)
     private static IEnumerable<string> ListViolations(CheckoutComparison checkout, AlertPreview preview, PreviewPolicy policy)
     {
         // A new wording must not fail because of an old problem.
-        preview = preview with
-        {
-            Rules = preview.Rules.RemoveAll(ChangesOnlyWording),
-        };
-        var hasFailedReplay = preview.Rules.Any(rule => rule is { IsDependent: false, After.History.Failure: not null });
+        var enforcedRules = preview.Rules.RemoveAll(ChangesOnlyWording);
+        var hasFailedReplay = enforcedRules.Any(rule => rule is { IsDependent: false, After.History.Failure: not null });
         var hasUnknownFiringCount = checkout.HasUnreadRules || hasFailedReplay;
-        if (policy.FailsOnWarnings && HasWarnings(checkout, preview, hasUnknownFiringCount))
+        if (policy.FailsOnWarnings && HasWarnings(checkout, preview with { Rules = enforcedRules }, hasUnknownFiringCount))
         {
             yield return checkout.IsOffline && hasUnknownFiringCount
                 ? "The preview fails, because --fail-on-warnings needs a replay. Ask a maintainer to run it with access to the server."
                 : "The preview fails because of --fail-on-warnings.";
         }
 
-        if (policy.MaxFirings is not { } limit)
+        if (policy.MaxFirings is not { } maxFirings)
         {
             yield break;
         }
 
-        foreach (var rule in preview.Rules)
+        foreach (var rule in enforcedRules)
         {
-            if (rule.After?.History.Firings is { } firings && firings.Count > limit)
+            if (rule.After?.History.Firings is { } firings && firings.Count > maxFirings)
             {
-                yield return $"{rule.Alert} would have fired {Plural.Format(firings.Count, "time")}, but --max-firings is {limit}.";
+                yield return $"{rule.Alert} would have fired {Plural.Format(firings.Count, "time")}, but --max-firings is {maxFirings}.";
             }
         }
 

@@ -90,15 +90,22 @@ internal sealed class GitHubForge : IForge
             && (comment.Body ?? "").StartsWith(prefix, StringComparison.Ordinal);
 
         var firstPage = await ReadCommentPageAsync(number, page: 1, cancellationToken);
-        var operatorComment = firstPage.Comments.Find(IsOperatorComment);
-        var lowestPageToSearch = Math.Max(1, firstPage.LastPageNumber - MaxCommentPages + 1) + 1;
-        for (var page = firstPage.LastPageNumber; operatorComment is null && page >= lowestPageToSearch; page--)
+        if (firstPage.Comments.Find(IsOperatorComment) is { } earlyComment)
         {
-            var laterPage = await ReadCommentPageAsync(number, page, cancellationToken);
-            operatorComment = laterPage.Comments.Find(IsOperatorComment);
+            return earlyComment.ToComment();
         }
 
-        return operatorComment?.ToComment();
+        var remainingPageCount = Math.Min(firstPage.LastPageNumber, MaxCommentPages) - 1;
+        for (var pagesFromEnd = 0; pagesFromEnd < remainingPageCount; pagesFromEnd++)
+        {
+            var page = await ReadCommentPageAsync(number, firstPage.LastPageNumber - pagesFromEnd, cancellationToken);
+            if (page.Comments.Find(IsOperatorComment) is { } recentComment)
+            {
+                return recentComment.ToComment();
+            }
+        }
+
+        return null;
     }
 
     public async Task<ForgeComment> PostCommentAsync(int number, string body, CancellationToken cancellationToken)

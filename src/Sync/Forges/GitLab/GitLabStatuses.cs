@@ -64,16 +64,8 @@ internal sealed class GitLabStatuses(ForgeApi api, TimeProvider time)
             return true;
         }
 
-        return await TryPostJobAsync(
-            targetProjectId,
-            sourceProjectId,
-            pull.Head,
-            job with
-            {
-                Ref = gate.Request.SourceBranch,
-            },
-            cancellationToken
-        );
+        var sourceBranchJob = job with { Ref = gate.Request.SourceBranch };
+        return await TryPostJobAsync(targetProjectId, sourceProjectId, pull.Head, sourceBranchJob, cancellationToken);
     }
 
     /// <summary>

@@ -170,6 +170,12 @@ internal sealed class BareFolder : IDisposable
             throw new CorruptMirrorException($"The local Git mirror in {_path} is corrupt: the new pack file {packFile} is missing.");
         }
 
+        DeleteOtherPacks(objectsFolder, packName);
+        DeleteLooseObjectsOlderThan(objectsFolder, looseObjectCutoff);
+    }
+
+    private static void DeleteOtherPacks(DirectoryInfo objectsFolder, string packName)
+    {
         // Delete the index files first, because Git ignores a pack that has no index.
         var packFilesWithIndexesFirst = objectsFolder.EnumerateFiles("pack/pack-*").OrderBy(file => file.Extension != ".idx").ToList();
         foreach (var file in packFilesWithIndexesFirst)
@@ -179,10 +185,13 @@ internal sealed class BareFolder : IDisposable
                 file.Delete();
             }
         }
+    }
 
+    private static void DeleteLooseObjectsOlderThan(DirectoryInfo objectsFolder, DateTime cutoff)
+    {
         foreach (var looseObjectFolder in objectsFolder.EnumerateDirectories("??"))
         {
-            var oldObjects = looseObjectFolder.EnumerateFiles().Where(file => file.LastWriteTimeUtc < looseObjectCutoff).ToList();
+            var oldObjects = looseObjectFolder.EnumerateFiles().Where(file => file.LastWriteTimeUtc < cutoff).ToList();
             foreach (var oldObject in oldObjects)
             {
                 oldObject.Delete();

@@ -144,11 +144,22 @@ internal sealed class SourceTree(SourceEntry root, RepositoryLimits limits, Mani
         }
 
         var entry = Find(path)!;
-        if (entry.Size is not { } size)
+        var size =
+            entry.Size ?? throw new CorruptMirrorException($"The local Git mirror is missing the content of {Redaction.Sanitize(path)}.");
+        CountReadAgainstLimits(path, size);
+        var (blobId, content) = entry.Read();
+        _blobIdsByPath[path] = blobId;
+        if (_cachedBytes + size <= MaxCachedBytes)
         {
-            throw new CorruptMirrorException($"The local Git mirror is missing the content of {Redaction.Sanitize(path)}.");
+            _cachedBytes += size;
+            _contentByPath[path] = content;
         }
 
+        return content;
+    }
+
+    private void CountReadAgainstLimits(string path, long size)
+    {
         if (size > RepositoryLimits.MaxInspectedFileBytes)
         {
             throw new BuildException(
@@ -162,6 +173,7 @@ internal sealed class SourceTree(SourceEntry root, RepositoryLimits limits, Mani
         {
             _readBytes += size;
         }
+
         if (_readBytes > limits.MaxInspectedBytes)
         {
             throw new RenderLimitException(
@@ -170,15 +182,6 @@ internal sealed class SourceTree(SourceEntry root, RepositoryLimits limits, Mani
         }
 
         ChargeBytes(0);
-        var (blobId, content) = entry.Read();
-        _blobIdsByPath[path] = blobId;
-        if (_cachedBytes + size <= MaxCachedBytes)
-        {
-            _cachedBytes += size;
-            _contentByPath[path] = content;
-        }
-
-        return content;
     }
 
     public string ReadText(string path) => _retainedTexts.GetValueOrDefault(path) ?? Decode(ReadBytes(path)).TrimStart('\uFEFF');
