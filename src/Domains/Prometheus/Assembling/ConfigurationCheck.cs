@@ -27,7 +27,6 @@ internal sealed class ConfigurationCheck(PromtoolCheck promtool, RenderingInput 
         CancellationToken cancellationToken
     )
     {
-        var monitorErrors = new Dictionary<string, string>();
         var jobs = (configuration["scrape_configs"] as ConfigSequence)?.ToArray() ?? [];
         var isBatched = jobs.Length > BatchSize;
         var unbatchedSections = isBatched ? configuration.Without("scrape_configs") : configuration;
@@ -36,17 +35,23 @@ internal sealed class ConfigurationCheck(PromtoolCheck promtool, RenderingInput 
         var global = configuration["global"]!;
         if (unbatchedResult is ToolResult.Valid && !isBatched)
         {
-            return (unbatchedResult, monitorErrors);
+            return (unbatchedResult, []);
         }
 
         // Every batch includes the global section, so an error in that section would make every monitor appear invalid.
         var isGlobalValid =
             unbatchedResult is ToolResult.Valid || await RunPromtoolAsync(global, [], cancellationToken) is ToolResult.Valid;
-        if (!isGlobalValid)
-        {
-            return (unbatchedResult, monitorErrors);
-        }
+        return isGlobalValid ? await ValidateJobsInBatchesAsync(global, jobs, unbatchedResult, cancellationToken) : (unbatchedResult, []);
+    }
 
+    private async Task<(ToolResult Result, Dictionary<string, string> Monitors)> ValidateJobsInBatchesAsync(
+        ConfigNode global,
+        ConfigNode[] jobs,
+        ToolResult unbatchedResult,
+        CancellationToken cancellationToken
+    )
+    {
+        var monitorErrors = new Dictionary<string, string>();
         var worstResult = unbatchedResult;
         foreach (var batch in ListUnvalidatedJobGroups(global, jobs).Chunk(BatchSize))
         {

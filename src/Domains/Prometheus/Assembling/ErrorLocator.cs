@@ -34,14 +34,9 @@ internal sealed class ErrorLocator(PromtoolCheck promtool, RenderingInput input,
             {
                 low = middle + 1;
             }
-            else if (prefixResult is ToolResult.Invalid invalid && toolResult is ToolResult.Invalid)
+            else if (AddSourceIfSameKindOfFailure(prefixResult, toolResult, parts[middle].Source) is { } locatedFailure)
             {
-                resultWithSource = new ToolResult.Invalid($"{parts[middle].Source}: {invalid.Error}");
-                high = middle - 1;
-            }
-            else if (prefixResult is ToolResult.NotChecked notChecked && toolResult is ToolResult.NotChecked)
-            {
-                resultWithSource = new ToolResult.NotChecked($"{notChecked.Reason} (in {parts[middle].Source})");
+                resultWithSource = locatedFailure;
                 high = middle - 1;
             }
             else
@@ -52,6 +47,16 @@ internal sealed class ErrorLocator(PromtoolCheck promtool, RenderingInput input,
 
         return resultWithSource;
     }
+
+    private static ToolResult? AddSourceIfSameKindOfFailure(ToolResult prefixResult, ToolResult? fullResult, string source) =>
+        prefixResult switch
+        {
+            ToolResult.Invalid invalid when fullResult is ToolResult.Invalid => new ToolResult.Invalid($"{source}: {invalid.Error}"),
+            ToolResult.NotChecked notChecked when fullResult is ToolResult.NotChecked => new ToolResult.NotChecked(
+                $"{notChecked.Reason} (in {source})"
+            ),
+            _ => null,
+        };
 
     private IEnumerable<Part> SplitSectionIntoParts(string key, ConfigNode section) =>
         key switch

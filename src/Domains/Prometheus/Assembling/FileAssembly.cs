@@ -67,11 +67,10 @@ internal sealed class FileAssembly(PromtoolCheck promtool, IReferencedObjects? r
 
         var renderingResult = rendering.Result;
         var assets = rendering.Assets;
-        notes = notes.AddRange(renderingResult.Notes.Where(note => !note.IsError).Select(note => $"{note.Job}: {note.Message}"));
+        notes = notes.AddRange(FormatWarnings(renderingResult));
         if (renderingResult.Configuration is not { } configuration)
         {
-            var errors = renderingResult.Notes.Where(note => note.IsError).Select(note => $"{note.Job}: {note.Message}");
-            return Refuse(string.Join("; ", errors), notes);
+            return Refuse(JoinErrors(renderingResult), notes);
         }
 
         var assetBytes = assets.Sum(asset => (long)Encoding.UTF8.GetByteCount(asset.Value));
@@ -115,11 +114,22 @@ internal sealed class FileAssembly(PromtoolCheck promtool, IReferencedObjects? r
             Settings = new(input.Spec, rendering.OwnValues),
             Sources = ledger.Sources,
         };
-        var newSuspects = FindSuspectedMonitors(files, live).Where(suspect => ledger.GetForm(suspect.Key) == ResourceForm.Current);
-        var hasNewRejections = ledger.RejectAll(newSuspects);
+        var hasNewRejections = TryRejectSuspectedMonitors(files, live, ledger);
         return hasNewRejections
             ? await RenderConfigurationAsync(input, ledger, rules, shardCount, live, cancellationToken)
             : new(files, null, ledger.Selection, notes) { Validation = validation };
+    }
+
+    private static IEnumerable<string> FormatWarnings(RenderingResult result) =>
+        result.Notes.Where(note => !note.IsError).Select(note => $"{note.Job}: {note.Message}");
+
+    private static string JoinErrors(RenderingResult result) =>
+        string.Join("; ", result.Notes.Where(note => note.IsError).Select(note => $"{note.Job}: {note.Message}"));
+
+    private static bool TryRejectSuspectedMonitors(PrometheusFiles files, PrometheusLive? live, PrometheusLedger ledger)
+    {
+        var newSuspects = FindSuspectedMonitors(files, live).Where(suspect => ledger.GetForm(suspect.Key) == ResourceForm.Current);
+        return ledger.RejectAll(newSuspects);
     }
 
     /// <summary>Returns null if no files are confirmed, or if the new rules need a different number of ConfigMaps.</summary>
@@ -257,22 +267,31 @@ internal sealed class FileAssembly(PromtoolCheck promtool, IReferencedObjects? r
         ImmutableArray<MarkedJobs> jobs
     )
     {
-        var scrapingShards = (int)Math.Max(1, input.Spec["shards"].WholeNumber ?? 1);
-        var isRetained = shard >= scrapingShards;
-        var mapping = ShardConfiguration.ExpandForShard(configuration, shard, input.Spec);
-        if (isRetained)
+        var scrapingShardCount = (int)Math.Max(1, input.Spec["shards"].WholeNumber ?? 1);
+        var shardConfiguration = ShardConfiguration.ExpandForShard(configuration, shard, input.Spec);
+        if (shard < scrapingShardCount)
         {
-            mapping = mapping.Without("scrape_configs").Without("scrape_config_files").Without("alerting");
-            jobs = [];
-            scrapingShards = 0;
+            return RenderWithDigest(shardConfiguration, assets, jobs, scrapingShardCount, input.IsAgent);
         }
 
+        var retainedConfiguration = shardConfiguration.Without("scrape_configs").Without("scrape_config_files").Without("alerting");
+        return RenderWithDigest(retainedConfiguration, assets, jobs: [], scrapingShardCount: 0, input.IsAgent);
+    }
+
+    private static MarkedText RenderWithDigest(
+        ConfigMapping configuration,
+        ImmutableSortedDictionary<string, string> assets,
+        ImmutableArray<MarkedJobs> jobs,
+        int scrapingShardCount,
+        bool isAgent
+    )
+    {
         var digest = Digests.HashParts([
-            ConfigWriter.Write(mapping),
+            ConfigWriter.Write(configuration),
             .. assets.SelectMany(asset => new[] { asset.Key, asset.Value }),
             .. jobs.Select(file => file.Digest),
         ]);
-        ConfigurationMark.AddTo(mapping, digest, scrapingShards, input.IsAgent);
-        return new(digest, ConfigWriter.Write(mapping)) { Assets = assets };
+        ConfigurationMark.AddTo(configuration, digest, scrapingShardCount, isAgent);
+        return new(digest, ConfigWriter.Write(configuration)) { Assets = assets };
     }
 }

@@ -27,17 +27,7 @@ internal static class LargeMonitors
         PrometheusFiles? activeFiles
     )
     {
-        var activeAssets = (activeFiles?.Shards.FirstOrDefault()?.Assets.Values ?? []).ToHashSet(StringComparer.Ordinal);
-        var activeMonitors = LastKnownGoodMonitors.FromFiles(activeFiles);
-        var contributions = new List<Contribution>();
-        foreach (var monitorShares in ComputeShares(contentByFileName, uses).GroupBy(share => share.Monitor))
-        {
-            // A file does not count toward a monitor's growth if another monitor already uses the file. A renewed certificate does not
-            // count either, because it replaces the previous certificate.
-            var alreadyStoredBytes = SumBytes(monitorShares.Where(share => activeAssets.Contains(share.Content)));
-            var previousBytes = activeMonitors.GetValueOrDefault(monitorShares.Key)?.Assets.Values.Sum(CountBytes) ?? 0;
-            contributions.Add(new(monitorShares.Key, SumBytes(monitorShares), Math.Max(alreadyStoredBytes, previousBytes)));
-        }
+        var contributions = ComputeContributions(ComputeShares(contentByFileName, uses), activeFiles);
         var heldBackMonitors = SecretSpaceAllocation.ChooseResourcesToHoldBack(contributions, excessBytes);
         foreach (var monitor in heldBackMonitors)
         {
@@ -52,6 +42,23 @@ internal static class LargeMonitors
         }
 
         return heldBackMonitors.Count > 0;
+    }
+
+    private static List<Contribution> ComputeContributions(IEnumerable<Share> shares, PrometheusFiles? activeFiles)
+    {
+        var activeAssets = (activeFiles?.Shards.FirstOrDefault()?.Assets.Values ?? []).ToHashSet(StringComparer.Ordinal);
+        var activeMonitors = LastKnownGoodMonitors.FromFiles(activeFiles);
+        var contributions = new List<Contribution>();
+        foreach (var monitorShares in shares.GroupBy(share => share.Monitor))
+        {
+            // A file does not count toward a monitor's growth if another monitor already uses the file. A renewed certificate does not
+            // count either, because it replaces the previous certificate.
+            var alreadyStoredBytes = SumBytes(monitorShares.Where(share => activeAssets.Contains(share.Content)));
+            var previousBytes = activeMonitors.GetValueOrDefault(monitorShares.Key)?.Assets.Values.Sum(CountBytes) ?? 0;
+            contributions.Add(new(monitorShares.Key, SumBytes(monitorShares), Math.Max(alreadyStoredBytes, previousBytes)));
+        }
+
+        return contributions;
     }
 
     private static long SumBytes(IEnumerable<Share> shares) => shares.Sum(share => share.Bytes);

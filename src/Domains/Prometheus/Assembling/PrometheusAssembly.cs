@@ -88,19 +88,21 @@ public sealed class PrometheusAssembly(
         }
 
         var layout = PrometheusLayout.GetMounted(live);
+        var loadableFiles = KeepConfirmedJobsIfSecretsAreMissing(files, layout, live);
+        return WithMountedRules(loadableFiles, layout).WithNewShardsFrom(desiredFiles);
+    }
+
+    private static PrometheusFiles KeepConfirmedJobsIfSecretsAreMissing(PrometheusFiles files, FileLayout layout, PrometheusLive live)
+    {
         var needsMoreJobSecrets = files.Jobs.Length > layout.JobSecrets;
         if (needsMoreJobSecrets && live.Confirmed is { } confirmed && HasScrapingShards(confirmed))
         {
             // The running pods do not mount all Secrets that the new scrape jobs need. Keep the current jobs until the pods are replaced,
             // but update the rules now.
-            files = confirmed with
-            {
-                Rules = [.. files.Rules.Take(confirmed.Rules.Length)],
-                Sources = files.Sources,
-            };
+            return confirmed with { Rules = [.. files.Rules.Take(confirmed.Rules.Length)], Sources = files.Sources };
         }
 
-        return WithMountedRules(files, layout).WithNewShardsFrom(desiredFiles);
+        return files;
     }
 
     private static bool HasScrapingShards(PrometheusFiles files) => files.Shards is [{ ScrapingShards: > 0 }, ..];

@@ -36,28 +36,38 @@ internal static class RunningSpec
         var desiredShards = (int)(spec["shards"].WholeNumber ?? 1);
         if (spec["replicas"].WholeNumber != 0 && live.HasNewShardWithoutTargets(desiredShards))
         {
-            overrides["shards"] = firstShard.ScrapingShards;
-
-            // Keep the old sharding strategy too. The old shard count may be lower than the number of zones in Git, which would leave a
-            // zone unscraped.
-            if (live.Confirmed.Settings?.Spec["shardingStrategy"] is { } strategy)
-            {
-                overrides["shardingStrategy"] = strategy.Exists ? JsonNode.Parse(strategy.ToString()) : null;
-            }
+            AddShardingOverrides(overrides, firstShard.ScrapingShards, live.Confirmed.Settings);
         }
 
         var reloadsRetention = VersionGates.Storage.Retention.Supports(liveVersion);
         if (reloadsRetention && FindLongerLiveRetention(Retention.FromSpec(spec, liveVersion), live) is { } retention)
         {
-            overrides["retention"] = retention.TimeText ?? "";
-            overrides["retentionSize"] = retention.SizeText ?? "";
-            if (retention.Percentage is not null || spec["retentionPercentage"].Exists)
-            {
-                overrides["retentionPercentage"] = retention.Percentage;
-            }
+            AddRetentionOverrides(overrides, retention, spec);
         }
 
         return overrides.Count == 0 ? null : spec.WithFields(overrides);
+    }
+
+    private static void AddShardingOverrides(JsonObject overrides, int confirmedShardCount, OwnSettings? confirmedSettings)
+    {
+        overrides["shards"] = confirmedShardCount;
+
+        // Keep the old sharding strategy too. The old shard count may be lower than the number of zones in Git, which would leave a
+        // zone unscraped.
+        if (confirmedSettings?.Spec["shardingStrategy"] is { } strategy)
+        {
+            overrides["shardingStrategy"] = strategy.Exists ? JsonNode.Parse(strategy.ToString()) : null;
+        }
+    }
+
+    private static void AddRetentionOverrides(JsonObject overrides, Retention liveRetention, SpecNode spec)
+    {
+        overrides["retention"] = liveRetention.TimeText ?? "";
+        overrides["retentionSize"] = liveRetention.SizeText ?? "";
+        if (liveRetention.Percentage is not null || spec["retentionPercentage"].Exists)
+        {
+            overrides["retentionPercentage"] = liveRetention.Percentage;
+        }
     }
 
     /// <summary>

@@ -21,25 +21,12 @@ internal sealed record ValidatedRendering(RenderingWithValues Rendering, ToolRes
         CancellationToken cancellationToken
     )
     {
-        var jobCache = RenderedJobs.GetOrCreate(input);
-        foreach (var (name, monitor) in input.Monitors.Where(monitor => ledger.GetForm(monitor.Name) == ResourceForm.Current))
-        {
-            var errors = jobCache.GetOrComputeErrors(monitor, candidate => MonitorRules.FindErrors(input, candidate));
-            if (errors.Length > 0)
-            {
-                ledger.TryReject(name, errors);
-            }
-        }
+        RejectMonitorsWithInvalidSpecs(input, ledger);
 
         while (true)
         {
             var rendering = await RenderingWithValues.RenderAsync(ledger.WithUsableMonitors(input), referenced, ledger, cancellationToken);
-            var monitorErrors = GroupErrorsByMonitor(rendering.Result);
-            ToolResult? validation = null;
-            if (monitorErrors.Count == 0 && rendering is { MissingValuesMessage: null, Result.Configuration: { } configuration })
-            {
-                (validation, monitorErrors) = await new ConfigurationCheck(promtool, input).ValidateAsync(configuration, cancellationToken);
-            }
+            var (validation, monitorErrors) = await ValidateIfRenderedAsync(rendering, input, promtool, cancellationToken);
 
             // A job in additionalScrapeConfigs can be named like a monitor's job. The ledger ignores such names.
             var hasNewRejections = ledger.RejectAll(monitorErrors);
@@ -49,6 +36,35 @@ internal sealed record ValidatedRendering(RenderingWithValues Rendering, ToolRes
                 return new(rendering, await locator.AddSourceAsync(validation, rendering.Result.Configuration, cancellationToken));
             }
         }
+    }
+
+    private static void RejectMonitorsWithInvalidSpecs(RenderingInput input, PrometheusLedger ledger)
+    {
+        var jobCache = RenderedJobs.GetOrCreate(input);
+        foreach (var (name, monitor) in input.Monitors.Where(monitor => ledger.GetForm(monitor.Name) == ResourceForm.Current))
+        {
+            var errors = jobCache.GetOrComputeErrors(monitor, candidate => MonitorRules.FindErrors(input, candidate));
+            if (errors.Length > 0)
+            {
+                ledger.TryReject(name, errors);
+            }
+        }
+    }
+
+    private static async Task<(ToolResult? Validation, Dictionary<string, string> ErrorsByMonitor)> ValidateIfRenderedAsync(
+        RenderingWithValues rendering,
+        RenderingInput input,
+        PromtoolCheck promtool,
+        CancellationToken cancellationToken
+    )
+    {
+        var renderingErrors = GroupErrorsByMonitor(rendering.Result);
+        if (renderingErrors.Count == 0 && rendering is { MissingValuesMessage: null, Result.Configuration: { } configuration })
+        {
+            return await new ConfigurationCheck(promtool, input).ValidateAsync(configuration, cancellationToken);
+        }
+
+        return (Validation: null, renderingErrors);
     }
 
     private static Dictionary<string, string> GroupErrorsByMonitor(RenderingResult result) =>

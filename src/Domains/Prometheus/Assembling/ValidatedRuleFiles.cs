@@ -70,10 +70,7 @@ internal sealed class ValidatedRuleFiles(RenderingInput input, PrometheusLedger 
         CancellationToken cancellationToken
     )
     {
-        var textsWithinLimit = files.Select(file => file.Text).Where(text => !IsTooLarge(text));
-        await promtool.CacheValidRulesInBatchesAsync(input.Version, textsWithinLimit, Features, cancellationToken);
-        var results = await Task.WhenAll(files.Select(file => ValidateFileAsync(file.Text, cancellationToken)));
-
+        var results = await ValidateFilesAsync(files, cancellationToken);
         var acceptedFiles = new List<RenderedRule>();
         foreach (var (file, toolResult) in files.Zip(results))
         {
@@ -84,23 +81,34 @@ internal sealed class ValidatedRuleFiles(RenderingInput input, PrometheusLedger 
                 ledger.AddWarnings([$"{file.ResourceName} was not validated: {notChecked.Reason}"]);
             }
 
-            var rejectionReason = (toolResult as ToolResult.Invalid)?.Error;
-            if (rejectionReason is null && form == ResourceForm.Current)
+            if (FindRejectionReason(file, form, toolResult) is { } rejectionReason)
             {
-                rejectionReason = live?.FindHoldBackReason(file.FileName, ResourceDigests.ComputeRuleDigest(file.Text));
-            }
-
-            if (rejectionReason is null)
-            {
-                acceptedFiles.Add(file);
+                ledger.TryReject(file.ResourceName, rejectionReason);
             }
             else
             {
-                ledger.TryReject(file.ResourceName, rejectionReason);
+                acceptedFiles.Add(file);
             }
         }
 
         return acceptedFiles;
+    }
+
+    private string? FindRejectionReason(RenderedRule file, ResourceForm form, ToolResult toolResult)
+    {
+        if (toolResult is ToolResult.Invalid invalid)
+        {
+            return invalid.Error;
+        }
+
+        return form == ResourceForm.Current ? live?.FindHoldBackReason(file.FileName, ResourceDigests.ComputeRuleDigest(file.Text)) : null;
+    }
+
+    private async Task<ToolResult[]> ValidateFilesAsync(RenderedRule[] files, CancellationToken cancellationToken)
+    {
+        var textsWithinLimit = files.Select(file => file.Text).Where(text => !IsTooLarge(text));
+        await promtool.CacheValidRulesInBatchesAsync(input.Version, textsWithinLimit, Features, cancellationToken);
+        return await Task.WhenAll(files.Select(file => ValidateFileAsync(file.Text, cancellationToken)));
     }
 
     private async Task<ToolResult> ValidateFileAsync(string text, CancellationToken cancellationToken)

@@ -159,7 +159,28 @@ public sealed class PromtoolCheck : IDisposable
         CancellationToken cancellationToken
     )
     {
-        bool areValid;
+        if (await AreAllFilesValidAsync(toolVersion, texts, arguments, cancellationToken))
+        {
+            foreach (var text in texts)
+            {
+                CacheResult(GetCacheKey(version, arguments, text), InterpretResult(version, toolVersion, isDone: true, error: null));
+            }
+        }
+        else if (texts.Length > 2)
+        {
+            var middle = texts.Length / 2;
+            await CacheValidFilesOfBatchAsync(version, toolVersion, texts[..middle], arguments, cancellationToken);
+            await CacheValidFilesOfBatchAsync(version, toolVersion, texts[middle..], arguments, cancellationToken);
+        }
+    }
+
+    private async Task<bool> AreAllFilesValidAsync(
+        PrometheusVersion toolVersion,
+        string[] texts,
+        string[] arguments,
+        CancellationToken cancellationToken
+    )
+    {
         await _processSlots.WaitAsync(cancellationToken);
         try
         {
@@ -171,24 +192,11 @@ public sealed class PromtoolCheck : IDisposable
                 SingleResourceLimits,
                 cancellationToken
             );
-            areValid = isDone && error is null;
+            return isDone && error is null;
         }
         finally
         {
             _processSlots.Release();
-        }
-
-        if (areValid)
-        {
-            foreach (var text in texts)
-            {
-                CacheResult(GetCacheKey(version, arguments, text), InterpretResult(version, toolVersion, isDone: true, error: null));
-            }
-        }
-        else if (texts.Length > 2)
-        {
-            await CacheValidFilesOfBatchAsync(version, toolVersion, texts[..(texts.Length / 2)], arguments, cancellationToken);
-            await CacheValidFilesOfBatchAsync(version, toolVersion, texts[(texts.Length / 2)..], arguments, cancellationToken);
         }
     }
 

@@ -142,10 +142,23 @@ internal sealed class CheckoutRules(string imageFolder) : ICheckoutReader<RuleCh
             return;
         }
 
+        switch (await RunPromtoolAsync(promtool, file.Text, cancellationToken))
+        {
+            case ToolResult.Invalid invalid:
+                checkout.Findings.Add(CreateError(file, invalid.Error));
+                break;
+            case ToolResult.NotChecked skipped:
+                checkout.AddNotPreviewed(LocateStart(file).Path, $"some rules were not validated: {skipped.Reason}");
+                break;
+        }
+    }
+
+    private static async Task<ToolResult> RunPromtoolAsync(string promtool, string ruleText, CancellationToken cancellationToken)
+    {
         // The server may know newer fields than promtool, and may enable experimental functions.
         var (hasToolFinished, error) = await ConfigurationTool.ValidateAsync(
             promtool,
-            [file.Text],
+            [ruleText],
             PromtoolCheck.BuildRuleCheckArguments(["promql-experimental-functions"]),
             Limits,
             cancellationToken
@@ -155,16 +168,7 @@ internal sealed class CheckoutRules(string imageFolder) : ICheckoutReader<RuleCh
         var needsFeature = error?.Contains("is not enabled", StringComparison.Ordinal) == true;
         var errorWithoutPosition = error is null ? null : PromtoolError.RemovePosition(error);
         var isConclusive = hasToolFinished && !needsFeature;
-        var toolResult = ToolResult.Interpret("promtool", versionOrder, isConclusive, errorWithoutPosition);
-        switch (toolResult)
-        {
-            case ToolResult.Invalid invalid:
-                checkout.Findings.Add(CreateError(file, invalid.Error));
-                break;
-            case ToolResult.NotChecked skipped:
-                checkout.AddNotPreviewed(LocateStart(file).Path, $"some rules were not validated: {skipped.Reason}");
-                break;
-        }
+        return ToolResult.Interpret("promtool", versionOrder, isConclusive, errorWithoutPosition);
     }
 
     private static SourceLocation LocateStart(RuleFileText file) =>

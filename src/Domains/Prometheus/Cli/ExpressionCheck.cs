@@ -24,33 +24,15 @@ internal static class ExpressionCheck
             .Where(resource => resource.Kind == MonitoringKind.PrometheusRule.Name)
             .ToArray();
         var servers = state.Manifests.OfType<PrometheusManifest>().Select(manifest => manifest.Prometheus).ToArray();
-        var defaultVersion = SelectedObjects.DefaultVersion;
-        if (promtool.FindToolVersion(defaultVersion) is null)
-        {
-            // The version is unknown for a rule that no server in Git selects, so the user's promtool is the best guess.
-            defaultVersion = promtool.StandaloneVersion ?? defaultVersion;
-        }
-
-        var batches = ruleManifests
-            .SelectMany(ruleManifest => ListRuleChecks(ruleManifest, servers, defaultVersion))
-            .GroupBy(check => (check.Version, Features: string.Join(',', check.Features)));
-        foreach (var batch in batches)
-        {
-            var (_, version, features) = batch.First();
-            var ruleTexts = batch.Select(check => RuleFile.Render(check.Rule, version));
-            await promtool.CacheValidRulesInBatchesAsync(version, ruleTexts, features, cancellationToken);
-        }
+        var defaultVersion = ChooseDefaultVersion(promtool);
+        var allChecks = ruleManifests.SelectMany(ruleManifest => ListRuleChecks(ruleManifest, servers, defaultVersion));
+        await CacheValidRulesAsync(allChecks, promtool, cancellationToken);
 
         var findings = ImmutableArray.CreateBuilder<Finding>();
         var uncheckedCount = 0;
         foreach (var ruleManifest in ruleManifests)
         {
-            var results = new HashSet<ToolResult>();
-            foreach (var (_, version, features) in ListRuleChecks(ruleManifest, servers, defaultVersion))
-            {
-                results.Add(await promtool.CheckRulesAsync(version, RuleFile.Render(ruleManifest, version), features, cancellationToken));
-            }
-
+            var results = await RunChecksAsync(ListRuleChecks(ruleManifest, servers, defaultVersion), promtool, cancellationToken);
             uncheckedCount += results.OfType<ToolResult.NotChecked>().Any() ? 1 : 0;
             findings.AddRange(results.OfType<ToolResult.Invalid>().Select(invalid => CreateFinding(ruleManifest, invalid.Error)));
         }
@@ -59,6 +41,42 @@ internal static class ExpressionCheck
             $"The expressions in {Plural.Format(uncheckedCount, "PrometheusRule")} were not validated. To validate them, add "
             + "a promtool for your Prometheus version to PATH, or set --promtool.";
         return new(findings.DrainToImmutable(), uncheckedCount == 0 ? [] : [uncheckedNote]);
+    }
+
+    /// <summary>The version is unknown for a rule that no server in Git selects, so the user's promtool is the best guess.</summary>
+    private static PrometheusVersion ChooseDefaultVersion(PromtoolCheck promtool)
+    {
+        var hasToolForDefaultVersion = promtool.FindToolVersion(SelectedObjects.DefaultVersion) is not null;
+        return hasToolForDefaultVersion ? SelectedObjects.DefaultVersion : promtool.StandaloneVersion ?? SelectedObjects.DefaultVersion;
+    }
+
+    private static async Task CacheValidRulesAsync(
+        IEnumerable<RuleCheck> checks,
+        PromtoolCheck promtool,
+        CancellationToken cancellationToken
+    )
+    {
+        foreach (var batch in checks.GroupBy(check => (check.Version, Features: string.Join(',', check.Features))))
+        {
+            var (_, version, features) = batch.First();
+            var ruleTexts = batch.Select(check => RuleFile.Render(check.Rule, version));
+            await promtool.CacheValidRulesInBatchesAsync(version, ruleTexts, features, cancellationToken);
+        }
+    }
+
+    private static async Task<HashSet<ToolResult>> RunChecksAsync(
+        IEnumerable<RuleCheck> checks,
+        PromtoolCheck promtool,
+        CancellationToken cancellationToken
+    )
+    {
+        var distinctResults = new HashSet<ToolResult>();
+        foreach (var (rule, version, features) in checks)
+        {
+            distinctResults.Add(await promtool.CheckRulesAsync(version, RuleFile.Render(rule, version), features, cancellationToken));
+        }
+
+        return distinctResults;
     }
 
     internal static Finding CreateFinding(MonitoringManifest manifest, string error)

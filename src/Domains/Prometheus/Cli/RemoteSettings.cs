@@ -53,20 +53,10 @@ internal sealed class RemoteSettings
         var hasConfiguration = configuration is not null;
         IsPrometheus = wasServerAsked ? hasConfiguration : null;
 
-        var global = configuration?["global"] as ConfigMapping ?? [];
-        var labels = ReadExternalLabels(global, parsed);
-        var configuredInterval = ParseInterval(parsed) ?? GetDuration(global["evaluation_interval"]);
-        var interval = configuredInterval > TimeSpan.Zero ? configuredInterval.Value : TimeSpan.FromMinutes(1);
-        var alerting = configuration?["alerting"];
-        var alertmanagers = ListItems(alerting, "alertmanagers").ToList();
-        var destinations = alertmanagers
-            .DefaultIfEmpty([])
-            .Select(alertmanager => (default(AlertDestination), ListRelabelRules(alerting, alertmanager, isFromServer)));
-        var settings = new ServerSettings(interval, GetDuration(global["rule_query_offset"]) ?? default, labels, [.. destinations]);
-
+        var settings = CreateSettings(configuration, parsed, isFromServer);
         if (hasConfiguration && isFromServer)
         {
-            AddNoteUnlessSingleAlertmanager(checkout, alertmanagers.Count);
+            AddNoteUnlessSingleAlertmanager(checkout, ListAlertmanagers(configuration).Count);
         }
 
         if (checkout.ServerErrors.Count > 0)
@@ -79,15 +69,32 @@ internal sealed class RemoteSettings
 
         if (!hasConfiguration)
         {
-            checkout.Notes.Add(
-                $"the server reports no configuration, so the preview assumes an interval of {Duration.Format(settings.Interval)}, "
-                    + $"{Plural.Format(labels.Count, "external label")}, no query offset and no alert relabeling. "
-                    + $"To change this, set {_fileOption.Name}"
-            );
+            checkout.Notes.Add(DescribeAssumedSettings(settings));
         }
 
         return settings;
     }
+
+    private ServerSettings CreateSettings(ConfigMapping? configuration, ParseResult parsed, bool isFromServer)
+    {
+        var global = configuration?["global"] as ConfigMapping ?? [];
+        var labels = ReadExternalLabels(global, parsed);
+        var configuredInterval = ParseInterval(parsed) ?? GetDuration(global["evaluation_interval"]);
+        var interval = configuredInterval > TimeSpan.Zero ? configuredInterval.Value : TimeSpan.FromMinutes(1);
+        var alerting = configuration?["alerting"];
+        var destinations = ListAlertmanagers(configuration)
+            .DefaultIfEmpty([])
+            .Select(alertmanager => (default(AlertDestination), ListRelabelRules(alerting, alertmanager, isFromServer)));
+        return new ServerSettings(interval, GetDuration(global["rule_query_offset"]) ?? default, labels, [.. destinations]);
+    }
+
+    private static List<ConfigMapping> ListAlertmanagers(ConfigMapping? configuration) =>
+        [.. ListItems(configuration?["alerting"], "alertmanagers")];
+
+    private string DescribeAssumedSettings(ServerSettings settings) =>
+        $"the server reports no configuration, so the preview assumes an interval of {Duration.Format(settings.Interval)}, "
+        + $"{Plural.Format(settings.ExternalLabels.Count, "external label")}, no query offset and no alert relabeling. "
+        + $"To change this, set {_fileOption.Name}";
 
     private ImmutableDictionary<string, string> ReadExternalLabels(ConfigMapping global, ParseResult parsed)
     {

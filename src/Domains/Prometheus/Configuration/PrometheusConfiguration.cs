@@ -108,7 +108,6 @@ public static class PrometheusConfiguration
 
     private static void CheckGlobalSettings(RenderingContext context)
     {
-        var spec = context.Spec;
         context.CurrentJobName = "global";
         if (context.Version.Major is not (2 or 3))
         {
@@ -116,6 +115,12 @@ public static class PrometheusConfiguration
         }
 
         ScrapeClasses.CheckSingleDefault(context);
+        CheckScrapeTimeout(context);
+    }
+
+    private static void CheckScrapeTimeout(RenderingContext context)
+    {
+        var spec = context.Spec;
         if (spec["scrapeTimeout"].NonEmptyText is not { } timeout)
         {
             return;

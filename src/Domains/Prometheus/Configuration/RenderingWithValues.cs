@@ -40,10 +40,7 @@ internal sealed record RenderingWithValues(
         CancellationToken cancellationToken
     )
     {
-        ImmutableArray<Fragment> fragments =
-        [
-            .. RenderingInput.FragmentFields.Select(field => Fragment.FromFieldIfSet(input, field)).OfType<Fragment>(),
-        ];
+        var fragments = ListFragments(input);
         var placeholderRendering = PrometheusConfiguration.Render(input with { Values = ReferencedValues.Placeholders });
         ImmutableArray<ValueUse> configUses =
         [
@@ -70,17 +67,29 @@ internal sealed record RenderingWithValues(
         var (values, forbiddenReferences) = await ReadValuesAsync(allUses, input.OwnValues, objectReader, cancellationToken);
         var requiredUses = allUses.Where(use => IsRequired(use, fragments));
         var missingValuesByMonitor = GroupMissingValuesByMonitor(requiredUses, values, forbiddenReferences);
-        foreach (var monitorName in referringMonitorNames)
-        {
-            var missingReferences = missingValuesByMonitor[monitorName].Select(missingValue => missingValue.Reference);
-            ledger.TrackReferencesAndRejectIfMissing(monitorName, CombineMissingReferences(missingReferences));
-        }
+        TrackReferencesOfMonitors(ledger, referringMonitorNames, missingValuesByMonitor);
 
         var missingValuesWithoutMonitor = missingValuesByMonitor[null];
         var keyPairError = webConfig?.FindKeyPairError(input.Namespace, entry => values.Find(ToReference(input.Namespace, entry)));
         var missingValuesMessage = JoinValueErrors(missingValuesWithoutMonitor, keyPairError);
         var rendering = RenderWithValues(ledger.WithUsableMonitors(input), values, fragments);
         return rendering with { MissingValuesMessage = missingValuesMessage, OwnValues = CollectPrometheusValues(configUses, values) };
+    }
+
+    private static ImmutableArray<Fragment> ListFragments(RenderingInput input) =>
+        [.. RenderingInput.FragmentFields.Select(field => Fragment.FromFieldIfSet(input, field)).OfType<Fragment>()];
+
+    private static void TrackReferencesOfMonitors(
+        PrometheusLedger ledger,
+        HashSet<string> monitorNames,
+        ILookup<string?, MissingValue> missingValuesByMonitor
+    )
+    {
+        foreach (var monitorName in monitorNames)
+        {
+            var missingReferences = missingValuesByMonitor[monitorName].Select(missingValue => missingValue.Reference);
+            ledger.TrackReferencesAndRejectIfMissing(monitorName, CombineMissingReferences(missingReferences));
+        }
     }
 
     private static string? JoinValueErrors(IEnumerable<MissingValue> missingValues, string? keyPairError)

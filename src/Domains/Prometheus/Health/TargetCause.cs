@@ -94,32 +94,42 @@ public static partial class TargetCause
         IEnumerable<ILookup<string, string>> targets
     )
     {
-        if (SelectorLabelRegex().Match(label) is { Success: true } selector)
+        if (SelectorLabelRegex().Match(label) is { Success: true } selectorLabel)
         {
-            var objectNoun = selector.Groups["kind"].Value switch
-            {
-                "service" => "Service with endpoints",
-                "ingress" => "Ingress",
-                _ => "pod",
-            };
-            var key = HealthText.Quote(selector.Groups["key"].Value);
-            return $"the selector matches no {objectNoun}{DescribeScope(job)}. Check its label {key}";
+            return ExplainUnmatchedSelector(job, selectorLabel);
         }
 
         if (PortLabelRegex().IsMatch(label))
         {
-            var ownerNoun = label.Contains("_container_", StringComparison.Ordinal) ? "pods" : "Services";
-            var ports = targets
-                .SelectMany(target => target[label])
-                .Where(port => PortNameRegex().IsMatch(port))
-                .Distinct()
-                .Order(StringComparer.Ordinal)
-                .ToList();
-            var portHint = ports.Count == 0 ? "They declare no matching kind of port" : $"Their ports are {FormatNames(ports)}";
-            return $"the selected {ownerNoun} have no port {HealthText.Quote(GetText(rule["regex"]))}. {portHint}";
+            return ExplainUnmatchedPort(rule, label, targets);
         }
 
         return label == "__meta_kubernetes_pod_phase" ? "all discovered pods have terminated" : DroppedByRelabelingCause;
+    }
+
+    private static string ExplainUnmatchedSelector(ConfigMapping job, Match selectorLabel)
+    {
+        var objectNoun = selectorLabel.Groups["kind"].Value switch
+        {
+            "service" => "Service with endpoints",
+            "ingress" => "Ingress",
+            _ => "pod",
+        };
+        var key = HealthText.Quote(selectorLabel.Groups["key"].Value);
+        return $"the selector matches no {objectNoun}{DescribeScope(job)}. Check its label {key}";
+    }
+
+    private static string ExplainUnmatchedPort(ConfigMapping rule, string portLabel, IEnumerable<ILookup<string, string>> targets)
+    {
+        var ownerNoun = portLabel.Contains("_container_", StringComparison.Ordinal) ? "pods" : "Services";
+        var ports = targets
+            .SelectMany(target => target[portLabel])
+            .Where(port => PortNameRegex().IsMatch(port))
+            .Distinct()
+            .Order(StringComparer.Ordinal)
+            .ToList();
+        var portHint = ports.Count == 0 ? "They declare no matching kind of port" : $"Their ports are {FormatNames(ports)}";
+        return $"the selected {ownerNoun} have no port {HealthText.Quote(GetText(rule["regex"]))}. {portHint}";
     }
 
     private static string DescribeScope(ConfigMapping job)

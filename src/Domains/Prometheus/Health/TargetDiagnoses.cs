@@ -33,12 +33,8 @@ internal sealed class TargetDiagnoses(PrometheusEndpoints endpoints, TimeProvide
         CancellationToken cancellationToken
     )
     {
-        var targetProblems = new ClusterHealth(desired, live, [HealthCheck.Targets]).Results.SelectMany(healthResult =>
-            healthResult.Problems
-        );
-        var monitorsWithoutTargets = targetProblems.Select(problem => problem.Key).ToList();
-        var replica = live.FindShard(0)
-            ?.Replicas.FirstOrDefault(candidate => candidate.FindHealth(HealthCheck.Targets) is { IsObserved: true });
+        var monitorsWithoutTargets = ListMonitorsWithoutTargets(desired, live);
+        var replica = FindReplicaWithObservedTargets(live);
         var lastRound = _lastRoundsByCluster.GetValueOrDefault(live.Cluster);
         var diagnosesByMonitor = (lastRound?.Diagnoses ?? [])
             .IntersectBy(monitorsWithoutTargets, diagnosis => diagnosis.Monitor)
@@ -47,24 +43,45 @@ internal sealed class TargetDiagnoses(PrometheusEndpoints endpoints, TimeProvide
         var isRoundDue = lastRound is null || time.GetElapsedTime(lastRound.Timestamp) >= RoundInterval;
         if (monitorsWithoutTargets.Count > 0 && isRoundDue && replica is not null && live.Confirmed is { } files)
         {
-            var monitorsToDiagnose = monitorsWithoutTargets
-                .Where(monitor => IsMissingOrOutdated(diagnosesByMonitor.GetValueOrDefault(monitor), files))
-                .OrderBy(monitor => diagnosesByMonitor.GetValueOrDefault(monitor)?.Timestamp)
-                .Take(MaxRequests)
-                .ToList();
-
-            // Record the round first, so that concurrent observations do not repeat its requests.
-            StoreRoundAndEvictStaleRounds(live.Cluster, diagnosesByMonitor.Values);
-            foreach (var diagnosis in await DiagnoseAsync(replica, files, monitorsToDiagnose, cancellationToken))
-            {
-                diagnosesByMonitor[diagnosis.Monitor] = diagnosis;
-            }
-
-            StoreRoundAndEvictStaleRounds(live.Cluster, diagnosesByMonitor.Values);
+            await RefreshOldestDiagnosesAsync(live.Cluster, replica, files, monitorsWithoutTargets, diagnosesByMonitor, cancellationToken);
         }
 
         var diagnosesWithCause = diagnosesByMonitor.Values.Where(diagnosis => diagnosis.Cause is not null);
         return diagnosesWithCause.ToDictionary(diagnosis => diagnosis.Monitor, diagnosis => diagnosis.Cause!);
+    }
+
+    private static List<string> ListMonitorsWithoutTargets(PrometheusDesired desired, PrometheusLive live)
+    {
+        var targetHealth = new ClusterHealth(desired, live, [HealthCheck.Targets]);
+        return [.. targetHealth.Results.SelectMany(healthResult => healthResult.Problems).Select(problem => problem.Key)];
+    }
+
+    private static ReplicaLive? FindReplicaWithObservedTargets(PrometheusLive live) =>
+        live.FindShard(0)?.Replicas.FirstOrDefault(replica => replica.FindHealth(HealthCheck.Targets) is { IsObserved: true });
+
+    private async Task RefreshOldestDiagnosesAsync(
+        ClusterKey cluster,
+        ReplicaLive replica,
+        PrometheusFiles files,
+        List<string> monitors,
+        Dictionary<string, Diagnosis> diagnosesByMonitor,
+        CancellationToken cancellationToken
+    )
+    {
+        var monitorsToDiagnose = monitors
+            .Where(monitor => IsMissingOrOutdated(diagnosesByMonitor.GetValueOrDefault(monitor), files))
+            .OrderBy(monitor => diagnosesByMonitor.GetValueOrDefault(monitor)?.Timestamp)
+            .Take(MaxRequests)
+            .ToList();
+
+        // Record the round first, so that concurrent observations do not repeat its requests.
+        StoreRoundAndEvictStaleRounds(cluster, diagnosesByMonitor.Values);
+        foreach (var diagnosis in await DiagnoseAsync(replica, files, monitorsToDiagnose, cancellationToken))
+        {
+            diagnosesByMonitor[diagnosis.Monitor] = diagnosis;
+        }
+
+        StoreRoundAndEvictStaleRounds(cluster, diagnosesByMonitor.Values);
     }
 
     private bool IsMissingOrOutdated(Diagnosis? diagnosis, PrometheusFiles files) =>
@@ -115,11 +132,10 @@ internal sealed class TargetDiagnoses(PrometheusEndpoints endpoints, TimeProvide
 
             // The jobs of a monitor share its selector. No job has targets, so the first job's cause is representative.
             var jobName = jobNamesByMonitor[monitor].FirstOrDefault();
-            string? cause = null;
-            if (jobName is not null && FindJob(files, jobName) is { } job)
-            {
-                cause = await FindCauseAsync(replica.Address!, jobName, job, targetCountsByJob[jobName].Sum(), cancellationToken);
-            }
+            var cause =
+                jobName is not null && FindJob(files, jobName) is { } job
+                    ? await FindCauseAsync(replica.Address!, jobName, job, targetCountsByJob[jobName].Sum(), cancellationToken)
+                    : null;
 
             diagnoses.Add(new(monitor, diagnosedDigest, time.GetTimestamp(), cause));
         }

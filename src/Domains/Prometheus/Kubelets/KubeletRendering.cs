@@ -84,6 +84,21 @@ public static class KubeletRendering
         IEnumerable<V1EndpointSlice> liveSlices
     )
     {
+        var slices = new List<V1EndpointSlice>();
+        foreach (var (sliceName, sliceAddresses) in AssignAddressesToSlices(service, addresses, liveSlices))
+        {
+            slices.Add(RenderSlice(service, sliceName, [.. sliceAddresses.OrderBy(address => address.Node, StringComparer.Ordinal)]));
+        }
+
+        return [.. slices];
+    }
+
+    private static SortedDictionary<string, List<KubeletAddress>> AssignAddressesToSlices(
+        V1Service service,
+        ImmutableArray<KubeletAddress> addresses,
+        IEnumerable<V1EndpointSlice> liveSlices
+    )
+    {
         var liveSliceNamesByIp = liveSlices
             .SelectMany(ListIps, (slice, ip) => (Ip: ip, SliceName: slice.Metadata.Name))
             .ToLookup(endpoint => endpoint.Ip, endpoint => endpoint.SliceName);
@@ -101,13 +116,7 @@ public static class KubeletRendering
             addressesBySliceName[sliceName].Add(address);
         }
 
-        var slices = new List<V1EndpointSlice>();
-        foreach (var (sliceName, sliceAddresses) in addressesBySliceName)
-        {
-            slices.Add(RenderSlice(service, sliceName, [.. sliceAddresses.OrderBy(address => address.Node, StringComparer.Ordinal)]));
-        }
-
-        return [.. slices];
+        return addressesBySliceName;
     }
 
     private static IEnumerable<string> ListIps(V1EndpointSlice slice) => (slice.Endpoints ?? []).SelectMany(endpoint => endpoint.Addresses);

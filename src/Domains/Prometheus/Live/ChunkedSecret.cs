@@ -22,8 +22,7 @@ public static class ChunkedSecret
     /// <param name="findSecret">Returns an existing Secret in the same namespace, or null if it does not exist.</param>
     public static IReadOnlyList<V1Secret> SplitEntry(V1Secret secret, string key, Func<string, V1Secret?> findSecret)
     {
-        bool FitsInOneSecret() => secret.Data.Sum(entry => entry.Value.Length) <= PrometheusLimits.ConfigurationBytes;
-        if (!secret.Data.TryGetValue(key, out var content) || FitsInOneSecret())
+        if (!secret.Data.TryGetValue(key, out var content) || IsWithinSizeLimit(secret))
         {
             return [secret];
         }
@@ -31,25 +30,18 @@ public static class ChunkedSecret
         var digest = Digests.HashBytes(content);
         var storedChunkList = ReadChunkList(findSecret(secret.Metadata.Name), key);
         secret.Data.Remove(key);
-        if (
-            storedChunkList is not null
-            && storedChunkList.Digest == digest
-            && storedChunkList.Names.All(name => findSecret(name) is not null)
-        )
+        if (storedChunkList is not null && CanReuseChunks(storedChunkList, digest, findSecret))
         {
-            secret.Data[key + PartsSuffix] = JsonSerializer.SerializeToUtf8Bytes(storedChunkList);
+            WriteChunkList(secret, key, storedChunkList);
             return [secret];
         }
 
-        bool IsInUse(string setName) => storedChunkList is not null && storedChunkList.Names.Contains(GetChunkName(secret, setName, 0));
-        var unusedSetName = AlternatingSetNames.First(setName => !IsInUse(setName));
+        var unusedSetName = ChooseUnusedSetName(secret, storedChunkList);
         var chunkSecrets = content
             .Chunk(PrometheusLimits.ConfigurationBytes)
             .Select((part, index) => CreateChunk(secret, key, part, GetChunkName(secret, unusedSetName, index)))
             .ToList();
-        secret.Data[key + PartsSuffix] = JsonSerializer.SerializeToUtf8Bytes(
-            new Parts(digest, [.. chunkSecrets.Select(part => part.Metadata.Name)])
-        );
+        WriteChunkList(secret, key, new Parts(digest, [.. chunkSecrets.Select(chunk => chunk.Metadata.Name)]));
         return [.. chunkSecrets, secret];
     }
 
@@ -73,6 +65,18 @@ public static class ChunkedSecret
         byte[] content = [.. chunkList.Names.SelectMany(name => ReadChunk(name))];
         return Digests.HashBytes(content) == chunkList.Digest ? content : null;
     }
+
+    private static bool IsWithinSizeLimit(V1Secret secret) =>
+        secret.Data.Sum(entry => entry.Value.Length) <= PrometheusLimits.ConfigurationBytes;
+
+    private static bool CanReuseChunks(Parts chunkList, string digest, Func<string, V1Secret?> findSecret) =>
+        chunkList.Digest == digest && chunkList.Names.All(name => findSecret(name) is not null);
+
+    private static string ChooseUnusedSetName(V1Secret secret, Parts? storedChunkList) =>
+        AlternatingSetNames.First(setName => storedChunkList is null || !storedChunkList.Names.Contains(GetChunkName(secret, setName, 0)));
+
+    private static void WriteChunkList(V1Secret secret, string key, Parts chunkList) =>
+        secret.Data[key + PartsSuffix] = JsonSerializer.SerializeToUtf8Bytes(chunkList);
 
     private static string GetChunkName(V1Secret secret, string set, int index) =>
         string.Create(CultureInfo.InvariantCulture, $"{secret.Metadata.Name}-{set}-{index}");

@@ -205,19 +205,18 @@ internal static partial class UpgradeAdvice
         for (var index = 0; index + 2 < tokens.Count; index++)
         {
             var firstToken = tokens[index];
-            var lastIndex = index + 2;
-            if (firstToken.Text == "[")
-            {
-                var closingBracketIndex = tokens.FindIndex(index, token => token.Text == "]");
-                lastIndex = closingBracketIndex < 0 ? index : closingBracketIndex;
-            }
-
-            var lastToken = tokens[lastIndex];
+            var lastToken = firstToken.Text == "[" ? FindClosingBracketOrSelf(tokens, index) : tokens[index + 2];
             var unquotedValue = lastToken.Kind == PromqlToken.Quoted ? lastToken.Text[1..^1] : null;
             phrases.Add(new(firstToken.Text, tokens[index + 1].Text, unquotedValue, expression[firstToken.Start..lastToken.End]));
         }
 
         return phrases;
+    }
+
+    private static Token FindClosingBracketOrSelf(List<Token> tokens, int openingIndex)
+    {
+        var closingIndex = tokens.FindIndex(openingIndex, token => token.Text == "]");
+        return closingIndex < 0 ? tokens[openingIndex] : tokens[closingIndex];
     }
 
     private static List<Token> ReadNonBlankTokens(string expression)

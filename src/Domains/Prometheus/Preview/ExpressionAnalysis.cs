@@ -299,13 +299,8 @@ internal sealed class ExpressionAnalysis
         }
 
         var labelNames = grouping?.LabelNames ?? [];
-        var labels = grouping is { IsWithout: true } ? inputLabels.Without(labelNames) : inputLabels.KeepOnly(labelNames);
-        if (operation == "count_values")
-        {
-            labels = WithComputedLabel(labels, arguments[0]);
-        }
-
-        return new(labels);
+        var groupLabels = grouping is { IsWithout: true } ? inputLabels.Without(labelNames) : inputLabels.KeepOnly(labelNames);
+        return new(operation == "count_values" ? WithComputedLabel(groupLabels, arguments[0]) : groupLabels);
     }
 
     private GroupingClause? ReadGrouping()
@@ -322,14 +317,8 @@ internal sealed class ExpressionAnalysis
         var vectorArgument = arguments.Find(argument => !argument.IsScalar) ?? Scalar;
         if (function is "absent" or "absent_over_time")
         {
-            _inputs.UpdateSelectors(
-                inputsStart,
-                selector => selector.IsRequired ? selector with { Role = SelectorRole.Watched } : selector
-            );
-            var copiedLabels = vectorArgument.IsSelector
-                ? vectorArgument.Labels.KeepOnly(vectorArgument.Labels.KnownValues.Keys)
-                : AlertLabels.None;
-            return new(copiedLabels) { IsCondition = true };
+            _inputs.UpdateSelectors(inputsStart, WatchIfRequired);
+            return PredictAbsentResult(vectorArgument);
         }
 
         if (RateFunctions.Contains(function) && vectorArgument.Range is { } range)
@@ -345,6 +334,15 @@ internal sealed class ExpressionAnalysis
             "info" => new(AlertLabels.Any),
             _ => new(vectorArgument.Labels),
         };
+    }
+
+    private static Selector WatchIfRequired(Selector selector) =>
+        selector.IsRequired ? selector with { Role = SelectorRole.Watched } : selector;
+
+    private static Operand PredictAbsentResult(Operand argument)
+    {
+        var copiedLabels = argument.IsSelector ? argument.Labels.KeepOnly(argument.Labels.KnownValues.Keys) : AlertLabels.None;
+        return new(copiedLabels) { IsCondition = true };
     }
 
     private List<string> ReadLabelNames() => _tokens.TakeList("(", ")", () => ParseAndRecordLabelName(_tokens.Take()));

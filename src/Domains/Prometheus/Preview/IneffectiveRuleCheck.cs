@@ -73,6 +73,11 @@ internal sealed class IneffectiveRuleCheck(HistoryQueries queries, QueryBudget b
             }
         }
 
+        ReportStaleSelectors(freshnessBySelector, hasFired);
+    }
+
+    private void ReportStaleSelectors(Dictionary<Selector, Freshness> freshnessBySelector, bool hasFired)
+    {
         var currentSelectors = freshnessBySelector.Keys.Where(selector => freshnessBySelector[selector] == Freshness.Current).ToList();
         var staleSelectors = freshnessBySelector.Keys.Except(currentSelectors);
         var staleSelectorsWithoutFallback = staleSelectors.Where(selector => !currentSelectors.Exists(selector.IsFallbackFor));

@@ -46,6 +46,7 @@ internal static class PrometheusArguments
             "--web.enable-lifecycle",
             .. RenderReceiverFlags(desired.Spec, version),
             .. RenderProcessFlags(desired, version),
+            .. RenderRetentionFlags(desired, version),
             .. RenderStorageAndAdminFlags(desired, version, dataFolder),
             .. RenderFlags(desired.Spec["query"], QueryFlags),
             .. RenderFlags(desired.Spec["web"], WebFlags),
@@ -113,25 +114,30 @@ internal static class PrometheusArguments
         }
     }
 
+    private static IEnumerable<string> RenderRetentionFlags(PrometheusDesired desired, PrometheusVersion version)
+    {
+        var readsRetentionFromConfiguration = version.IsAtLeastRelease(3, 11);
+        if (desired.IsAgent || readsRetentionFromConfiguration)
+        {
+            yield break;
+        }
+
+        var retentionTime = desired.Spec["retention"].NonEmptyText;
+        var retentionSize = desired.Spec["retentionSize"].NonEmptyText;
+        if (retentionTime is not null || retentionSize is null)
+        {
+            yield return $"--storage.tsdb.retention.time={retentionTime ?? DefaultRetention}";
+        }
+
+        if (retentionSize is not null)
+        {
+            yield return $"--storage.tsdb.retention.size={retentionSize}";
+        }
+    }
+
     private static IEnumerable<string> RenderStorageAndAdminFlags(PrometheusDesired desired, PrometheusVersion version, string dataFolder)
     {
         var spec = desired.Spec;
-        var readsRetentionFromFlags = !version.IsAtLeastRelease(3, 11);
-        if (!desired.IsAgent && readsRetentionFromFlags)
-        {
-            var retentionTime = spec["retention"].NonEmptyText;
-            var retentionSize = spec["retentionSize"].NonEmptyText;
-            if (retentionTime is not null || retentionSize is null)
-            {
-                yield return $"--storage.tsdb.retention.time={retentionTime ?? DefaultRetention}";
-            }
-
-            if (retentionSize is not null)
-            {
-                yield return $"--storage.tsdb.retention.size={retentionSize}";
-            }
-        }
-
         var storageFlagPrefix = desired.IsAgent ? "storage.agent" : "storage.tsdb";
         yield return $"--{storageFlagPrefix}.path={dataFolder}";
         foreach (var flag in RenderCompactionFlags(spec, version, dataFolder))

@@ -211,21 +211,22 @@ internal sealed class PrometheusPod(PrometheusDesired desired, int shard, Dictio
         var constraints = ReadAs<List<V1TopologySpreadConstraint>>(constraintSpecs);
         foreach (var (constraint, constraintSpec) in (constraints ?? []).Zip(constraintSpecs.Items))
         {
-            if (constraintSpec["additionalLabelSelectors"].Text is not { } selectorScope)
+            if (constraintSpec["additionalLabelSelectors"].Text is { } selectorScope)
             {
-                continue;
-            }
-
-            constraint.LabelSelector ??= new();
-            constraint.LabelSelector.MatchLabels ??= new Dictionary<string, string>();
-            var includesShardLabel = selectorScope == "OnShard";
-            var addedLabels = selector.Where(label => includesShardLabel || label.Key != ShardLabel);
-            foreach (var (labelName, labelValue) in addedLabels)
-            {
-                constraint.LabelSelector.MatchLabels[labelName] = labelValue;
+                AddSelectorLabels(constraint, includesShardLabel: selectorScope == "OnShard");
             }
         }
 
         return constraints;
+    }
+
+    private void AddSelectorLabels(V1TopologySpreadConstraint constraint, bool includesShardLabel)
+    {
+        constraint.LabelSelector ??= new();
+        constraint.LabelSelector.MatchLabels ??= new Dictionary<string, string>();
+        foreach (var (labelName, labelValue) in selector.Where(label => includesShardLabel || label.Key != ShardLabel))
+        {
+            constraint.LabelSelector.MatchLabels[labelName] = labelValue;
+        }
     }
 }

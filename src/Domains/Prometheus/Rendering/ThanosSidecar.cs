@@ -97,14 +97,7 @@ internal static class ThanosSidecar
         ];
         AddGrpcTlsFlags(arguments, thanos["grpcServerTlsConfig"], version);
         arguments.AddRange(RenderObjectStoreFlags(spec));
-        if (thanos["tracingConfigFile"].NonEmptyText is { } tracingFile)
-        {
-            arguments.Add($"--tracing.config-file={tracingFile}");
-        }
-        else if (thanos["tracingConfig"].Exists)
-        {
-            arguments.Add($"--tracing.config=$({TracingVariable})");
-        }
+        AddTracingFlag(arguments, thanos);
 
         AddFlagIfSet(arguments, "log.level", thanos["logLevel"].NonEmptyText ?? spec["logLevel"].NonEmptyText);
         AddFlagIfSet(arguments, "log.format", thanos["logFormat"].NonEmptyText ?? spec["logFormat"].NonEmptyText);
@@ -123,14 +116,26 @@ internal static class ThanosSidecar
             arguments.Add("--prometheus.http-client={tls_config: {insecure_skip_verify: true}}");
         }
 
-        foreach (var argument in thanos["additionalArgs"].Items)
-        {
-            var flag = $"--{argument["name"].Text}";
-            var flagWithValue = argument["value"].NonEmptyText is { } value ? $"{flag}={value}" : flag;
-            arguments.Add(flagWithValue);
-        }
-
+        arguments.AddRange(thanos["additionalArgs"].Items.Select(FormatAdditionalArgument));
         return arguments;
+    }
+
+    private static void AddTracingFlag(List<string> arguments, SpecNode thanos)
+    {
+        if (thanos["tracingConfigFile"].NonEmptyText is { } tracingFile)
+        {
+            arguments.Add($"--tracing.config-file={tracingFile}");
+        }
+        else if (thanos["tracingConfig"].Exists)
+        {
+            arguments.Add($"--tracing.config=$({TracingVariable})");
+        }
+    }
+
+    private static string FormatAdditionalArgument(SpecNode argument)
+    {
+        var flag = $"--{argument["name"].Text}";
+        return argument["value"].NonEmptyText is { } value ? $"{flag}={value}" : flag;
     }
 
     private static void AddFlagIfSet(List<string> arguments, string flagName, string? value)

@@ -85,10 +85,16 @@ public readonly partial record struct PrometheusVersion : IComparable<Prometheus
     /// </summary>
     private static int ComparePreReleases(string left, string right)
     {
-        var isEitherFinalRelease = left.Length == 0 || right.Length == 0;
-        if (isEitherFinalRelease)
+        var isLeftFinalRelease = left.Length == 0;
+        var isRightFinalRelease = right.Length == 0;
+        if (isLeftFinalRelease)
         {
-            return right.Length.CompareTo(left.Length);
+            return isRightFinalRelease ? 0 : 1;
+        }
+
+        if (isRightFinalRelease)
+        {
+            return -1;
         }
 
         var leftParts = left.Split('.');

@@ -100,11 +100,8 @@ internal static class PrometheusLosses
             return [.. reportedRetentions];
         }
 
-        var retention = FindTemplateRetentionInUse(context, shard) ?? FindRecordedHistory(context, shard)?.Retention;
-        if (retention is null && IsReadyOrReachableUpstream(shard))
-        {
-            retention = Live.Retention.Unknown;
-        }
+        var knownRetention = FindTemplateRetentionInUse(context, shard) ?? FindRecordedHistory(context, shard)?.Retention;
+        var retention = knownRetention ?? (IsReadyOrReachableUpstream(shard) ? Live.Retention.Unknown : null);
 
         if (retention is null || !MayHaveData(shard))
         {

@@ -107,13 +107,10 @@ internal static class ScrapeSettings
 
     public static void AddBodySizeLimit(this ConfigMapping job, RenderingContext context, SpecNode configuredLimit)
     {
-        var limit = configuredLimit.NonEmptyText;
+        var requestedLimit = configuredLimit.NonEmptyText;
         var enforcedLimit = context.Spec["enforcedBodySizeLimit"].NonEmptyText;
-        if (enforcedLimit is not null && !IsWithinLimit(limit, enforcedLimit))
-        {
-            limit = enforcedLimit;
-        }
-
+        var isRequestedLimitAllowed = enforcedLimit is null || IsWithinLimit(requestedLimit, enforcedLimit);
+        var limit = isRequestedLimitAllowed ? requestedLimit : enforcedLimit;
         if (limit is not null && context.IsSupportedOrWarn(VersionGates.BodySizeLimit))
         {
             job.Add("body_size_limit", limit);

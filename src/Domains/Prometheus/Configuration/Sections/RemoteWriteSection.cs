@@ -74,7 +74,22 @@ internal static class RemoteWriteSection
             azureAd.Add("managed_identity", identity);
         }
 
-        var oauth = settings["oauth"];
+        AddAzureOAuth(azureAd, context, namespaceName, settings["oauth"]);
+
+        if (settings["sdk"] is { Exists: true } sdk && context.IsSupportedOrWarn(VersionGates.RemoteWrite.AzureSdk))
+        {
+            azureAd.Add("sdk", new ConfigMapping { { "tenant_id", sdk["tenantId"].Text ?? "" } });
+        }
+
+        AddAzureWorkloadIdentity(azureAd, context, settings["workloadIdentity"]);
+
+        azureAd.Copy("cloud", settings["cloud"]);
+        azureAd.CopyNonEmpty(context, VersionGates.RemoteWrite.AzureScope, settings["scope"]);
+        rendered.Add(VersionGates.RemoteWrite.AzureAd.Name, azureAd);
+    }
+
+    private static void AddAzureOAuth(ConfigMapping azureAd, RenderingContext context, string namespaceName, SpecNode oauth)
+    {
         var clientSecret = oauth.Exists ? context.ReadSecret(namespaceName, oauth["clientSecret"]) : null;
         if (clientSecret is not null && context.IsSupportedOrWarn(VersionGates.RemoteWrite.AzureOAuth))
         {
@@ -88,26 +103,17 @@ internal static class RemoteWriteSection
                 }
             );
         }
+    }
 
-        if (settings["sdk"] is { Exists: true } sdk && context.IsSupportedOrWarn(VersionGates.RemoteWrite.AzureSdk))
-        {
-            azureAd.Add("sdk", new ConfigMapping { { "tenant_id", sdk["tenantId"].Text ?? "" } });
-        }
-
-        if (
-            settings["workloadIdentity"] is { Exists: true } workload
-            && context.IsSupportedOrWarn(VersionGates.RemoteWrite.AzureWorkloadIdentity)
-        )
+    private static void AddAzureWorkloadIdentity(ConfigMapping azureAd, RenderingContext context, SpecNode identity)
+    {
+        if (identity.Exists && context.IsSupportedOrWarn(VersionGates.RemoteWrite.AzureWorkloadIdentity))
         {
             azureAd.Add(
                 "workload_identity",
-                new ConfigMapping { { "client_id", workload["clientId"].Text ?? "" }, { "tenant_id", workload["tenantId"].Text ?? "" } }
+                new ConfigMapping { { "client_id", identity["clientId"].Text ?? "" }, { "tenant_id", identity["tenantId"].Text ?? "" } }
             );
         }
-
-        azureAd.Copy("cloud", settings["cloud"]);
-        azureAd.CopyNonEmpty(context, VersionGates.RemoteWrite.AzureScope, settings["scope"]);
-        rendered.Add(VersionGates.RemoteWrite.AzureAd.Name, azureAd);
     }
 
     private static void AddQueue(ConfigMapping rendered, RenderingContext context, SpecNode settings)

@@ -52,21 +52,26 @@ internal static class StorageSection
 
         if (settings["chunkEncoding"]["floats"].Text is { } floatEncoding)
         {
-            if (floatEncoding == "Xor" && context.Spec["enableFeatures"].Texts.Contains("st-storage"))
-            {
-                context.AddError(
-                    "the st-storage feature requires start timestamps, which the Xor chunk encoding does not store. "
-                        + "Remove one of these settings"
-                );
-            }
-
-            if (context.IsSupportedOrWarn(VersionGates.Storage.ChunkEncoding))
-            {
-                tsdb.Add(VersionGates.Storage.ChunkEncoding.Name, new ConfigMapping { { "floats", CopiedFields.ToLower(floatEncoding) } });
-            }
+            AddChunkEncoding(tsdb, context, floatEncoding);
         }
 
         return tsdb;
+    }
+
+    private static void AddChunkEncoding(ConfigMapping tsdb, RenderingContext context, string floatEncoding)
+    {
+        if (floatEncoding == "Xor" && context.Spec["enableFeatures"].Texts.Contains("st-storage"))
+        {
+            context.AddError(
+                "the st-storage feature requires start timestamps, which the Xor chunk encoding does not store. "
+                    + "Remove one of these settings"
+            );
+        }
+
+        if (context.IsSupportedOrWarn(VersionGates.Storage.ChunkEncoding))
+        {
+            tsdb.Add(VersionGates.Storage.ChunkEncoding.Name, new ConfigMapping { { "floats", CopiedFields.ToLower(floatEncoding) } });
+        }
     }
 
     private static ConfigMapping RenderRetention(SpecNode spec)

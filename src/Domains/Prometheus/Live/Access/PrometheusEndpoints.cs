@@ -106,39 +106,50 @@ public sealed partial class PrometheusEndpoints(TimeProvider time, bool areAgent
         var configuration = await GetApiDataAsync(session, "api/v1/status/config", cancellationToken);
 
         // Prometheus does not serve rules while it replays its write-ahead log.
-        var groups =
-            isReady && !areAgents ? GetGroups(await GetApiDataAsync(session, "api/v1/rules?exclude_alerts=true", cancellationToken)) : [];
-        var ruleMarks = groups
+        var servesRules = isReady && !areAgents;
+        var groups = servesRules ? GetGroups(await GetApiDataAsync(session, "api/v1/rules?exclude_alerts=true", cancellationToken)) : [];
+        var ruleMarks = ReadRuleMarks(groups);
+        var configurationYaml = GetText(configuration, "yaml") ?? "";
+        var hasJobFiles = configurationYaml.Contains("scrape_config_files:", StringComparison.Ordinal);
+        var pools = hasJobFiles ? await ListScrapePoolsAsync(session, cancellationToken) : [];
+
+        var marker = ReadConfigurationMarker(configurationYaml);
+        var reloadSucceeded = runtimeInfo.TryGetProperty("reloadConfigSuccess", out var success) && success.ValueKind == JsonValueKind.True;
+        var groupCount = groups.Count(group => group.GetProperty("name").GetString() != PrometheusMarkers.RuleGroup);
+        return new(GetText(buildInfo, "version") ?? "unknown", isReady, marker.Digest, ruleMarks, reloadSucceeded, groupCount)
+        {
+            Retention = Retention.FromRuntimeInfo(GetText(runtimeInfo, "storageRetention")),
+            Work = LoadedWork.Read(configurationYaml, pools, groups.Where(group => !IsMarkerGroup(group))),
+            ConfigurationGeneration = marker.Generation,
+            JobMarks = [.. pools.Where(pool => pool.StartsWith(PrometheusMarkers.JobPrefix, StringComparison.Ordinal))],
+            Items = marker.Digest is null ? PrometheusItems.Read(configurationYaml, groups) : [],
+            ScrapeInterval = FindMaxScrapeInterval(configurationYaml),
+            ReportedDigest = isReady ? ReportedFilesDigest.Compute(configuration, groups) : null,
+            ScrapingShards = marker.ScrapingShardCount,
+        };
+    }
+
+    private static ImmutableSortedSet<string> ReadRuleMarks(List<JsonElement> groups) =>
+        groups
             .Where(IsMarkerGroup)
             .SelectMany(group => group.GetProperty("rules").EnumerateArray())
             .Select(ReadMarker)
             .OfType<string>()
             .ToImmutableSortedSet(StringComparer.Ordinal);
-        var configurationYaml = GetText(configuration, "yaml") ?? "";
-        var pools = configurationYaml.Contains("scrape_config_files:", StringComparison.Ordinal)
-            ? await ListScrapePoolsAsync(session, cancellationToken)
-            : [];
 
+    private (string? Digest, string? Generation, int ScrapingShardCount) ReadConfigurationMarker(string configurationYaml)
+    {
         // Search only the configuration section in which the operator places the digest marker. Other sections may contain markers too, if
         // a user copied a monitor from a running configuration.
         var markerSection = (areAgents ? AgentJobRegex() : RuleFilesRegex()).Match(configurationYaml).Value;
         var markerMatch = ConfigurationMarkerRegex().Match(markerSection);
         var generationMatch = GenerationRegex().Match(markerSection);
-        var digest = markerMatch.Success ? markerMatch.Groups[1].Value : null;
         var shardCountGroup = markerMatch.Groups[2];
-        var reloadSucceeded = runtimeInfo.TryGetProperty("reloadConfigSuccess", out var success) && success.ValueKind == JsonValueKind.True;
-        var groupCount = groups.Count(group => group.GetProperty("name").GetString() != PrometheusMarkers.RuleGroup);
-        return new(GetText(buildInfo, "version") ?? "unknown", isReady, digest, ruleMarks, reloadSucceeded, groupCount)
-        {
-            Retention = Retention.FromRuntimeInfo(GetText(runtimeInfo, "storageRetention")),
-            Work = LoadedWork.Read(configurationYaml, pools, groups.Where(group => !IsMarkerGroup(group))),
-            ConfigurationGeneration = generationMatch.Success ? generationMatch.Groups[1].Value : null,
-            JobMarks = [.. pools.Where(pool => pool.StartsWith(PrometheusMarkers.JobPrefix, StringComparison.Ordinal))],
-            Items = markerMatch.Success ? [] : PrometheusItems.Read(configurationYaml, groups),
-            ScrapeInterval = FindMaxScrapeInterval(configurationYaml),
-            ReportedDigest = isReady ? ReportedFilesDigest.Compute(configuration, groups) : null,
-            ScrapingShards = shardCountGroup.Success ? int.Parse(shardCountGroup.ValueSpan, CultureInfo.InvariantCulture) : 0,
-        };
+        return (
+            Digest: markerMatch.Success ? markerMatch.Groups[1].Value : null,
+            Generation: generationMatch.Success ? generationMatch.Groups[1].Value : null,
+            ScrapingShardCount: shardCountGroup.Success ? int.Parse(shardCountGroup.ValueSpan, CultureInfo.InvariantCulture) : 0
+        );
     }
 
     /// <summary>

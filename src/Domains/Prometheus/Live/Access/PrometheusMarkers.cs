@@ -86,16 +86,20 @@ public static class PrometheusMarkers
 
         var lineStart = text.LastIndexOf('\n', position) + 1;
         var lineEnd = text.IndexOf('\n', position) + 1;
-        var digestLine = text[lineStart..lineEnd];
+        return text.Insert(lineEnd, CreateGenerationLine(text[lineStart..lineEnd], digest, generation));
+    }
+
+    private static string CreateGenerationLine(string digestLine, string digest, string generation)
+    {
         var folderStart = digestLine.IndexOf(ConfigurationPrefix, StringComparison.Ordinal);
         var isRuleFile = folderStart < 0;
         if (isRuleFile)
         {
             var labelLine = digestLine.Replace(RuleLabel, GenerationLabel, StringComparison.Ordinal);
-            return text.Insert(lineEnd, labelLine.Replace(digest, generation, StringComparison.Ordinal));
+            return labelLine.Replace(digest, generation, StringComparison.Ordinal);
         }
 
         var folderEnd = digestLine.IndexOf('/', folderStart);
-        return text.Insert(lineEnd, $"{digestLine[..folderStart]}{GenerationPrefix}{generation}{digestLine[folderEnd..]}");
+        return $"{digestLine[..folderStart]}{GenerationPrefix}{generation}{digestLine[folderEnd..]}";
     }
 }
