@@ -29,11 +29,7 @@ internal static class CertificateDrift
         var isGeneratedCaBroken = tls.ExternalSecret is null && authority.Error is not null;
         if (isGeneratedCaBroken)
         {
-            var missingCa = ObjectDrift.CreateMissingObjectFact(
-                $"Secret/{names.Authority}",
-                "restore the Secret, or change spec.tls.rotate"
-            );
-            facts.Add(missingCa with { Live = "missing or unusable" });
+            facts.Add(CreateBrokenCaFact(names));
         }
 
         var comparer = new SecretComparer(view, live.Cluster.Namespace, authority);
@@ -52,6 +48,12 @@ internal static class CertificateDrift
         }
 
         return facts;
+    }
+
+    private static DriftFact CreateBrokenCaFact(EtcdNames names)
+    {
+        var missingCa = ObjectDrift.CreateMissingObjectFact($"Secret/{names.Authority}", "restore the Secret, or change spec.tls.rotate");
+        return missingCa with { Live = "missing or unusable" };
     }
 
     private static bool UsesTls(MemberLive member) => (member.StatefulSet?.TrustedKeys ?? member.Pod?.TrustedKeys) is not null;

@@ -32,23 +32,30 @@ internal sealed class DriftMemory
 
     public void UpdateFromObservation(EtcdLive live)
     {
-        var hasMemberList = live.Membership is not null;
-        var doAllListedMembersHavePods = hasMemberList && live.Members.All(member => member.Entry is null || member.Pod is not null);
-        var isStillResuming = IsResuming && !doAllListedMembersHavePods;
-        var isStillRecreating = IsRecreating && !doAllListedMembersHavePods;
-        IsResuming = live.Record is { Hibernates: true } || isStillResuming;
-        IsRecreating = live.Record is { Deleted: not null } || isStillRecreating;
-
-        var isSwitchingToRestoredData = live.Record is { Successor.IsRestored: true };
-        var isClusterActive = live.Record is { ClusterId: not null, Hibernates: false, Deleted: null } && !isSwitchingToRestoredData;
-        var hasHadQuorum = HasServed || hasMemberList;
-        HasServed = isClusterActive && hasHadQuorum;
-
+        TrackResumeAndRecreation(live);
+        TrackWhetherClusterHasServed(live);
         _indexesAwaitingVoterLabel = [.. live.Members.Where(HasNotReceivedVoterLabel).Select(member => member.Index)];
         if (live.Record is { HasAuth: false })
         {
             _appliedAuth = new StrongBox<EtcdAuth?>(value: null);
         }
+    }
+
+    private void TrackResumeAndRecreation(EtcdLive live)
+    {
+        var mayLackPods = live.Membership is null || live.Members.Any(member => member is { Entry: not null, Pod: null });
+        var isStillResuming = IsResuming && mayLackPods;
+        var isStillRecreating = IsRecreating && mayLackPods;
+        IsResuming = live.Record is { Hibernates: true } || isStillResuming;
+        IsRecreating = live.Record is { Deleted: not null } || isStillRecreating;
+    }
+
+    private void TrackWhetherClusterHasServed(EtcdLive live)
+    {
+        var isSwitchingToRestoredData = live.Record is { Successor.IsRestored: true };
+        var isClusterActive = live.Record is { ClusterId: not null, Hibernates: false, Deleted: null } && !isSwitchingToRestoredData;
+        var hasHadQuorum = HasServed || live.Membership is not null;
+        HasServed = isClusterActive && hasHadQuorum;
     }
 
     private bool HasNotReceivedVoterLabel(MemberLive member)

@@ -21,12 +21,23 @@ internal sealed class EtcdDrift(KubernetesView view, DriftDetector detector)
     {
         var memory = live.Record is null ? new DriftMemory() : _memoryByCluster.GetOrAdd(live.Cluster, _ => new DriftMemory());
         memory.UpdateFromObservation(live);
-        if (!CanCompare(live))
+        if (CanCompare(live) && live.Record is { Accepted: { } accepted } record)
         {
-            return ExplainSkippedComparison(live);
+            return await CompareAsync(desired, live, record, accepted, memory, cancellationToken);
         }
 
-        var record = live.Record!;
+        return ExplainSkippedComparison(live);
+    }
+
+    private async Task<ImmutableArray<DriftFact>> CompareAsync(
+        EtcdDesired desired,
+        EtcdLive live,
+        EtcdRecord record,
+        AcceptedSpec accepted,
+        DriftMemory memory,
+        CancellationToken cancellationToken
+    )
+    {
         var target = desired.GetEffectiveTarget(live);
         var hashes = RenderCache.For(desired).Hashes;
         var expectedObjects = new EtcdExpectedObjects(target, live, hashes)
@@ -36,7 +47,7 @@ internal sealed class EtcdDrift(KubernetesView view, DriftDetector detector)
         };
         var objectFacts = await detector.DetectAsync(expectedObjects.List(), cancellationToken);
 
-        List<DriftFact> facts = [.. EtcdDesiredChanges.Find(desired, record.Accepted!)];
+        List<DriftFact> facts = [.. EtcdDesiredChanges.Find(desired, accepted)];
         facts.AddRange(objectFacts.Where(fact => !PruneProtection.IsProtectionPath(fact.Path)));
         foreach (var member in live.Members.Where(member => !expectedObjects.IsAbsent(member)))
         {

@@ -23,17 +23,9 @@ public static partial class EtcdRendering
         var clusterPods = SelectPods(new() { [ObjectLabels.Cluster] = desired.Cluster.Name });
 
         V1NetworkPolicyPeer[]? peerSources = desired.HasForeignPeers ? null : [clusterPods];
-        V1NetworkPolicyPeer[]? clientSources = null;
-        if (desired.Spec.Clients is { } clientsJson)
-        {
-            clientSources =
-            [
-                clusterPods,
-                CreateOperatorPeer(desired.OperatorNamespace),
-                .. ListSnapshotPeers(desired),
-                .. ParsePeers(clientsJson),
-            ];
-        }
+        V1NetworkPolicyPeer[]? clientSources = desired.Spec.Clients is { } clientsJson
+            ? [clusterPods, CreateOperatorPeer(desired.OperatorNamespace), .. ListSnapshotPeers(desired), .. ParsePeers(clientsJson)]
+            : null;
 
         return new()
         {

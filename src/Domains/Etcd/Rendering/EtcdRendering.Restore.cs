@@ -90,19 +90,26 @@ public static partial class EtcdRendering
 
         var pod = RenderToolPod(desired, names.RestorePod, memberIndex, [.. sequentialContainers], finalContainers, volumes, context);
 
-        // A request in the manifest takes precedence, because the user may know the size of the snapshot.
-        var hasStorageRequest = pod.Spec.Containers[0].Resources?.Requests?.ContainsKey(EphemeralStorage) ?? false;
-        var needsScratchRequest = !isSnapshotOnClaim && !hasStorageRequest;
-        if (needsScratchRequest && context.DatabaseBytes is { } estimatedBytes)
+        if (!isSnapshotOnClaim && context.DatabaseBytes is { } estimatedBytes)
         {
-            RequestScratchSpace(pod, estimatedBytes);
-            pod.Metadata.Annotations[SnapshotLive.ScratchAnnotation] = "true";
+            RequestSpaceForDownload(pod, estimatedBytes);
         }
 
         pod.Metadata.Annotations[SnapshotLive.FileAnnotation] = GetRestoreKey(desired.Cluster, memberIndex, restore);
         pod.Metadata.Annotations[SnapshotLive.ImageAnnotation] = desired.Spec.Image;
         pod.Metadata.Annotations[SnapshotLive.CommitAnnotation] = desired.Source.Commit;
         return pod;
+    }
+
+    private static void RequestSpaceForDownload(V1Pod pod, long estimatedBytes)
+    {
+        // A request in the manifest takes precedence, because the user may know the size of the snapshot.
+        var hasStorageRequest = pod.Spec.Containers[0].Resources?.Requests?.ContainsKey(EphemeralStorage) ?? false;
+        if (!hasStorageRequest)
+        {
+            RequestScratchSpace(pod, estimatedBytes);
+            pod.Metadata.Annotations[SnapshotLive.ScratchAnnotation] = "true";
+        }
     }
 
     private static List<V1Volume> RenderRestoreVolumes(EtcdNames names, int memberIndex, EtcdRestore restore, bool isSnapshotOnClaim)

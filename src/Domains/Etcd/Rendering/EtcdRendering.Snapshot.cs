@@ -85,15 +85,7 @@ public static partial class EtcdRendering
         V1Container[] finalContainers = verifier is null
             ? []
             : [RenderTestServer(desired, verifier, scratchMount), RenderVerifyContainer(desired, verifier, snapshotPath, logicalName)];
-        List<V1Volume> volumes =
-        [
-            RenderClaimVolume("snapshots", names.SnapshotClaim),
-            new V1Volume { Name = "scratch", EmptyDir = new V1EmptyDirVolumeSource() },
-        ];
-        if (usesTls)
-        {
-            volumes.Add(RenderOperatorTlsVolume(names));
-        }
+        var volumes = RenderSnapshotVolumes(names, usesTls);
         var pod = RenderToolPod(desired, names.SnapshotPod, memberIndex, sequentialContainers, finalContainers, volumes, context);
         if (context.DatabaseBytes is { } databaseBytes)
         {
@@ -105,6 +97,13 @@ public static partial class EtcdRendering
         pod.Metadata.Annotations[SnapshotLive.FileAnnotation] = logicalName;
         pod.Metadata.Annotations[SnapshotLive.PathAnnotation] = storedFile;
         return pod;
+    }
+
+    private static List<V1Volume> RenderSnapshotVolumes(EtcdNames names, bool usesTls)
+    {
+        var claimVolume = RenderClaimVolume("snapshots", names.SnapshotClaim);
+        var scratchVolume = new V1Volume { Name = "scratch", EmptyDir = new V1EmptyDirVolumeSource() };
+        return usesTls ? [claimVolume, scratchVolume, RenderOperatorTlsVolume(names)] : [claimVolume, scratchVolume];
     }
 
     /// <summary>

@@ -28,21 +28,23 @@ public static partial class EtcdRendering
 
         statefulSet.Metadata.Annotations[ObjectLabels.SpecHashAnnotation] = specHash;
         statefulSet.Metadata.Annotations[ObjectLabels.DesiredHashAnnotation] = settingsHash;
+        AnnotatePodTemplate(statefulSet.Spec.Template.Metadata, desired, specHash, settingsHash);
+        return statefulSet;
+    }
+
+    private static void AnnotatePodTemplate(V1ObjectMeta templateMetadata, EtcdTarget desired, string specHash, string settingsHash)
+    {
         var manifestAnnotations = ParseMap(desired.Spec.Pods.Annotations);
-        statefulSet.Spec.Template.Metadata.Annotations = new Dictionary<string, string>(
-            PruneProtection.WithProtectionAnnotations(manifestAnnotations)
-        )
+        templateMetadata.Annotations = new Dictionary<string, string>(PruneProtection.WithProtectionAnnotations(manifestAnnotations))
         {
             [ObjectLabels.SpecHashAnnotation] = specHash,
             [ObjectLabels.DesiredHashAnnotation] = settingsHash,
         };
-        if (desired.Transport.TrustBundle is { } trust)
+        if (desired.Transport.TrustBundle is { } trustBundle)
         {
-            statefulSet.Spec.Template.Metadata.Annotations[EtcdNames.TrustAnnotation] = trust;
-            statefulSet.Spec.Template.Metadata.Annotations[EtcdNames.TrustedKeysAnnotation] = desired.Transport.TrustedKeys?.ToString();
+            templateMetadata.Annotations[EtcdNames.TrustAnnotation] = trustBundle;
+            templateMetadata.Annotations[EtcdNames.TrustedKeysAnnotation] = desired.Transport.TrustedKeys?.ToString();
         }
-
-        return statefulSet;
     }
 
     private static V1StatefulSet RenderUnhashedStatefulSet(EtcdTarget desired, int memberIndex)

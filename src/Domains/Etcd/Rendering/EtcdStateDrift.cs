@@ -13,7 +13,10 @@ internal static class EtcdStateDrift
     public static DriftFact CreateUncheckedProcessFact(string member, string reason) =>
         DriftFact.CreateNotChecked(MembersTarget, member, reason);
 
-    public static IEnumerable<DriftFact> CompareMember(EtcdTarget effectiveTarget, MemberLive member, EtcdNames names, EtcdHashes hashes)
+    public static IEnumerable<DriftFact> CompareMember(EtcdTarget effectiveTarget, MemberLive member, EtcdNames names, EtcdHashes hashes) =>
+        CompareVersion(effectiveTarget, member, names, hashes).Concat(ListStorageProblems(member, names));
+
+    private static IEnumerable<DriftFact> CompareVersion(EtcdTarget effectiveTarget, MemberLive member, EtcdNames names, EtcdHashes hashes)
     {
         var desiredVersion = effectiveTarget.Spec.Version.ToString();
         if (MemberHealth.GetStatus(member) is not { } status)
@@ -36,15 +39,18 @@ internal static class EtcdStateDrift
                 Action: "members are restarted one at a time with the version in Git"
             );
         }
+    }
 
-        if (VolumeHealth.FindProblem(member) is { } error)
+    private static IEnumerable<DriftFact> ListStorageProblems(MemberLive member, EtcdNames names)
+    {
+        if (VolumeHealth.FindProblem(member) is { } volumeProblem)
         {
             yield return new DriftFact(
                 Target: $"PersistentVolumeClaim/{names.GetClaimName(member.Index)}",
                 Path: "",
                 DriftClass.Domain,
                 Git: "present",
-                Live: VolumeHealth.Describe(error),
+                Live: VolumeHealth.Describe(volumeProblem),
                 Actor: null,
                 Reverts: false,
                 Action: "the member is replaced"

@@ -188,13 +188,7 @@ internal readonly record struct MemberTarget(EtcdTarget Accepted, EtcdLive Live,
         foreach (var knownTarget in ListEarlierTargets().Prepend(Accepted))
         {
             var candidate = knownTarget.WithStorageFrom(statefulSet);
-            var shouldReplaceTrust = trustBundleOverride is not null && candidate.Transport.TrustBundle is not null;
-            var targetToHash = shouldReplaceTrust
-                ? candidate with
-                {
-                    Transport = candidate.Transport with { TrustBundle = trustBundleOverride },
-                }
-                : candidate;
+            var targetToHash = trustBundleOverride is null ? candidate : ReplaceTrustBundleIfPresent(candidate, trustBundleOverride);
             if (Hashes.MemberSettings(targetToHash, Index) == statefulSet.DesiredHash)
             {
                 return candidate;
@@ -203,6 +197,9 @@ internal readonly record struct MemberTarget(EtcdTarget Accepted, EtcdLive Live,
 
         return null;
     }
+
+    private static EtcdTarget ReplaceTrustBundleIfPresent(EtcdTarget target, string trustBundle) =>
+        target.Transport.TrustBundle is null ? target : target with { Transport = target.Transport with { TrustBundle = trustBundle } };
 
     /// <summary>
     /// Returns the manifest from which the member's pod was rendered, or null if that is unknown. A volume expansion recreates the

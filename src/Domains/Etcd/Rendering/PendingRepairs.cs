@@ -81,33 +81,39 @@ internal static class PendingRepairs
 
     public static EtcdSpec CopyRepairSettings(EtcdSpec previousSpec, EtcdSpec acceptedSpec, RepairSettings repairs)
     {
-        var spec = previousSpec;
-        if (repairs.HasFlag(RepairSettings.Pod))
-        {
-            // An image that is pinned by tag or digest contains the accepted version.
-            var isPinned = acceptedSpec.ImageDetails is { Tag: not null } or { Digest: not null };
-            var wouldImageChangeVersion = isPinned && acceptedSpec.Version != previousSpec.Version;
-            var imageSource = wouldImageChangeVersion ? previousSpec : acceptedSpec;
-            spec = spec with
-            {
-                Pods = acceptedSpec.Pods,
-                Resources = acceptedSpec.Resources,
-                ImageRepository = imageSource.ImageRepository,
-                ImageDetails = imageSource.ImageDetails,
-            };
-        }
-
+        var spec = repairs.HasFlag(RepairSettings.Pod) ? CopyPodSettings(previousSpec, acceptedSpec) : previousSpec;
         if (repairs.HasFlag(RepairSettings.Options))
         {
-            var supportedFlags = EtcdFlags.RemoveInvalidAndConflictingFlags(spec.Version, acceptedSpec.Options.ExtraFlags);
-            return spec with { Options = acceptedSpec.Options with { ExtraFlags = supportedFlags } };
+            return CopySupportedOptions(spec, acceptedSpec);
         }
 
-        if (repairs.HasFlag(RepairSettings.Quota))
-        {
-            return spec with { Options = spec.Options with { QuotaBackendBytes = acceptedSpec.Options.QuotaBackendBytes } };
-        }
-
-        return spec;
+        return repairs.HasFlag(RepairSettings.Quota) ? CopyQuota(spec, acceptedSpec) : spec;
     }
+
+    private static EtcdSpec CopyPodSettings(EtcdSpec previousSpec, EtcdSpec acceptedSpec)
+    {
+        // An image that is pinned by tag or digest contains the accepted version.
+        var isPinned = acceptedSpec.ImageDetails is { Tag: not null } or { Digest: not null };
+        var wouldImageChangeVersion = isPinned && acceptedSpec.Version != previousSpec.Version;
+        var imageSource = wouldImageChangeVersion ? previousSpec : acceptedSpec;
+        return previousSpec with
+        {
+            Pods = acceptedSpec.Pods,
+            Resources = acceptedSpec.Resources,
+            ImageRepository = imageSource.ImageRepository,
+            ImageDetails = imageSource.ImageDetails,
+        };
+    }
+
+    private static EtcdSpec CopySupportedOptions(EtcdSpec previousSpec, EtcdSpec acceptedSpec)
+    {
+        var supportedFlags = EtcdFlags.RemoveInvalidAndConflictingFlags(previousSpec.Version, acceptedSpec.Options.ExtraFlags);
+        return previousSpec with { Options = acceptedSpec.Options with { ExtraFlags = supportedFlags } };
+    }
+
+    private static EtcdSpec CopyQuota(EtcdSpec previousSpec, EtcdSpec acceptedSpec) =>
+        previousSpec with
+        {
+            Options = previousSpec.Options with { QuotaBackendBytes = acceptedSpec.Options.QuotaBackendBytes },
+        };
 }

@@ -27,6 +27,11 @@ internal static class VoterBudget
             return Math.Max(1, voterCount);
         }
 
+        return ComputeQuorumSize(effectiveTarget, live, hashes);
+    }
+
+    private static int ComputeQuorumSize(EtcdTarget effectiveTarget, EtcdLive live, EtcdHashes hashes)
+    {
         var labeledVoters = live.Members.Where(member => member.StatefulSet is { HasVoterRole: true }).ToArray();
         var isRestartingOrStalled =
             IsGrowthStalled(live)

@@ -62,23 +62,20 @@ internal static class EtcdConditions
         }
 
         var hasNewManifest = context.Desired.IsFromGit && context.Live.Record?.Accepted != context.Desired.Source;
-        if (!hasNewManifest)
+        var isExistingCluster = context.Live.Record is { ClusterId: not null, Accepted: not null };
+        if (!hasNewManifest || !isExistingCluster)
         {
             return null;
         }
 
-        if (context.Live.Record is not { ClusterId: not null, Accepted: { } accepted } record)
-        {
-            return null;
-        }
+        return VersionChangeRules.DecideManifestRefusal(context)?.Cause ?? FindHibernationDeferral(context, decision);
+    }
 
-        if (VersionChangeRules.DecideManifestRefusal(context)?.Cause is { } refusalCause)
-        {
-            return refusalCause;
-        }
-
+    private static Blocker? FindHibernationDeferral(EtcdPlanningContext context, Decision<EtcdStep> decision)
+    {
+        var record = context.Live.Record;
         var isHibernating = decision is Decision<EtcdStep>.Converged && record is { Hibernates: true, Deleted: null };
-        var isChangeDeferred = isHibernating && accepted.Spec != context.Desired.Spec;
+        var isChangeDeferred = isHibernating && record?.Accepted?.Spec != context.Desired.Spec;
         return isChangeDeferred ? HibernationRules.DeferredChangeBlocker : null;
     }
 
@@ -163,10 +160,18 @@ internal static class EtcdConditions
             return [];
         }
 
-        var message = $"Deleted members: {string.Join(", ", deletion.Members)}";
+        var message = string.Join(". ", ListDeletionDetails(context, deletion));
+        var areAllMembersGone = !context.Live.Members.Any(EtcdReport.HasWorkload);
+        var reason = deletion.IsRecreated ? "DataLost" : "Tombstone";
+        return [new("Deleted", areAllMembersGone, reason, message)];
+    }
+
+    private static IEnumerable<string> ListDeletionDetails(EtcdPlanningContext context, DeletedCluster deletion)
+    {
+        yield return $"Deleted members: {string.Join(", ", deletion.Members)}";
         if (deletion.Volumes.Count > 0)
         {
-            message += $". Deleted volumes: {string.Join(", ", deletion.Volumes)}";
+            yield return $"Deleted volumes: {string.Join(", ", deletion.Volumes)}";
         }
 
         var retainedClaimNames = context
@@ -176,12 +181,8 @@ internal static class EtcdConditions
             .ToArray();
         if (retainedClaimNames.Length > 0)
         {
-            message += $". Retained volumes: {string.Join(", ", retainedClaimNames)}";
+            yield return $"Retained volumes: {string.Join(", ", retainedClaimNames)}";
         }
-
-        var areAllMembersGone = !context.Live.Members.Any(EtcdReport.HasWorkload);
-        var reason = deletion.IsRecreated ? "DataLost" : "Tombstone";
-        return [new("Deleted", areAllMembersGone, reason, message)];
     }
 
     private static string DescribeCertificateSwitch(EtcdPlanningContext context)

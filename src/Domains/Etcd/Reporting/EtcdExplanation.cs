@@ -45,16 +45,21 @@ public static class EtcdExplanation
 
         if (firstCheck is var (checkedStep, gateResult))
         {
-            text.Append(CultureInfo.InvariantCulture, $"\nSafety checks for step: {checkedStep.Describe(live).Sentence}\n");
-            foreach (var check in gateResult.Checks)
-            {
-                text.Append("  ").Append(check).Append('\n');
-            }
+            AppendSafetyChecks(text, checkedStep.Describe(live).Sentence, gateResult);
         }
 
         text.Append("\nNext action\n");
         AppendNextAction(text, live, decision, rule);
         return text.ToString();
+    }
+
+    private static void AppendSafetyChecks(StringBuilder text, string stepDescription, GateResult gateResult)
+    {
+        text.Append(CultureInfo.InvariantCulture, $"\nSafety checks for step: {stepDescription}\n");
+        foreach (var check in gateResult.Checks)
+        {
+            text.Append("  ").Append(check).Append('\n');
+        }
     }
 
     private static void AppendObservedState(StringBuilder text, ClusterReport report, EtcdLive live)

@@ -141,15 +141,16 @@ public static class EtcdReport
             return null;
         }
 
-        var lastBackup = record.Scheduled?.LastSuccess;
-        var firstAttempt =
-            record.Scheduled?.FirstAttempt
-            ?? record.Scheduled?.AttemptedAt
-            ?? BackupSchedule.ParseStartTime(context.Live.Snapshot?.File ?? "");
-        var lastAvailableBackup = SnapshotConditions.AreAllLost(context.Live) ? null : lastBackup;
-        var nextDueTime = lastBackup is { } takenAt ? backup.GetNextStart(takenAt, record.Incarnation) : firstAttempt;
-        return new(lastAvailableBackup, nextDueTime);
+        var lastSuccessTime = record.Scheduled?.LastSuccess;
+        var lastAvailableBackupTime = SnapshotConditions.AreAllLost(context.Live) ? null : lastSuccessTime;
+        var nextDueTime = lastSuccessTime is { } takenAt
+            ? backup.GetNextStart(takenAt, record.Incarnation)
+            : FindFirstAttemptTime(record.Scheduled, context.Live.Snapshot);
+        return new(lastAvailableBackupTime, nextDueTime);
     }
+
+    private static DateTimeOffset? FindFirstAttemptTime(ScheduledSnapshot? lastAttempt, SnapshotLive? snapshotPod) =>
+        lastAttempt?.FirstAttempt ?? lastAttempt?.AttemptedAt ?? BackupSchedule.ParseStartTime(snapshotPod?.File ?? "");
 
     private static ImmutableArray<CertificateReport> ReportCertificates(EtcdPlanningContext context)
     {
@@ -193,14 +194,7 @@ public static class EtcdReport
     private static MemberReport ReportMember(EtcdPlanningContext context, MemberLive member)
     {
         var status = MemberHealth.GetStatus(member);
-        var role = member.Entry switch
-        {
-            null when context.Live.Membership is null => "unknown",
-            null => "none",
-            { IsLearner: true } => "learner",
-            { } memberEntry when context.Leader?.Entry?.Id == memberEntry.Id => "leader",
-            _ => "voter",
-        };
+        var role = DescribeRole(context, member);
         var leaderStatus = status is not null && context.Leader is { } leader ? MemberHealth.GetStatus(leader) : null;
         var isRespondingLearner = member.Entry is { IsLearner: true } && status is not null;
         var isHealthy = MemberHealth.IsHealthyVoter(member) || isRespondingLearner;
@@ -217,6 +211,16 @@ public static class EtcdReport
         var detail = member.IsHealthy ? "original member of the imported cluster" : "unresponsive original member of the imported cluster";
         return new(member.Member.Name, role, member.Status?.Version ?? "unknown", member.IsHealthy, detail);
     }
+
+    private static string DescribeRole(EtcdPlanningContext context, MemberLive member) =>
+        member.Entry switch
+        {
+            null when context.Live.Membership is null => "unknown",
+            null => "none",
+            { IsLearner: true } => "learner",
+            { } memberEntry when context.Leader?.Entry?.Id == memberEntry.Id => "leader",
+            _ => "voter",
+        };
 
     private static string DescribeMember(EtcdPlanningContext context, MemberLive member, EndpointStatus? status) =>
         member switch

@@ -105,23 +105,32 @@ internal static class HealthConditions
             return new(DegradedType, true, "VotersMissing", message);
         }
 
+        return ReportLeaderDisagreement(context)
+            ?? ReportUnreadyVoters(context)
+            ?? new(DegradedType, false, "AllHealthy", $"{healthyCount} of {voterCount} voting members are healthy. {tolerance}");
+    }
+
+    private static Condition? ReportLeaderDisagreement(EtcdPlanningContext context)
+    {
         // Members briefly disagree about the leader during an election. A lasting disagreement means that their data has diverged.
         var hasSeveralResponses = context.Statuses.Count() > 1;
         var hasNoAgreedLeader = context is { Live.IsSettled: true, Leader: null, ForeignLeader: null };
-        if (hasSeveralResponses && hasNoAgreedLeader)
-        {
-            return new(DegradedType, true, "LeaderUnclear", "The responding members do not agree on a leader");
-        }
+        return hasSeveralResponses && hasNoAgreedLeader
+            ? new(DegradedType, true, "LeaderUnclear", "The responding members do not agree on a leader")
+            : null;
+    }
 
+    private static Condition? ReportUnreadyVoters(EtcdPlanningContext context)
+    {
         var unreadyVoters = context.Voters.Where(MemberHealth.IsUnready).ToArray();
-        if (context.Live.IsSettled && unreadyVoters.Length > 0)
+        if (!context.Live.IsSettled || unreadyVoters.Length == 0)
         {
-            var memberNames = context.JoinNames(unreadyVoters);
-            var message = $"Some members respond but receive no client traffic because their pods are not ready: {memberNames}";
-            return new(DegradedType, true, "PodsNotReady", message);
+            return null;
         }
 
-        return new(DegradedType, false, "AllHealthy", $"{healthyCount} of {voterCount} voting members are healthy. {tolerance}");
+        var memberNames = context.JoinNames(unreadyVoters);
+        var message = $"Some members respond but receive no client traffic because their pods are not ready: {memberNames}";
+        return new(DegradedType, true, "PodsNotReady", message);
     }
 
     private static string DescribeTolerance(int failures) =>

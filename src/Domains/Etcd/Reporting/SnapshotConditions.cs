@@ -1,5 +1,6 @@
 using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Planning;
+using GitOpsOperator.Reconcile.Backups;
 using GitOpsOperator.Reconcile.Reporting;
 
 namespace GitOpsOperator.Domains.Etcd.Reporting;
@@ -100,20 +101,30 @@ internal static class SnapshotConditions
             return [new("BackedUp", false, "Failed", message)];
         }
 
-        if (lastAttempt is null)
+        return [ReportLastBackupAttempt(context, record, backup, lastBackupText)];
+    }
+
+    private static Condition ReportLastBackupAttempt(
+        EtcdPlanningContext context,
+        EtcdRecord record,
+        BackupSettings backup,
+        string lastBackupText
+    )
+    {
+        if (record.Scheduled is not { } lastAttempt)
         {
-            return [new("BackedUp", null, "NotYet", "The first backup will be taken when a member is healthy")];
+            return new("BackedUp", null, "NotYet", "The first backup will be taken when a member is healthy");
         }
 
         if (lastAttempt.Error is { } error)
         {
             var failure = $"{lastBackupText}. The backup attempt at {RestoreRequest.FormatTime(lastAttempt.AttemptedAt)} failed: {error}";
             var suggestion = KeptSnapshots.SuggestNewClaim(context, error, lastAttempt.WasVolumeUnreachable).ToString();
-            return [new("BackedUp", false, "Failed", failure + suggestion)];
+            return new("BackedUp", false, "Failed", failure + suggestion);
         }
 
         var nextBackup = backup.GetNextStart(lastAttempt.AttemptedAt, record.Incarnation);
         var outlook = nextBackup is { } dueAt ? $"The next backup is due at {RestoreRequest.FormatTime(dueAt)}" : "No backup is scheduled";
-        return [new("BackedUp", true, "Verified", $"{lastBackupText}. {outlook}")];
+        return new("BackedUp", true, "Verified", $"{lastBackupText}. {outlook}");
     }
 }

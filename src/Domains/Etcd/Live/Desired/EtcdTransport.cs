@@ -70,17 +70,11 @@ public sealed record EtcdTransport
 
         // A member without certificates cannot connect to a peer that uses TLS.
         var canEncryptAll = peerMode == TlsMode.Required && currentMembers.All(RunsWithCertificates);
-        var indexesToSwitch = ImmutableHashSet<int>.Empty;
-        foreach (var (index, isEncrypted) in isEncryptedByIndex)
-        {
-            var mustSwitch = isEncrypted ? peerMode != TlsMode.Required : canEncryptAll;
+        var mustDecryptAll = peerMode != TlsMode.Required;
+        bool MustSwitch(int memberIndex) => isEncryptedByIndex[memberIndex] ? mustDecryptAll : canEncryptAll;
 
-            // Changing a peer URL updates the etcd member list, which requires a quorum.
-            if (hasQuorum && mustSwitch)
-            {
-                indexesToSwitch = indexesToSwitch.Add(index);
-            }
-        }
+        // Changing a peer URL updates the etcd member list, which requires a quorum.
+        var indexesToSwitch = hasQuorum ? isEncryptedByIndex.Keys.Where(MustSwitch).ToImmutableHashSet() : [];
 
         return new()
         {
@@ -134,7 +128,7 @@ public sealed record EtcdTransport
             ?? live.LocalMembership?.Entries.FirstOrDefault(localEntry => names.ParsePeerIndex(localEntry.PeerUrl) == member.Index);
         if (memberEntry is not null)
         {
-            return EtcdNames.IsEncrypted(memberEntry.PeerUrl) && memberEntry.PeerUrl == tlsUrl;
+            return memberEntry.PeerUrl == tlsUrl;
         }
 
         return member.Boot is { } boot

@@ -191,15 +191,23 @@ internal sealed class EtcdAuthorities
         var previousCas = trust.KnownCas.ExceptBy(currentCas.Select(ca => ca.KeyId), ca => ca.KeyId).ToArray();
         var stillTrustedCas = previousCas.Where(ca => RemainsTrusted(trust, ca.KeyId, hasCurrentCa)).ToArray();
         var retiredKeyIds = previousCas.Except(stillTrustedCas).Select(ca => ca.KeyId);
-        var replacedAtByKeyId = stillTrustedCas
-            .Where(ca => hasCurrentCa || HasRecordedReplacement(trust, ca.KeyId))
-            .ToImmutableSortedDictionary(ca => ca.KeyId, ca => GetReplacementTime(trust, ca.KeyId));
+        var replacedAtByKeyId = GetReplacementTimes(trust, stillTrustedCas, hasCurrentCa);
 
         (string KeyId, string Pem)[] trustedCas = [.. currentCas, .. stillTrustedCas];
         var currentKeyId = hasCurrentCa ? currentCas[0].KeyId : "";
         var trustedKeys = new TrustSet([.. trustedCas.Select(ca => ca.KeyId)]);
         var authority = new AuthorityLive(currentKeyId, trustedKeys, JoinPem(trustedCas)) { RetiredKeys = new([.. retiredKeyIds]) };
         return WithOverlapPeriods(authority, replacedAtByKeyId);
+    }
+
+    private ImmutableSortedDictionary<string, DateTimeOffset> GetReplacementTimes(
+        TrustInUse trust,
+        (string KeyId, string Pem)[] previousCas,
+        bool hasCurrentCa
+    )
+    {
+        var replacedCas = previousCas.Where(ca => hasCurrentCa || HasRecordedReplacement(trust, ca.KeyId));
+        return replacedCas.ToImmutableSortedDictionary(ca => ca.KeyId, ca => GetReplacementTime(trust, ca.KeyId));
     }
 
     private AuthorityLive WithOverlapPeriods(AuthorityLive authority, ImmutableSortedDictionary<string, DateTimeOffset> replacedAtByKeyId)

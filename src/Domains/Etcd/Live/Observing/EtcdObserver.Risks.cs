@@ -10,6 +10,12 @@ public sealed partial class EtcdObserver
 
     private NodeZones Zones => field ??= new(nodes, time);
 
+    private async Task<EtcdLive> AddRisksAsync(EtcdLive live, EtcdHistory history, CancellationToken cancellationToken)
+    {
+        var withZones = await AddZonesAsync(live, cancellationToken);
+        return withZones with { RescueSnapshotError = FindRescueSnapshotError(withZones, history) };
+    }
+
     private async Task<EtcdLive> AddZonesAsync(EtcdLive live, CancellationToken cancellationToken)
     {
         const int MinMembersToTolerateFailure = 3;
@@ -51,11 +57,11 @@ public sealed partial class EtcdObserver
         // The rescue also waits for a backup that is in progress, because the cluster has only one snapshot pod.
         var isAwaitedFile = live.Snapshot?.File == rescueFileName || live.Snapshot?.File == live.RequestedSnapshot;
         var isAwaitedSnapshotRunning = isAwaitedFile && live.Snapshot is { State: SnapshotState.InProgress };
-        if (!isAwaitedSnapshotRunning)
-        {
-            return history.Refusals.FindSnapshotError(rescueFileName);
-        }
+        return isAwaitedSnapshotRunning ? FindRescueTimeoutError(live) : history.Refusals.FindSnapshotError(rescueFileName);
+    }
 
+    private string? FindRescueTimeoutError(EtcdLive live)
+    {
         var podName = new EtcdNames(live.Cluster).SnapshotPod;
         var podAge = time.GetUtcNow().UtcDateTime - view.Pods.Find(live.Cluster.Namespace, podName)?.Metadata.CreationTimestamp;
         return podAge > ComputeRescueTimeLimit(live) ? $"pod {podName} did not finish in time" : null;

@@ -79,27 +79,34 @@ public sealed partial class EtcdObserver(
         live = AddKubernetesObjects(live, observation, podByIndex);
         var limits = new WaitLimits(grace, history.UpdateDatabaseSizeEstimate(responses.Values, live.Record));
         live = TrackRecordDeletionAndWriters(live, objects.Record, history);
-        live = live with
-        {
-            Certificates = certificateReader?.Read(
-                objects.TrustBundles,
-                live.Record?.Accepted?.Spec.Tls,
-                history.ExternalSecrets,
-                observation.GetPresentedSerial,
-                successorSecrets
-            ),
-        };
+        live = AddCertificates(live, observation, certificateReader, successorSecrets);
         live = await AddSnapshotStateAndServiceRefusalAsync(live, observation, cancellationToken);
         live = await EvaluateMembersAsync(live, observation, limits, cancellationToken);
         live = TrackDueWork(live, history);
-        live = await AddZonesAsync(live, cancellationToken);
-        live = live with { RescueSnapshotError = FindRescueSnapshotError(live, history) };
+        live = await AddRisksAsync(live, history, cancellationToken);
         CloseConnectionsAwaitingNewCertificate(endpoints, names, live.Certificates);
 
         var settlesIn = history.Settling.TrackTimeUntilSettled(live, options.Settle, time);
         live = RetainedClaims.SeparateVolumesFromMembers(live) with { IsSettled = settlesIn is null, SettlesIn = settlesIn };
         return await QueryAuthAlarmsAndPeersAsync(live, queries, history, cancellationToken);
     }
+
+    private static EtcdLive AddCertificates(
+        EtcdLive live,
+        Observation observation,
+        EtcdCertificates? certificateReader,
+        (EtcdTls? Tls, ExternalSecrets? External)? successorSecrets
+    ) =>
+        live with
+        {
+            Certificates = certificateReader?.Read(
+                observation.Objects.TrustBundles,
+                live.Record?.Accepted?.Spec.Tls,
+                observation.History.ExternalSecrets,
+                observation.GetPresentedSerial,
+                successorSecrets
+            ),
+        };
 
     private static void SetClientIdentities(
         EtcdEndpoints endpoints,
@@ -355,26 +362,27 @@ public sealed partial class EtcdObserver(
     /// <inheritdoc cref="EtcdLive.SnapshotInOtherCluster"/>
     public KeptSnapshot? FindSnapshotInOtherCluster(EtcdLive live, OwnerId owner, EtcdRestore? restore)
     {
-        if (restore?.Claim is null)
+        if (restore?.Claim is null || EtcdNames.ParseSnapshotClaim(live.Cluster.Namespace, restore.Claim) is not { } sourceCluster)
         {
             return null;
         }
 
-        if (EtcdNames.ParseSnapshotClaim(live.Cluster.Namespace, restore.Claim) is not { } sourceCluster)
+        var isAlreadyRestored =
+            live.Record is { ClusterId: not null, Accepted: { } accepted } && restore.IsSameDataAs(accepted.Spec.Restore);
+        if (sourceCluster == live.Cluster || isAlreadyRestored)
         {
             return null;
         }
 
-        var isRestored = live.Record is { ClusterId: not null, Accepted: { } accepted } && restore.IsSameDataAs(accepted.Spec.Restore);
-        if (sourceCluster == live.Cluster || isRestored)
-        {
-            return null;
-        }
+        return FindSnapshotOnClaim(sourceCluster, owner, restore.File);
+    }
 
-        var sourceObjects = new EtcdObjects(view, sourceCluster, owner);
-        var record = sourceObjects.Record is { } configMap ? EtcdRecordJson.Read(configMap).Record : null;
+    private KeptSnapshot? FindSnapshotOnClaim(ClusterKey cluster, OwnerId owner, string fileName)
+    {
+        var objects = new EtcdObjects(view, cluster, owner);
+        var record = objects.Record is { } configMap ? EtcdRecordJson.Read(configMap).Record : null;
         var snapshots = record is null ? [] : KeptSnapshot.ListAll(record);
-        return snapshots.FirstOrDefault(snapshot => snapshot.File == restore.File && snapshot.IsStoredOn(sourceObjects.SnapshotClaim));
+        return snapshots.FirstOrDefault(snapshot => snapshot.File == fileName && snapshot.IsStoredOn(objects.SnapshotClaim));
     }
 
     private static void CloseStaleConnections(EtcdEndpoints endpoints, EtcdHistory history, IEnumerable<string> runningUrls)

@@ -37,15 +37,7 @@ internal sealed class ForeignMemberQueries(
     {
         if (record?.Import is { } recordedImport)
         {
-            if (request is null || request.From.Endpoint != recordedImport.From.Endpoint)
-            {
-                return CreateFailedObservation(
-                    recordedImport.Members,
-                    $"spec.importFrom in Git no longer points to {recordedImport.From.Endpoint}"
-                );
-            }
-
-            return await QueryActiveImportAsync(request, recordedImport.Members, ownMembership, cancellationToken);
+            return await QueryActiveImportAsync(request, recordedImport, ownMembership, cancellationToken);
         }
 
         clientUrlsByMemberId.Clear();
@@ -82,17 +74,24 @@ internal sealed class ForeignMemberQueries(
             request,
             [.. membership.Entries.Select(ToForeignMember)],
             identity,
+            discoveryError: null,
             cancellationToken
         );
     }
 
     private async Task<ImportObservation> QueryActiveImportAsync(
-        RequestedImport request,
-        IReadOnlyList<ForeignMember> members,
+        RequestedImport? request,
+        ImportedCluster recordedImport,
         MembershipLive? ownMembership,
         CancellationToken cancellationToken
     )
     {
+        var members = recordedImport.Members;
+        if (request is null || request.From.Endpoint != recordedImport.From.Endpoint)
+        {
+            return CreateFailedObservation(members, $"spec.importFrom in Git no longer points to {recordedImport.From.Endpoint}");
+        }
+
         var (identity, identityError) = await LoadIdentityAsync(request.From, cancellationToken);
         if (identityError is not null)
         {
@@ -102,9 +101,7 @@ internal sealed class ForeignMemberQueries(
         StoreClientUrls(ownMembership);
         var areAllAddressesKnown = members.All(member => clientUrlsByMemberId.ContainsKey(member.Id));
         var discoveryError = areAllAddressesKnown ? null : await DiscoverClientUrlsOrGetErrorAsync(request, identity, cancellationToken);
-        var observation = await QueryEndpointsAndMemberListsAsync(request, members, identity, cancellationToken);
-        var import = observation.Import!;
-        return observation with { Import = import with { Error = import.Error ?? discoveryError } };
+        return await QueryEndpointsAndMemberListsAsync(request, members, identity, discoveryError, cancellationToken);
     }
 
     /// <returns>The reason why the import endpoint did not provide the addresses, or null if it did.</returns>
@@ -158,11 +155,12 @@ internal sealed class ForeignMemberQueries(
         RequestedImport request,
         IReadOnlyList<ForeignMember> members,
         EtcdIdentity? identity,
+        string? discoveryError,
         CancellationToken cancellationToken
     )
     {
         var liveMembers = await QueryMemberEndpointsAsync(request, members, identity, cancellationToken);
-        var import = new ImportLive(liveMembers) { Error = FindForbiddenUrlError(request, members) };
+        var import = new ImportLive(liveMembers) { Error = FindForbiddenUrlError(request, members) ?? discoveryError };
         var healthyMembersLeaderFirst = liveMembers
             .Where(member => member.IsHealthy)
             .OrderByDescending(member => member.Status!.LeaderId == member.Id);

@@ -40,27 +40,52 @@ internal sealed class PasswordVerifier
         CancellationToken cancellationToken
     )
     {
+        ForgetLoginsIfUsersChanged(liveAuth);
+        var desiredPasswords = ListDesiredPasswords(desiredAuth).ToArray();
+        await RefreshSecretsAsync(desiredPasswords.Select(password => password.Source.Secret), readSecret);
+
+        var verifiedAuth = liveAuth;
+        foreach (var (userName, passwordSource) in desiredPasswords)
+        {
+            verifiedAuth = await VerifyUserAsync(verifiedAuth, userName, passwordSource, usersApi, now, cancellationToken);
+        }
+
+        return verifiedAuth;
+    }
+
+    private void ForgetLoginsIfUsersChanged(AuthLive liveAuth)
+    {
         if (!ReferenceEquals(liveAuth, _authAtLastLogins))
         {
             _lastLoginByUser.Clear();
             _authAtLastLogins = liveAuth;
         }
+    }
 
-        var usersWithPassword = desiredAuth?.Users.Where(user => user.Password is not null).ToArray() ?? [];
+    private static IEnumerable<(string UserName, EtcdPassword Source)> ListDesiredPasswords(EtcdAuth? desiredAuth)
+    {
+        foreach (var user in desiredAuth?.Users ?? [])
+        {
+            if (user.Password is { } passwordSource)
+            {
+                yield return (user.Name, passwordSource);
+            }
+        }
+    }
+
+    private async Task RefreshSecretsAsync(
+        IEnumerable<string> secretNames,
+        Func<string, V1Secret?, Task<(V1Secret? Secret, string? Error)>> readSecret
+    )
+    {
         var secretByName = new Dictionary<string, (V1Secret? Secret, string? Error)>();
-        foreach (var secretName in usersWithPassword.Select(user => user.Password!.Secret).Distinct())
+        foreach (var secretName in secretNames.Distinct())
         {
             var previousSecret = _secretByName.GetValueOrDefault(secretName).Secret;
             secretByName[secretName] = await readSecret(secretName, previousSecret);
         }
 
         _secretByName = secretByName;
-        foreach (var user in usersWithPassword)
-        {
-            liveAuth = await VerifyUserAsync(liveAuth, user.Name, user.Password!, usersApi, now, cancellationToken);
-        }
-
-        return liveAuth;
     }
 
     private async Task<AuthLive> VerifyUserAsync(

@@ -47,19 +47,22 @@ internal sealed class RecordWriters(string ownName)
             TrackWrite(writer, contender, time);
         }
 
-        var hasRivalGoneQuiet = _overwriteCount > 0 && time.GetElapsedTime(_otherWriteAt) >= QuietPeriod;
-        if (hasRivalGoneQuiet)
-        {
-            _overwriteCount = 0;
-        }
-
-        if (_overwriteCount < OverwriteLimit)
+        ForgetOverwritesAfterQuietPeriod(time);
+        if (_otherWriter is null || _overwriteCount < OverwriteLimit)
         {
             return null;
         }
 
         var isRecentlyReported = _isConflictFlagged && time.GetElapsedTime(_ownWriteAt) < ReminderInterval;
-        return new(_otherWriter!, isRecentlyReported);
+        return new(_otherWriter, isRecentlyReported);
+    }
+
+    private void ForgetOverwritesAfterQuietPeriod(TimeProvider time)
+    {
+        if (_overwriteCount > 0 && time.GetElapsedTime(_otherWriteAt) >= QuietPeriod)
+        {
+            _overwriteCount = 0;
+        }
     }
 
     private void TrackWrite(string? writer, string? contender, TimeProvider time)
@@ -69,12 +72,17 @@ internal sealed class RecordWriters(string ownName)
         {
             _wasLastWriteOurs = true;
             _ownWriteAt = time.GetTimestamp();
-            return;
         }
+        else if (writer is not null)
+        {
+            TrackRivalWrite(writer, hasRivalReportedConflict: contender == ownName, time);
+        }
+    }
 
-        var hasRivalReportedConflict = contender == ownName;
+    private void TrackRivalWrite(string writer, bool hasRivalReportedConflict, TimeProvider time)
+    {
         var isContested = _wasLastWriteOurs || _overwriteCount > 0 || hasRivalReportedConflict;
-        if (writer is null || !isContested)
+        if (!isContested)
         {
             return;
         }

@@ -1,3 +1,5 @@
+using GitOpsOperator.Reconcile.Backups;
+
 namespace GitOpsOperator.Domains.Etcd.Live;
 
 /// <summary>Determines whether a scheduled snapshot is due, so that the planner does not need a clock.</summary>
@@ -25,26 +27,31 @@ internal static class BackupSchedule
         }
 
         // Always finish a snapshot that has started, even if the schedule has changed.
-        var lastAttempt = record.Scheduled;
-        var activeStartTime = activeFile is null ? null : ParseStartTime(activeFile);
-        var hasUnfinishedSnapshot = activeStartTime is not null && activeStartTime != lastAttempt?.AttemptedAt;
-        if (hasUnfinishedSnapshot)
+        if (activeFile is not null && IsUnfinishedAttempt(activeFile, record.Scheduled))
         {
             return activeFile;
         }
 
+        return isClaimDeleted || IsNextAttemptDue(record, backup, now) ? FormatFileName(now) : null;
+    }
+
+    private static bool IsUnfinishedAttempt(string file, ScheduledSnapshot? lastAttempt) =>
+        ParseStartTime(file) is { } startTime && startTime != lastAttempt?.AttemptedAt;
+
+    private static bool IsNextAttemptDue(EtcdRecord record, BackupSettings backup, DateTimeOffset now)
+    {
         // The last attempt has a timestamp in the future if the clock was ahead at that time. Take a snapshot now, because no backups
         // would run while the operator waited for that timestamp.
-        var isLastAttemptInFuture = lastAttempt?.AttemptedAt > now;
-        if (lastAttempt is null || isLastAttemptInFuture || isClaimDeleted)
+        var lastAttempt = record.Scheduled;
+        if (lastAttempt is null || lastAttempt.AttemptedAt > now)
         {
-            return FormatFileName(now);
+            return true;
         }
 
         var dueAt = lastAttempt.Error is null
             ? backup.GetNextStart(lastAttempt.AttemptedAt, record.Incarnation)
             : lastAttempt.AttemptedAt + RetryDelay;
-        return dueAt <= now ? FormatFileName(now) : null;
+        return dueAt <= now;
     }
 
     private static string FormatFileName(DateTimeOffset startTime) =>

@@ -27,14 +27,13 @@ internal sealed class PodHistory
             return false;
         }
 
-        _runsAtSeal.TryAdd(memberIndex, (pod?.Uid ?? "", pod?.RestartCount ?? 0));
-        var (uidAtSeal, restartsAtSeal) = _runsAtSeal[memberIndex];
-        if (pod is null)
+        if (!_runsAtSeal.TryGetValue(memberIndex, out var runAtSeal))
         {
+            _runsAtSeal[memberIndex] = (pod?.Uid ?? "", pod?.RestartCount ?? 0);
             return false;
         }
 
-        return pod.Uid != uidAtSeal || pod.RestartCount > restartsAtSeal;
+        return pod is not null && (pod.Uid != runAtSeal.PodUid || pod.RestartCount > runAtSeal.Restarts);
     }
 
     /// <summary>Returns whether the member's container is running, but has neither responded nor been ready since it started.</summary>
@@ -73,27 +72,34 @@ internal sealed class PodHistory
     {
         var isWaiting = pod is { WaitingReason: not null } or { Terminating: true };
         var isRunning = !isWaiting && pod is { State: SnapshotState.InProgress };
-        var runningPod = isRunning ? pod : null;
-        var runningFor = _runningTimer.ObserveAndGetDuration(podName, runningPod?.Uid, time);
-        if (runningPod is not null && runningFor > limits.ToolPod)
+        var runningFor = _runningTimer.ObserveAndGetDuration(podName, isRunning ? pod?.Uid : null, time);
+        if (isRunning && pod is not null && runningFor > limits.ToolPod)
         {
-            return runningPod with
-            {
-                State = SnapshotState.Failed,
-                Error = $"pod {podName} exceeded its time limit. For slow storage, raise spec.grace",
-            };
+            return MarkAsTimedOut(pod, podName);
         }
 
-        var waitingPod = isWaiting ? pod : null;
-        var waitingFor = _waitingTimer.ObserveAndGetDuration(podName, waitingPod?.Uid, time);
-        if (waitingPod is null || waitingFor is null)
+        var waitingFor = _waitingTimer.ObserveAndGetDuration(podName, isWaiting ? pod?.Uid : null, time);
+        if (isWaiting && pod is not null && waitingFor is { } waitTime)
         {
-            return pod;
+            return ApplyWaitLimits(pod, waitTime, limits);
         }
 
-        var isProvisioning = waitingPod.IsProvisioning && waitingFor < WaitLimits.Provisioning;
-        return waitingPod with { CannotStart = waitingFor >= limits.Grace, IsProvisioning = isProvisioning };
+        return pod;
     }
+
+    private static SnapshotLive MarkAsTimedOut(SnapshotLive pod, string podName) =>
+        pod with
+        {
+            State = SnapshotState.Failed,
+            Error = $"pod {podName} exceeded its time limit. For slow storage, raise spec.grace",
+        };
+
+    private static SnapshotLive ApplyWaitLimits(SnapshotLive pod, TimeSpan waitTime, WaitLimits limits) =>
+        pod with
+        {
+            CannotStart = waitTime >= limits.Grace,
+            IsProvisioning = pod.IsProvisioning && waitTime < WaitLimits.Provisioning,
+        };
 
     public void ForgetAllBut(IReadOnlySet<int> indexes)
     {

@@ -76,47 +76,44 @@ public abstract partial record EtcdStep
         internal override async Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken)
         {
             var objects = execution.Objects;
-            var names = execution.Names;
-            var desired = execution.Accepted;
             var sourceSecretName = GetSourceSecretName(execution);
-
-            var secret = await OwnedObjects.FindAsync(objects.Kinds.Secrets, execution.GetKey(sourceSecretName), cancellationToken);
-            var sourceKeyPair = secret is null ? null : ReadSourceKeyPair(execution, secret);
-            if (secret is null || sourceKeyPair is null)
+            var sourceSecret = await OwnedObjects.FindAsync(objects.Kinds.Secrets, execution.GetKey(sourceSecretName), cancellationToken);
+            if (sourceSecret is null || ReadSourceKeyPair(execution, sourceSecret) is not { } sourceKeyPair)
             {
                 return new StepOutcome.NotYet($"Secret {sourceSecretName} does not contain a certificate and its private key");
             }
 
             // Validate the certificate again, because the Secret may have changed after the operator last read it.
-            var isMember = Holder is CertificateHolder.Member;
             var copiesCertificate = From is not null;
-            var validationError = copiesCertificate
-                ? ExternalCertificateValidator.ValidateAndFindSigningCa(secret, isMember, execution.Now).Error
-                : null;
-            if (validationError is not null)
+            if (copiesCertificate && FindValidationError(execution, sourceSecret) is { } validationError)
             {
                 return new StepOutcome.NotYet(validationError);
             }
 
-            var lifetime = (desired.Spec.Tls ?? new()).Duration;
             var reusesCertificate = UpdatesOnlyTrustBundle || copiesCertificate;
-            var certificate = reusesCertificate
-                ? sourceKeyPair
-                : CertificateAuthority.Issue(sourceKeyPair, Holder.CreateRequest(desired), lifetime, execution.Now);
-            await objects.ApplyAsync(
-                objects.Kinds.Secrets,
-                EtcdRendering.RenderCertificateSecret(
-                    desired,
-                    Holder.GetSecretName(names),
-                    (Holder as CertificateHolder.Member)?.Index,
-                    certificate,
-                    desired.Transport.TrustBundle!,
-                    TrustHistory.FromAuthority(execution.Live.Certificates!.Authority!, execution.Now)
-                ),
-                cancellationToken
-            );
+            var certificate = reusesCertificate ? sourceKeyPair : SignNewCertificate(execution, signer: sourceKeyPair);
+            await objects.ApplyAsync(objects.Kinds.Secrets, RenderHolderSecret(execution, certificate), cancellationToken);
             return Done;
         }
+
+        private string? FindValidationError(EtcdExecution execution, V1Secret sourceSecret) =>
+            ExternalCertificateValidator.ValidateAndFindSigningCa(sourceSecret, Holder is CertificateHolder.Member, execution.Now).Error;
+
+        private KeyPair SignNewCertificate(EtcdExecution execution, KeyPair signer)
+        {
+            var lifetime = (execution.Accepted.Spec.Tls ?? new()).Duration;
+            return CertificateAuthority.Issue(signer, Holder.CreateRequest(execution.Accepted), lifetime, execution.Now);
+        }
+
+        private V1Secret RenderHolderSecret(EtcdExecution execution, KeyPair certificate) =>
+            EtcdRendering.RenderCertificateSecret(
+                execution.Accepted,
+                Holder.GetSecretName(execution.Names),
+                (Holder as CertificateHolder.Member)?.Index,
+                certificate,
+                execution.Accepted.Transport.TrustBundle!,
+                TrustHistory.FromAuthority(execution.Live.Certificates!.Authority!, execution.Now)
+            );
 
         private KeyPair? ReadSourceKeyPair(EtcdExecution execution, V1Secret sourceSecret) =>
             IsSignedByPreviousCa ? execution.FindPreviousCa(sourceSecret) : CertificateSecret.ReadKeyPair(sourceSecret);

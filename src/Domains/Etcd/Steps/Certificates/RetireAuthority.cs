@@ -30,47 +30,62 @@ public abstract partial record EtcdStep
 
         internal override async Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken)
         {
-            var objects = execution.Objects;
-            var names = execution.Names;
-            var desired = execution.Accepted;
-            var secrets = objects.Kinds.Secrets;
+            var secrets = execution.Objects.Kinds.Secrets;
+            var operatorSecretName = execution.Names.OperatorCertificate;
             var authority = execution.Live.Certificates!.Authority!;
             var remainingAuthority = authority.WithoutTrustedKeys(Authorities.Keys);
-            var operatorSecret = await OwnedObjects.FindAsync(secrets, execution.GetKey(names.OperatorCertificate), cancellationToken);
-            var operatorKeyPair = operatorSecret is null ? null : CertificateSecret.ReadKeyPair(operatorSecret);
-            if (operatorKeyPair is null)
+            var operatorSecret = await OwnedObjects.FindAsync(secrets, execution.GetKey(operatorSecretName), cancellationToken);
+            if (operatorSecret is null || CertificateSecret.ReadKeyPair(operatorSecret) is not { } operatorKeyPair)
             {
-                return new StepOutcome.NotYet($"Secret {names.OperatorCertificate} does not contain a certificate and its private key");
+                return new StepOutcome.NotYet($"Secret {operatorSecretName} does not contain a certificate and its private key");
             }
 
             // Delete the previous CA's private key first. Once the CA is marked as retired, no later step would delete that key.
-            var ownsCa = desired.Spec.Tls?.ExternalSecret is null;
-            var caSecret = ownsCa ? await OwnedObjects.FindAsync(secrets, execution.GetKey(names.Authority), cancellationToken) : null;
-            if (caSecret is not null && CertificateSecret.ReadKeyPair(caSecret) is { } signer)
+            var ownsCa = execution.Accepted.Spec.Tls?.ExternalSecret is null;
+            if (ownsCa)
             {
-                var previousCa = remainingAuthority.PreviousSignerKeyId is null ? null : CertificateSecret.ReadPreviousCa(caSecret);
-                var rotation = caSecret.GetAnnotation(EtcdNames.RotationAnnotation);
-                var updatedCaSecret = EtcdRendering.RenderAuthoritySecret(desired, signer, remainingAuthority.Bundle, previousCa, rotation);
-                await objects.ApplyAsync(secrets, updatedCaSecret, cancellationToken);
+                await UpdateCaSecretAsync(remainingAuthority, execution, cancellationToken);
             }
 
             var history = TrustHistory.FromAuthority(remainingAuthority, execution.Now) with
             {
                 Retired = [.. authority.RetiredKeys.Keys, .. Authorities.Keys],
             };
-            await objects.ApplyAsync(
-                secrets,
-                EtcdRendering.RenderCertificateSecret(
-                    desired,
-                    names.OperatorCertificate,
-                    member: null,
-                    operatorKeyPair,
-                    remainingAuthority.Bundle,
-                    history
-                ),
-                cancellationToken
+            var updatedOperatorSecret = EtcdRendering.RenderCertificateSecret(
+                execution.Accepted,
+                operatorSecretName,
+                member: null,
+                operatorKeyPair,
+                remainingAuthority.Bundle,
+                history
             );
+            await execution.Objects.ApplyAsync(secrets, updatedOperatorSecret, cancellationToken);
             return Done;
+        }
+
+        private static async Task UpdateCaSecretAsync(
+            AuthorityLive remainingAuthority,
+            EtcdExecution execution,
+            CancellationToken cancellationToken
+        )
+        {
+            var secrets = execution.Objects.Kinds.Secrets;
+            var caSecret = await OwnedObjects.FindAsync(secrets, execution.GetKey(execution.Names.Authority), cancellationToken);
+            if (caSecret is null || CertificateSecret.ReadKeyPair(caSecret) is not { } signer)
+            {
+                return;
+            }
+
+            var previousCa = remainingAuthority.PreviousSignerKeyId is null ? null : CertificateSecret.ReadPreviousCa(caSecret);
+            var rotation = caSecret.GetAnnotation(EtcdNames.RotationAnnotation);
+            var updatedCaSecret = EtcdRendering.RenderAuthoritySecret(
+                execution.Accepted,
+                signer,
+                remainingAuthority.Bundle,
+                previousCa,
+                rotation
+            );
+            await execution.Objects.ApplyAsync(secrets, updatedCaSecret, cancellationToken);
         }
 
         internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model)

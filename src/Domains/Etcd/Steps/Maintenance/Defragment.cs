@@ -37,16 +37,6 @@ public abstract partial record EtcdStep
         internal override async Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken)
         {
             const string ConcurrentWrite = "the operator's record (ConfigMap) was modified concurrently";
-            Task<V1ConfigMap?> TryWriteRecordAsync(EtcdRecord newRecord, string? expectedVersion) =>
-                execution.Records.TryWriteAsync(
-                    execution.Live.Cluster,
-                    execution.Owner,
-                    newRecord,
-                    expectedVersion,
-                    contender: null,
-                    cancellationToken
-                );
-
             execution.EnsureFresh();
             if (execution.Live.Record is not { } originalRecord)
             {
@@ -56,7 +46,7 @@ public abstract partial record EtcdStep
             var isScheduledMaintenance = execution.Live.MaintenanceDueAt is not null;
             var recordWithProgress = isScheduledMaintenance ? MarkMemberDefragmented(originalRecord) : originalRecord;
             var markedRecord = recordWithProgress with { Defragmenting = Index };
-            var markedConfigMap = await TryWriteRecordAsync(markedRecord, execution.Live.RecordVersion);
+            var markedConfigMap = await TryWriteRecordAsync(markedRecord, execution.Live.RecordVersion, execution, cancellationToken);
             if (markedConfigMap is null)
             {
                 return new StepOutcome.NotYet(ConcurrentWrite);
@@ -66,19 +56,43 @@ public abstract partial record EtcdStep
             if (await FindVoterChangeAsync(execution, cancellationToken) is { } voterChange)
             {
                 // Restore the record, so that the maintenance run does not skip this member.
-                await TryWriteRecordAsync(originalRecord, markedVersion);
+                await TryWriteRecordAsync(originalRecord, markedVersion, execution, cancellationToken);
                 return new StepOutcome.NotYet(voterChange);
             }
 
             await execution.GetEndpoint(Index).DefragmentAsync(cancellationToken);
-            var clearedConfigMap = await TryWriteRecordAsync(recordWithProgress with { Defragmenting = null }, markedVersion);
-            if (clearedConfigMap is not null)
-            {
-                await execution.Objects.WaitForCacheAsync(clearedConfigMap, cancellationToken);
-            }
-
+            await ClearDefragmentingMarkAsync(markedRecord, markedVersion, execution, cancellationToken);
             return Done;
         }
+
+        private static async Task ClearDefragmentingMarkAsync(
+            EtcdRecord markedRecord,
+            string markedVersion,
+            EtcdExecution execution,
+            CancellationToken cancellationToken
+        )
+        {
+            var clearedRecord = markedRecord with { Defragmenting = null };
+            if (await TryWriteRecordAsync(clearedRecord, markedVersion, execution, cancellationToken) is { } configMap)
+            {
+                await execution.Objects.WaitForCacheAsync(configMap, cancellationToken);
+            }
+        }
+
+        private static Task<V1ConfigMap?> TryWriteRecordAsync(
+            EtcdRecord record,
+            string? expectedVersion,
+            EtcdExecution execution,
+            CancellationToken cancellationToken
+        ) =>
+            execution.Records.TryWriteAsync(
+                execution.Live.Cluster,
+                execution.Owner,
+                record,
+                expectedVersion,
+                contender: null,
+                cancellationToken
+            );
 
         private EtcdRecord MarkMemberDefragmented(EtcdRecord record) =>
             record with

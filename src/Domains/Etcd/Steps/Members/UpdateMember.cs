@@ -100,19 +100,17 @@ public abstract partial record EtcdStep
             var names = execution.Names;
             var applicableTarget = desiredTarget.WithStorageFrom(statefulSet);
             var renderedSet = EtcdRendering.RenderStatefulSet(applicableTarget, Index, statefulSet.HasVoterRole);
-            if (execution.Accepted.KeepsManualEdits)
-            {
-                renderedSet = await KeepManualEditsAsync(renderedSet, applicableTarget, statefulSet, execution, cancellationToken);
-            }
-
-            await objects.ApplyAsync(objects.Kinds.StatefulSets, renderedSet, cancellationToken);
+            var setToApply = execution.Accepted.KeepsManualEdits
+                ? await KeepManualEditsAsync(renderedSet, applicableTarget, statefulSet, execution, cancellationToken)
+                : renderedSet;
+            await objects.ApplyAsync(objects.Kinds.StatefulSets, setToApply, cancellationToken);
             if (member.Pod is not { Terminating: false } pod)
             {
                 return Done;
             }
 
             var mustReconnectToPeers = pod.Uid == Pod;
-            var isPodOutdated = pod.SpecHash != renderedSet.GetAnnotation(ObjectLabels.SpecHashAnnotation);
+            var isPodOutdated = pod.SpecHash != setToApply.GetAnnotation(ObjectLabels.SpecHashAnnotation);
             if (pod.IsRestartDue || mustReconnectToPeers || isPodOutdated)
             {
                 return await TerminatePodAsync(member, pod, execution, cancellationToken);
@@ -130,18 +128,17 @@ public abstract partial record EtcdStep
             CancellationToken cancellationToken
         )
         {
-            var memberName = execution.Names.GetMemberName(Index);
-
             // Query the member again, because a leader must transfer leadership before it restarts. An election may have happened after the
             // last observation, and even a member that was down may be the leader now.
             var status = MemberHealth.IsHealthyVoter(member)
                 ? await execution.GetEndpoint(Index).GetStatusAsync(cancellationToken)
                 : await execution.QueryStatusAsync(Index, cancellationToken);
-            if (status is null)
-            {
-                return null;
-            }
+            return status is null ? null : FindRestartObstacle(member, status, execution);
+        }
 
+        private string? FindRestartObstacle(MemberLive member, EndpointStatus status, EtcdExecution execution)
+        {
+            var memberName = execution.Names.GetMemberName(Index);
             var isLeader = status.LeaderId == status.MemberId;
             var isOnlyVoter = CountVoters(execution.Live) == 1;
             if (isLeader && !isOnlyVoter)

@@ -11,35 +11,35 @@ public sealed partial record EtcdModel
     /// Advances every ongoing process by one step, assuming no failures. Pods start, briefly unresponsive members reconnect, learners catch
     /// up, and a leader is elected. Returns the input state if the cluster is idle.
     /// </summary>
-    public EtcdLive Advance(EtcdLive live)
-    {
-        if (live.MissingConnections is not null)
+    public EtcdLive Advance(EtcdLive live) =>
+        live switch
         {
-            return live with { MissingConnections = null };
-        }
+            { MissingConnections: not null } => live with { MissingConnections = null },
+            _ when live.RetainedVolumes.Any(volume => volume.Claim.Terminating) => WithoutTerminatingRetainedVolumes(live),
+            { Auth: null, Membership: not null } when WouldQueryAuth(live) => live with { Auth = AuthLive.Untouched },
 
-        if (live.RetainedVolumes.Any(volume => volume.Claim.Terminating))
-        {
-            return live with { RetainedVolumes = live.RetainedVolumes.RemoveAll(volume => volume.Claim.Terminating) };
-        }
-
-        bool UsesAuth() => GetAccepted(live).Spec.Auth is not null || live.Record is { HasAuth: true };
-        var isAuthUnreadDespiteQuorum = live is { Auth: null, Membership: not null };
-        if (isAuthUnreadDespiteQuorum && UsesAuth() && AuthStatusSupport.IsSafe(live))
-        {
-            // The operator queries etcd's users only if the manifest or the cluster record refers to authentication.
-            return live with { Auth = AuthLive.Untouched };
-        }
-
-        bool UsesExternalCa() => GetAccepted(live).Spec.Tls?.ExternalSecret is not null;
-        if (live.Certificates is { Authority: null } certificates && UsesExternalCa())
-        {
             // Assume that the user has created the external Secret.
-            return live with { Certificates = certificates with { Authority = CreateFirstCa() } };
-        }
+            { Certificates: { Authority: null } certificates } when UsesExternalCa(live) => live with
+            {
+                Certificates = certificates with { Authority = CreateFirstCa() },
+            },
+            _ => AdvanceMembersAndTools(live),
+        };
 
-        return AdvanceMembersAndTools(live);
+    private static EtcdLive WithoutTerminatingRetainedVolumes(EtcdLive live) =>
+        live with
+        {
+            RetainedVolumes = live.RetainedVolumes.RemoveAll(volume => volume.Claim.Terminating),
+        };
+
+    /// <summary>The operator queries etcd's users only if the manifest or the cluster record refers to authentication.</summary>
+    private bool WouldQueryAuth(EtcdLive live)
+    {
+        var usesAuth = GetAccepted(live).Spec.Auth is not null || live.Record is { HasAuth: true };
+        return usesAuth && AuthStatusSupport.IsSafe(live);
     }
+
+    private bool UsesExternalCa(EtcdLive live) => GetAccepted(live).Spec.Tls?.ExternalSecret is not null;
 
     private EtcdLive AdvanceMembersAndTools(EtcdLive live)
     {
@@ -93,9 +93,9 @@ public sealed partial record EtcdModel
             return ChangeMember(live, memberIndex, _ => changedMember);
         }
 
-        if (IsStarting(live, member) && IsListedOrBootstrapping(live, member))
+        if (member.Pod is { } pod && IsStarting(live, member) && IsListedOrBootstrapping(live, member))
         {
-            return SimulateStartup(live, member);
+            return SimulateStartup(live, member, pod);
         }
 
         // A new member responds shortly before its name appears in the etcd member list.
@@ -126,7 +126,7 @@ public sealed partial record EtcdModel
             _ when isPodStopping => member with { Pod = null, Endpoint = new EndpointLive.Unreachable(IsBeyondGrace: false) },
             { StatefulSet.Terminating: true } => member with { StatefulSet = null },
             { Claim.Terminating: true, Pod: null } => member with { Claim = null },
-            { StatefulSet: not null, Pod: null } => CreatePod(live, member),
+            { StatefulSet: { } statefulSet, Pod: null } => WithNewPodAndClaim(live, member, statefulSet),
             _ => null,
         };
     }
@@ -151,6 +151,11 @@ public sealed partial record EtcdModel
             return WithLog(status, AdvanceLogIndex(status.RaftIndex, GetCommitIndex(live)));
         }
 
+        return TryMigrateStorage(live, status);
+    }
+
+    private static EndpointStatus? TryMigrateStorage(EtcdLive live, EndpointStatus status)
+    {
         if (status.StorageVersion is not { } storageVersion || FindClusterVersion(live) is not { } clusterVersion)
         {
             return null;
@@ -160,35 +165,32 @@ public sealed partial record EtcdModel
         return needsDataMigration ? status with { StorageVersion = clusterVersion } : null;
     }
 
-    private MemberLive CreatePod(EtcdLive live, MemberLive member)
+    private MemberLive WithNewPodAndClaim(EtcdLive live, MemberLive member, StatefulSetLive statefulSet)
     {
         var isPersistent = GetAccepted(live).Spec.Storage is MemberStorage.Persistent;
+
         // On an empty volume, a member with a sealed boot ConfigMap exits immediately. A member that has never run starts normally.
         var isDataLost = member.Boot is { IsSealed: true } && member.Claim is null;
         return member with
         {
-            Claim = isPersistent
-                ? member.Claim ?? new ClaimLive($"claim-{member.Index}", Terminating: false) { Size = member.StatefulSet!.ClaimSize }
-                : null,
-            Pod = new PodLive(
-                CreatePodUid(live, member.Index),
-                PodPhase.Running,
-                Ready: false,
-                0,
-                member.StatefulSet!.HasVoterRole,
-                Terminating: false,
-                isDataLost
-            )
-            {
-                SpecHash = member.StatefulSet.SpecHash,
-                DesiredHash = member.StatefulSet.DesiredHash,
-                Image = member.StatefulSet.Image,
-                HasPeerCertificates = member.StatefulSet.HasPeerCertificates,
-                TrustedKeys = member.StatefulSet.TrustedKeys,
-            },
+            Claim = isPersistent ? member.Claim ?? CreateClaimFromTemplate(statefulSet, member.Index) : null,
+            Pod = CreatePodFromTemplate(statefulSet, CreatePodUid(live, member.Index), isDataLost),
             Endpoint = new EndpointLive.Unreachable(IsBeyondGrace: false),
         };
     }
+
+    private static ClaimLive CreateClaimFromTemplate(StatefulSetLive statefulSet, int memberIndex) =>
+        new($"claim-{memberIndex}", Terminating: false) { Size = statefulSet.ClaimSize };
+
+    private static PodLive CreatePodFromTemplate(StatefulSetLive statefulSet, string uid, bool isDataLost) =>
+        new(uid, PodPhase.Running, Ready: false, RestartCount: 0, statefulSet.HasVoterRole, Terminating: false, isDataLost)
+        {
+            SpecHash = statefulSet.SpecHash,
+            DesiredHash = statefulSet.DesiredHash,
+            Image = statefulSet.Image,
+            HasPeerCertificates = statefulSet.HasPeerCertificates,
+            TrustedKeys = statefulSet.TrustedKeys,
+        };
 
     /// <summary>Returns the UID for a new pod. The UID must differ from the UID of the member's previous pod.</summary>
     private static string CreatePodUid(EtcdLive live, int memberIndex)
@@ -219,7 +221,7 @@ public sealed partial record EtcdModel
     private static bool IsListedOrBootstrapping(EtcdLive live, MemberLive member) =>
         member.Entry is not null || live.Record is { ClusterId: null };
 
-    private EtcdLive SimulateStartup(EtcdLive live, MemberLive member)
+    private EtcdLive SimulateStartup(EtcdLive live, MemberLive member, PodLive pod)
     {
         var name = GetNames(live).GetMemberName(member.Index);
         var memberEntry =
@@ -229,7 +231,7 @@ public sealed partial record EtcdModel
         var isListedAsStarted = member.Entry is { Started: true };
         var withEntry = isListedAsStarted ? live : WithMemberEntry(live, memberEntry with { Name = name });
 
-        var runningPod = member.Pod! with { Ready = !memberEntry.IsLearner, Problem = null, WaitingReason = null };
+        var runningPod = pod with { Ready = !memberEntry.IsLearner, Problem = null, WaitingReason = null };
         var version = GetImageVersion(live, runningPod.Image);
         var status = new EndpointStatus(
             withEntry.Membership?.ClusterId ?? withEntry.Record?.ClusterId ?? NewClusterId,

@@ -97,12 +97,13 @@ public sealed partial record EtcdModel
         var authorityWithoutSigner = previousAuthority?.WithoutTrustedKeys([signer.KeyId]);
         var otherKeyIds = authorityWithoutSigner?.TrustedKeys.Keys ?? [];
         var trustBundle = signer.Certificate + authorityWithoutSigner?.Bundle;
+        var replacedAtByKeyId = previousAuthority?.ReplacedAtByKeyId ?? ImmutableSortedDictionary<string, DateTimeOffset>.Empty;
         var authority = new AuthorityLive(signer.KeyId, new([signer.KeyId, .. otherKeyIds]), trustBundle)
         {
             Rotation = signer.Rotation,
             ReplacedAtByKeyId = otherKeyIds.ToImmutableSortedDictionary(
                 keyId => keyId,
-                keyId => previousAuthority!.ReplacedAtByKeyId.GetValueOrDefault(keyId)
+                keyId => replacedAtByKeyId.GetValueOrDefault(keyId)
             ),
             PreviousSignerKeyId = previousSignerKeyId == signer.KeyId ? null : previousSignerKeyId,
             MustLeavePreviousSigner = tls?.Certificates is not null,

@@ -67,8 +67,7 @@ public sealed partial record EtcdModel
     /// <param name="appliedAuth">The users and roles that the operator had applied before the members stopped.</param>
     internal EtcdLive? TryRegainQuorum(EtcdLive live, EtcdAuth? appliedAuth)
     {
-        var hasQuorum = live.Membership is not null;
-        if (hasQuorum || live.Record is not { } record)
+        if (live is not { Membership: null, Record: { } record })
         {
             return null;
         }
@@ -79,22 +78,10 @@ public sealed partial record EtcdModel
             return null;
         }
 
-        // The first member of a new cluster is sealed only after it has served. Its cluster ID is not in the cluster record yet.
-        var isNewCluster = record.ClusterId is null;
-        var bootedMembers = live.Members.Where(member => member.Boot is not null);
-        var voters = bootedMembers.Where(member => member.Boot!.IsSealed || isNewCluster).ToArray();
-        var statuses = voters.Select(MemberHealth.GetStatus).OfType<EndpointStatus>().ToArray();
-
-        // A new process cannot know how long a member has been failing. A container that has exited is not assumed to recover.
-        static bool HasExited(MemberLive voter) => voter.Pod is { Problem: not null, IsStarting: false };
-        var startingCount = voters.Count(voter => IsStarting(live, voter) && !HasExited(voter));
-        var majority = Quorum.GetMajority(Math.Max(voters.Length, record.Voters));
-
-        // If a majority responds without quorum, the members may be partitioned. A single member always elects itself.
-        var mayBePartitioned = statuses.Length >= majority && voters.Length != 1 && !MayBeElecting(live);
-        var clusterId = record.ClusterId ?? statuses.FirstOrDefault()?.ClusterId;
-        var canReachMajority = statuses.Length + startingCount >= majority;
-        if (mayBePartitioned || !canReachMajority || clusterId is null)
+        var voters = InferVoters(live, record);
+        var firstStatus = voters.Select(MemberHealth.GetStatus).OfType<EndpointStatus>().FirstOrDefault();
+        var clusterId = record.ClusterId ?? firstStatus?.ClusterId;
+        if (!CanFormQuorum(live, record, voters) || clusterId is null)
         {
             return null;
         }
@@ -107,6 +94,26 @@ public sealed partial record EtcdModel
         }
 
         return Advance(withMembership);
+    }
+
+    private static MemberLive[] InferVoters(EtcdLive live, EtcdRecord record)
+    {
+        // The first member of a new cluster is sealed only after it has served. Its cluster ID is not in the cluster record yet.
+        var isNewCluster = record.ClusterId is null;
+        return [.. live.Members.Where(member => member.Boot is { } boot && (boot.IsSealed || isNewCluster))];
+    }
+
+    private bool CanFormQuorum(EtcdLive live, EtcdRecord record, MemberLive[] voters)
+    {
+        // A new process cannot know how long a member has been failing. A container that has exited is not assumed to recover.
+        static bool HasExited(MemberLive voter) => voter.Pod is { Problem: not null, IsStarting: false };
+        var respondingCount = voters.Count(voter => MemberHealth.GetStatus(voter) is not null);
+        var startingCount = voters.Count(voter => IsStarting(live, voter) && !HasExited(voter));
+        var majority = Quorum.GetMajority(Math.Max(voters.Length, record.Voters));
+
+        // If a majority responds without quorum, the members may be partitioned. A single member always elects itself.
+        var mayBePartitioned = respondingCount >= majority && voters.Length != 1 && !MayBeElecting(live);
+        return !mayBePartitioned && respondingCount + startingCount >= majority;
     }
 
     private static AuthLive CreateEnabledAuth(EtcdAuth usersAndRoles) =>

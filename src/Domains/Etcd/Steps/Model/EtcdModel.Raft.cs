@@ -14,17 +14,32 @@ public sealed partial record EtcdModel
 
     internal static EtcdLive ElectLeader(EtcdLive live)
     {
-        (ulong Id, EndpointStatus? Status)[] voters =
-        [
-            .. live.Voters.Select(member => (member.Entry!.Id, MemberHealth.GetStatus(member))),
-            .. live.ForeignVoters.Select(member => (member.Id, member.Status)),
-        ];
-        var responsiveVoters = voters.Where(member => member.Status is not null).ToArray();
-        var hasQuorum = voters.Length > 0 && responsiveVoters.Length >= Quorum.GetMajority(voters.Length);
+        var responsiveVoters = ListResponsiveVoters(live).ToArray();
+        var voterCount = live.Voters.Count() + live.ForeignVoters.Length;
+        var hasQuorum = voterCount > 0 && responsiveVoters.Length >= Quorum.GetMajority(voterCount);
         var leaderId = hasQuorum ? ChooseLeader(responsiveVoters) : NoLeaderId;
-        var isNewLeader = responsiveVoters.Any(member => member.Id == leaderId && member.Status!.LeaderId != leaderId);
+        var isNewLeader = responsiveVoters.Any(voter => voter.Id == leaderId && voter.Status.LeaderId != leaderId);
         var withLeader = isNewLeader ? AppointLeader(live, leaderId) : WithLeaderId(live, leaderId);
         return ChangeStatuses(withLeader, (status, voterId) => voterId is null ? status : WithLinearizableReads(status, hasQuorum));
+    }
+
+    private static IEnumerable<(ulong Id, EndpointStatus Status)> ListResponsiveVoters(EtcdLive live)
+    {
+        foreach (var voter in live.Voters)
+        {
+            if (voter.Entry is { } memberEntry && MemberHealth.GetStatus(voter) is { } status)
+            {
+                yield return (memberEntry.Id, status);
+            }
+        }
+
+        foreach (var foreignVoter in live.ForeignVoters)
+        {
+            if (foreignVoter.Status is { } status)
+            {
+                yield return (foreignVoter.Id, status);
+            }
+        }
     }
 
     private static EndpointStatus WithLinearizableReads(EndpointStatus status, bool areServed) =>
@@ -55,9 +70,9 @@ public sealed partial record EtcdModel
         return ChangeStatuses(WithLeaderId(live, leaderId), (status, voterId) => voterId == leaderId ? WithLog(status, logIndex) : status);
     }
 
-    private static ulong ChooseLeader((ulong Id, EndpointStatus? Status)[] responsiveVoters)
+    private static ulong ChooseLeader((ulong Id, EndpointStatus Status)[] responsiveVoters)
     {
-        var reportedLeaderIds = responsiveVoters.Select(voter => voter.Status!.LeaderId);
+        var reportedLeaderIds = responsiveVoters.Select(voter => voter.Status.LeaderId);
         var currentLeaderId = responsiveVoters.Select(voter => voter.Id).FirstOrDefault(id => reportedLeaderIds.Contains(id), NoLeaderId);
         return currentLeaderId == NoLeaderId ? responsiveVoters[0].Id : currentLeaderId;
     }
