@@ -39,18 +39,32 @@ internal sealed class RevisionPlan(OperatorConfiguration configuration, string? 
             network,
             time
         );
+        var proposedCommit = await FetchTargetAndProposalAsync(mirror, revision, cancellationToken);
+        await using var session = isLive ? await LiveClusterSession.BeginAsync(configuration, terminal, cancellationToken) : null;
+        await ReviewCommitAndAddToResultAsync(mirror, proposedCommit, session, cancellationToken);
+    }
+
+    /// <returns>The proposed commit.</returns>
+    private static async Task<string> FetchTargetAndProposalAsync(GitMirror mirror, string revision, CancellationToken cancellationToken)
+    {
         if (await mirror.PollAsync(cancellationToken) is PollResult.Failed failed)
         {
             throw new IOException(failed.Error.Message);
         }
 
         var (proposedCommit, fetchError) = await mirror.FetchProposalAsync(revision, "revision", cancellationToken);
-        if (proposedCommit is null)
-        {
-            throw new IOException(fetchError!.Message);
-        }
+        return proposedCommit ?? throw new IOException(fetchError!.Message);
+    }
 
-        await using var session = isLive ? await LiveClusterSession.BeginAsync(configuration, terminal, cancellationToken) : null;
+    /// <param name="session">The session that reads the live state, or null to review only the manifests.</param>
+    private async Task ReviewCommitAndAddToResultAsync(
+        GitMirror mirror,
+        string proposedCommit,
+        LiveClusterSession? session,
+        CancellationToken cancellationToken
+    )
+    {
+        var isLive = session is not null;
         var (clusters, rollout) = session is null
             ? new LiveState(new NoClusters(), Rollout: null)
             : await PrepareLiveReviewAsync(session, mirror, cancellationToken);
@@ -75,13 +89,8 @@ internal sealed class RevisionPlan(OperatorConfiguration configuration, string? 
             review = review with { Alerts = await previewer.PreviewAsync(proposal, cancellationToken) };
         }
 
-        var hasWaves = isLive && !_repository.RolloutWaves.IsEmpty && !review.Clusters.IsEmpty;
-        if (hasWaves)
-        {
-            review = review with { SkippedChecks = review.SkippedChecks.Add(UncheckedWaveHoldsNote) };
-        }
-
-        result.Add(review);
+        var mayBeHeldByWaves = isLive && !_repository.RolloutWaves.IsEmpty && !review.Clusters.IsEmpty;
+        result.Add(mayBeHeldByWaves ? review with { SkippedChecks = review.SkippedChecks.Add(UncheckedWaveHoldsNote) } : review);
         result.Findings.AddRange(ListIgnoredManifestWarnings(mirror, proposal));
     }
 

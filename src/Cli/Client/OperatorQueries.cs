@@ -28,9 +28,7 @@ internal static class OperatorQueries
         foreach (var shard in await FindShardsAsync(shards, cancellationToken))
         {
             await ThrowIfQueryUnsupportedAsync(shard, query, cancellationToken);
-            var wasJustPolled = await shard.TryPollRepositoriesAsync(cancellationToken);
-            var (_, status) = await shard.WaitForStatusAsync(HasObservedAllClusters, ObservationTimeout, cancellationToken);
-            status.Repositories?.ForEach(repository => AddRepositoryStatus(result, repository, status.Timestamp, wasJustPolled));
+            var status = await PollGitAndAddRepositoryStatusesAsync(shard, result, cancellationToken);
             foreach (var cluster in status.Clusters ?? [])
             {
                 if (cluster.ToReport() is not { } report)
@@ -60,6 +58,18 @@ internal static class OperatorQueries
         {
             result.Problems.Add(Problem.NothingDefined);
         }
+    }
+
+    private static async Task<OperatorStatusDto> PollGitAndAddRepositoryStatusesAsync(
+        OperatorClient shard,
+        CommandResult result,
+        CancellationToken cancellationToken
+    )
+    {
+        var wasJustPolled = await shard.TryPollRepositoriesAsync(cancellationToken);
+        var (_, status) = await shard.WaitForStatusAsync(HasObservedAllClusters, ObservationTimeout, cancellationToken);
+        status.Repositories?.ForEach(repository => AddRepositoryStatus(result, repository, status.Timestamp, wasJustPolled));
+        return status;
     }
 
     private static bool HasObservedAllClusters(OperatorStatusDto status) =>

@@ -116,21 +116,30 @@ internal sealed class LocalFolder(string path, ImmutableArray<IDomainModule> mod
 
     private LocalManifests ReadStandalone(RenderMode defaultMode, RepositoryConfiguration? repository = null)
     {
+        var renderMode = renderModeOverride ?? defaultMode;
         if (File.Exists(path))
         {
-            return ReadFile(renderModeOverride ?? defaultMode);
+            return ReadFile(renderMode);
         }
 
-        var remotes = _checkout?.ReadRemoteUrls().ToList() ?? [];
-        if (remotes.Count > 0 && repository is not null)
+        var identity = ReadIdentityFromRemotes(repository);
+        if (!Directory.Exists(path))
         {
-            remotes.AddRange(repository.FormerUrls);
+            throw new FileNotFoundException($"{path}: no such file or directory");
         }
 
-        var identity = new RepositoryIdentity([.. remotes], Ref: null) { ArgoDestinations = repository?.ListArgoDestinations() ?? [] };
-        return Directory.Exists(path)
-            ? ToManifests(Render(renderModeOverride ?? defaultMode, identity, trackedPath: null))
-            : throw new FileNotFoundException($"{path}: no such file or directory");
+        return ToManifests(Render(renderMode, identity, trackedPath: null));
+    }
+
+    private RepositoryIdentity ReadIdentityFromRemotes(RepositoryConfiguration? repository)
+    {
+        var urls = _checkout?.ReadRemoteUrls().ToList() ?? [];
+        if (urls.Count > 0 && repository is not null)
+        {
+            urls.AddRange(repository.FormerUrls);
+        }
+
+        return new([.. urls], Ref: null) { ArgoDestinations = repository?.ListArgoDestinations() ?? [] };
     }
 
     /// <summary>

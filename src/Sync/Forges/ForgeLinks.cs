@@ -17,8 +17,7 @@ public sealed class ForgeLinks(string repository, ForgePages pages)
             return null;
         }
 
-        var path = url.AbsolutePath.Trim('/');
-        path = path.EndsWith(".git", StringComparison.Ordinal) ? path[..^".git".Length] : path;
+        var path = RemoveGitSuffix(url.AbsolutePath.Trim('/'));
         if (ForgeFactory.Kinds.FirstOrDefault(forgeKind => forgeKind.PublicHosts.Contains(url.Host)) is { } publicKind)
         {
             return new($"https://{url.Host}/{path}", publicKind.Pages);
@@ -28,6 +27,8 @@ public sealed class ForgeLinks(string repository, ForgePages pages)
         var isWebUrl = url.Scheme is "https" or "http";
         return isWebUrl && configuredKind is not null ? new($"{url.Scheme}://{url.Authority}/{path}", configuredKind.Pages) : null;
     }
+
+    private static string RemoveGitSuffix(string path) => path.EndsWith(".git", StringComparison.Ordinal) ? path[..^".git".Length] : path;
 
     public string GetCommitUrl(string commit) => $"{repository}/{pages.Commit}/{commit}";
 

@@ -38,15 +38,7 @@ internal sealed class KustomizeProgram(params string[] candidates)
 
         try
         {
-            var exit = ChildProcess
-                .RunAsync(CreateCommand(program, folder, outputFile, budget), CancellationToken.None)
-                .GetAwaiter()
-                .GetResult();
-            Interlocked.Increment(ref _runs);
-
-            // CPU time can be sampled only while the process runs, so every build counts as using at least one sample interval.
-            var chargedCpuTime = exit.CpuTime > ChildProcess.SampleInterval ? exit.CpuTime : ChildProcess.SampleInterval;
-            budget.Charge(chargedCpuTime);
+            var exit = RunAndChargeBudget(CreateCommand(program, folder, outputFile, budget), budget);
 
             var isOutputTooLarge = File.Exists(outputFile) && new FileInfo(outputFile).Length >= budget.Limits.MaxTotalBytes;
             return isOutputTooLarge
@@ -59,6 +51,17 @@ internal sealed class KustomizeProgram(params string[] candidates)
         {
             return KustomizeExit.CreateAborted($"cannot start {program}: {error.Message}");
         }
+    }
+
+    private ChildExit RunAndChargeBudget(ChildCommand command, BuildBudget budget)
+    {
+        var exit = ChildProcess.RunAsync(command, CancellationToken.None).GetAwaiter().GetResult();
+        Interlocked.Increment(ref _runs);
+
+        // CPU time can be sampled only while the process runs, so every build counts as using at least one sample interval.
+        var chargedCpuTime = exit.CpuTime > ChildProcess.SampleInterval ? exit.CpuTime : ChildProcess.SampleInterval;
+        budget.Charge(chargedCpuTime);
+        return exit;
     }
 
     private static ChildCommand CreateCommand(string program, string folder, string outputFile, BuildBudget budget)

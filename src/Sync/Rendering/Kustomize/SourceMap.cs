@@ -31,22 +31,20 @@ internal static class SourceMap
     private static YamlScalar MapScalar(YamlScalar builtNode, IReadOnlyList<YamlNode> layers, SourceLocation fallbackLocation)
     {
         var source = layers.LastOrDefault(layer => CountMatchingScalars(builtNode, layer) > 0) ?? GetTopLayer(layers);
-
-        // Kustomize silently reads 010 as 8. Keep the text from the source file, so that validation can report the ambiguous number.
-        if (
-            builtNode.Type == ScalarType.Integer
-            && source is YamlScalar { Plain: true } plainScalar
-            && CoreSchema.IsAmbiguous(plainScalar.Text)
-        )
+        if (source is not YamlScalar sourceScalar)
         {
-            return plainScalar;
+            return new(source?.Location ?? fallbackLocation, builtNode.Text, builtNode.Plain);
         }
 
-        return new(source?.Location ?? fallbackLocation, builtNode.Text, builtNode.Plain)
+        // Kustomize silently reads 010 as 8. Keep the text from the source file, so that validation can report the ambiguous number.
+        var isAmbiguousInteger = builtNode.Type == ScalarType.Integer && sourceScalar.Plain && CoreSchema.IsAmbiguous(sourceScalar.Text);
+        if (isAmbiguousInteger)
         {
-            Expression =
-                source is YamlScalar sourceScalar && sourceScalar.Text.Contains("${", StringComparison.Ordinal) ? sourceScalar.Text : null,
-        };
+            return sourceScalar;
+        }
+
+        var usesVariable = sourceScalar.Text.Contains("${", StringComparison.Ordinal);
+        return new(sourceScalar.Location, builtNode.Text, builtNode.Plain) { Expression = usesVariable ? sourceScalar.Text : null };
     }
 
     private static YamlMapping MapMapping(YamlMapping builtNode, List<YamlMapping> layers, SourceLocation fallbackLocation)
