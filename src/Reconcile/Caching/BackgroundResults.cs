@@ -31,15 +31,12 @@ internal sealed class BackgroundResults<T>(TimeProvider time, TimeSpan lifetime)
         catch (TimeoutException) when (!attempt.Request.IsFaulted)
         {
             // A server that is always slow must not make the status alternate. A server that has become slower may be failing.
-            if (attempt.Previous is not { } previousResult)
-            {
-                return pendingValue;
-            }
-
-            var hasSlowedDown = time.GetElapsedTime(attempt.StartedAt) >= 2 * previousResult.Duration;
-            return hasSlowedDown ? pendingValue : previousResult.Value;
+            return attempt.Previous is { } previousResult && !HasSlowedDown(attempt, previousResult) ? previousResult.Value : pendingValue;
         }
     }
+
+    private bool HasSlowedDown(Attempt attempt, Result previousResult) =>
+        time.GetElapsedTime(attempt.StartedAt) >= 2 * previousResult.Duration;
 
     private Attempt FindOrStartAttempt(string key, Func<Task<T>> requestAsync)
     {

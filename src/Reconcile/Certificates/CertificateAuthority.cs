@@ -67,18 +67,7 @@ public static class CertificateAuthority
     {
         using var issuer = X509Certificate2.CreateFromPem(authority.Certificate, authority.Key);
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-        var request = new CertificateRequest(BuildSubject(leaf.CommonName, leaf.Unit), key, HashAlgorithmName.SHA256);
-        request.CertificateExtensions.Add(X509BasicConstraintsExtension.CreateForEndEntity(critical: true));
-        request.CertificateExtensions.Add(new X509KeyUsageExtension(X509KeyUsageFlags.DigitalSignature, critical: true));
-        request.CertificateExtensions.Add(new X509EnhancedKeyUsageExtension(ListKeyUsages(isServer: !leaf.Names.IsEmpty), critical: false));
-        request.CertificateExtensions.Add(new X509SubjectKeyIdentifierExtension(request.PublicKey, critical: false));
-        request.CertificateExtensions.Add(
-            X509AuthorityKeyIdentifierExtension.CreateFromSubjectKeyIdentifier(Convert.FromHexString(TrustBundle.GetKeyId(issuer)))
-        );
-        if (!leaf.Names.IsEmpty)
-        {
-            request.CertificateExtensions.Add(BuildAlternativeNames(leaf));
-        }
+        var request = CreateSigningRequest(leaf, key, issuer);
 
         // The certificate's validity period must be within the CA's validity period.
         var requestedStart = now - ClockSkew;
@@ -87,6 +76,25 @@ public static class CertificateAuthority
         var notAfter = requestedEnd < issuer.NotAfter ? requestedEnd : issuer.NotAfter;
         using var certificate = request.Create(issuer.SubjectName, CreateSigner(issuer), notBefore, notAfter, GenerateSerial());
         return new(certificate.ExportCertificatePem(), key.ExportPkcs8PrivateKeyPem());
+    }
+
+    private static CertificateRequest CreateSigningRequest(LeafRequest leaf, ECDsa key, X509Certificate2 issuer)
+    {
+        var request = new CertificateRequest(BuildSubject(leaf.CommonName, leaf.Unit), key, HashAlgorithmName.SHA256);
+        var isServer = !leaf.Names.IsEmpty;
+        var extensions = request.CertificateExtensions;
+        extensions.Add(X509BasicConstraintsExtension.CreateForEndEntity(critical: true));
+        extensions.Add(new X509KeyUsageExtension(X509KeyUsageFlags.DigitalSignature, critical: true));
+        extensions.Add(new X509EnhancedKeyUsageExtension(ListKeyUsages(isServer), critical: false));
+        extensions.Add(new X509SubjectKeyIdentifierExtension(request.PublicKey, critical: false));
+        var issuerKeyId = Convert.FromHexString(TrustBundle.GetKeyId(issuer));
+        extensions.Add(X509AuthorityKeyIdentifierExtension.CreateFromSubjectKeyIdentifier(issuerKeyId));
+        if (isServer)
+        {
+            extensions.Add(BuildAlternativeNames(leaf));
+        }
+
+        return request;
     }
 
     /// <summary>Returns a signature generator for the CA's key type. A user-provided CA may use RSA instead of ECDSA.</summary>

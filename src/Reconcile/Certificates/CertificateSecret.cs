@@ -65,18 +65,19 @@ public static class CertificateSecret
 
     public static (X509Certificate2? Certificate, string? Error) LoadCertificate(V1Secret secret)
     {
-        foreach (var key in (string[])[CertificateKey, PrivateKey])
+        if (ReadText(secret, CertificateKey) is not { } certificatePem)
         {
-            if (ReadText(secret, key) is null)
-            {
-                return (null, $"Secret {secret.Metadata.Name} has no {key}");
-            }
+            return (null, $"Secret {secret.Metadata.Name} has no {CertificateKey}");
+        }
+
+        if (ReadText(secret, PrivateKey) is not { } privateKeyPem)
+        {
+            return (null, $"Secret {secret.Metadata.Name} has no {PrivateKey}");
         }
 
         try
         {
-            var keyPair = ReadKeyPair(secret)!;
-            return (X509Certificate2.CreateFromPem(keyPair.Certificate, keyPair.Key), null);
+            return (X509Certificate2.CreateFromPem(certificatePem, privateKeyPem), null);
         }
         catch (Exception exception) when (exception is CryptographicException or ArgumentException)
         {

@@ -31,13 +31,17 @@ public static class ServerCertificateValidator
             return $"{subject} has an RSA key of less than {MinRsaBits} bits";
         }
 
+        return HasTrustedChain(secret, now)
+            ? null
+            : $"{subject} needs the usage \"server auth\", and a chain to a valid root CA in the key {CertificateSecret.TrustKey}";
+    }
+
+    private static bool HasTrustedChain(V1Secret secret, DateTimeOffset now)
+    {
         using var verifier = new ChainVerifier(CertificateSecret.ReadText(secret, CertificateSecret.TrustKey));
         verifier.Policy.VerificationFlags = X509VerificationFlags.NoFlag;
         verifier.Policy.VerificationTime = now.UtcDateTime;
         var chainPem = CertificateSecret.ReadText(secret, CertificateSecret.CertificateKey);
-        var isTrusted = verifier.FindIssuersIfTrusted(chainPem) is not null;
-        return isTrusted
-            ? null
-            : $"{subject} needs the usage \"server auth\", and a chain to a valid root CA in the key {CertificateSecret.TrustKey}";
+        return verifier.FindIssuersIfTrusted(chainPem) is not null;
     }
 }

@@ -23,23 +23,29 @@ public static partial class SecretMask
     /// <param name="message">The message, which <see cref="Shorten"/> may have truncated.</param>
     public static string Redact(string message, IReadOnlyCollection<string> secrets)
     {
+        var longSecrets = secrets.Where(secret => secret.Length >= MinLength).ToList();
+        var encodedSecrets = ListEncodedFormsLongestFirst(longSecrets);
+
         // Redact every value in a type mismatch error. A user may have put a secret in the wrong field, and such a secret is not in the
         // list of known secrets.
-        message = TypeMismatchValueRegex().Replace(message, Placeholder);
-        var longSecrets = secrets.Where(secret => secret.Length >= MinLength).ToList();
-        var encodedSecrets = longSecrets
-            .SelectMany(ListEncodedForms)
-            .Where(form => form.Length >= MinLength)
-            .Distinct()
-            .OrderByDescending(form => form.Length)
-            .ToList();
+        var withoutMismatchedValues = TypeMismatchValueRegex().Replace(message, Placeholder);
+        var withoutWholeSecrets = RedactWholeSecrets(withoutMismatchedValues, encodedSecrets);
+        var redacted = RedactQuotedFragments(withoutWholeSecrets, longSecrets);
+        var isTruncated = redacted.EndsWith(Ellipsis);
+        return isTruncated ? RedactTruncatedEnd(redacted[..^1], longSecrets, encodedSecrets) + Ellipsis : redacted;
+    }
+
+    private static List<string> ListEncodedFormsLongestFirst(List<string> secrets) =>
+        [.. secrets.SelectMany(ListEncodedForms).Where(form => form.Length >= MinLength).Distinct().OrderByDescending(form => form.Length)];
+
+    private static string RedactWholeSecrets(string message, List<string> encodedSecrets)
+    {
         foreach (var form in encodedSecrets)
         {
             message = message.Replace(form, Placeholder, StringComparison.Ordinal);
         }
 
-        message = RedactQuotedFragments(message, longSecrets);
-        return message.EndsWith(Ellipsis) ? RedactTruncatedEnd(message[..^1], longSecrets, encodedSecrets) + Ellipsis : message;
+        return message;
     }
 
     /// <summary>

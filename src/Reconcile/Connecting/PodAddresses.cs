@@ -46,15 +46,7 @@ internal sealed class PodAddresses(IKubernetes client)
         CancellationToken cancellationToken
     )
     {
-        V1Pod pod;
-        try
-        {
-            pod = await client.CoreV1.ReadNamespacedPodAsync(podKey.Name, podKey.Namespace, cancellationToken: cancellationToken);
-        }
-        catch (Exception exception) when (exception is HttpOperationException or HttpRequestException)
-        {
-            return null;
-        }
+        var pod = await TryReadPodAsync(podKey, cancellationToken);
 
         if (pod is not { Spec: { Hostname: { Length: > 0 } host, Subdomain: { Length: > 0 } service }, Status.PodIP: { } podIp })
         {
@@ -71,6 +63,18 @@ internal sealed class PodAddresses(IKubernetes client)
         {
             var shouldHaveDnsRecord = IsReady(pod) && pod.Metadata?.DeletionTimestamp is null;
             return shouldHaveDnsRecord ? false : null;
+        }
+    }
+
+    private async Task<V1Pod?> TryReadPodAsync(ObjectKey podKey, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await client.CoreV1.ReadNamespacedPodAsync(podKey.Name, podKey.Namespace, cancellationToken: cancellationToken);
+        }
+        catch (Exception exception) when (exception is HttpOperationException or HttpRequestException)
+        {
+            return null;
         }
     }
 

@@ -152,6 +152,21 @@ public sealed class PodConnections
     /// <exception cref="CommandException">Some members could not be reached.</exception>
     public void ThrowIfMembersUnreachable()
     {
+        var routeErrorsByAddress = CollectRouteErrors();
+        if (!IsForwarding || routeErrorsByAddress.Count == 0)
+        {
+            return;
+        }
+
+        var (firstAddress, firstError) = routeErrorsByAddress.First();
+        var otherCount = routeErrorsByAddress.Count - 1;
+        var addresses = otherCount == 0 ? firstAddress : $"{firstAddress} and {otherCount} more";
+        throw new CommandException($"cannot reach {addresses}: {firstError.Message}. {firstError.Remedy}");
+    }
+
+    /// <summary>Returns the port forwarding errors by address. Omits the errors of single pods if any other pod was reached.</summary>
+    private SortedDictionary<string, PortForwardException> CollectRouteErrors()
+    {
         var isAnyPodReached = _forwardErrorsByAddress.Values.Any(error => error is null);
         var routeErrorsByAddress = new SortedDictionary<string, PortForwardException>(StringComparer.Ordinal);
         foreach (var (address, error) in _forwardErrorsByAddress)
@@ -168,15 +183,7 @@ public sealed class PodConnections
             }
         }
 
-        if (!IsForwarding || routeErrorsByAddress.Count == 0)
-        {
-            return;
-        }
-
-        var (firstAddress, firstError) = routeErrorsByAddress.First();
-        var otherCount = routeErrorsByAddress.Count - 1;
-        var addresses = otherCount == 0 ? firstAddress : $"{firstAddress} and {otherCount} more";
-        throw new CommandException($"cannot reach {addresses}: {firstError.Message}. {firstError.Remedy}");
+        return routeErrorsByAddress;
     }
 
     /// <summary>

@@ -131,19 +131,27 @@ internal sealed class PortForwardStream(WebSocket socket) : Stream
     /// <summary>Returns the payload of a message fragment, without the channel number and the port prefix.</summary>
     private ReadOnlyMemory<byte> ConsumeHeaderAndGetPayload(ReadOnlyMemory<byte> fragment, bool isLastFragment)
     {
-        if (!_isInMessage && !fragment.IsEmpty)
+        var startsMessage = !_isInMessage && !fragment.IsEmpty;
+        var channelData = startsMessage ? ConsumeChannelNumber(fragment) : fragment;
+        _isInMessage = !isLastFragment;
+        return ConsumePortPrefix(channelData);
+    }
+
+    private ReadOnlyMemory<byte> ConsumeChannelNumber(ReadOnlyMemory<byte> fragment)
+    {
+        _channel = fragment.Span[0];
+        if (_channel > ErrorChannel)
         {
-            _channel = fragment.Span[0];
-            fragment = fragment[1..];
-            if (_channel > ErrorChannel)
-            {
-                throw new IOException($"unknown port forwarding channel {_channel}");
-            }
+            throw new IOException($"unknown port forwarding channel {_channel}");
         }
 
-        _isInMessage = !isLastFragment;
-        var prefixLength = Math.Min(_portBytesToSkip[_channel], fragment.Length);
+        return fragment[1..];
+    }
+
+    private ReadOnlyMemory<byte> ConsumePortPrefix(ReadOnlyMemory<byte> channelData)
+    {
+        var prefixLength = Math.Min(_portBytesToSkip[_channel], channelData.Length);
         _portBytesToSkip[_channel] -= prefixLength;
-        return fragment[prefixLength..];
+        return channelData[prefixLength..];
     }
 }

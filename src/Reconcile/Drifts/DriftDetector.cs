@@ -135,15 +135,25 @@ public sealed class DriftDetector(IKubernetes client, KubernetesView view, TimeP
             return [DriftFact.CreateNotChecked(expected.Target, "", Reason) with { Workload = expected.Workload.Target }];
         }
 
+        return await ComparePodWithKnownOrStoredTemplateAsync(expected, workload, revision, cancellationToken);
+    }
+
+    private async ValueTask<ImmutableArray<DriftFact>> ComparePodWithKnownOrStoredTemplateAsync(
+        ExpectedPod expected,
+        ComparedObject workload,
+        PodRevision revision,
+        CancellationToken cancellationToken
+    )
+    {
         var facts = ComparePodWithTemplate(expected, workload, revision, _templates.GetAndCacheKnownTemplate(revision));
         var needsStoredTemplate = facts.Any(fact => fact is { IsNotChecked: true, Path: "spec" });
-        if (needsStoredTemplate)
+        if (!needsStoredTemplate)
         {
-            var storedTemplate = await _templates.GetOrFetchTemplateAsync(revision, cancellationToken);
-            facts = ComparePodWithTemplate(expected, workload, revision, storedTemplate);
+            return facts;
         }
 
-        return facts;
+        var storedTemplate = await _templates.GetOrFetchTemplateAsync(revision, cancellationToken);
+        return ComparePodWithTemplate(expected, workload, revision, storedTemplate);
     }
 
     private ImmutableArray<DriftFact> ComparePodWithTemplate(

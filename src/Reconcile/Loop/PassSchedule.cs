@@ -83,31 +83,38 @@ internal sealed class PassSchedule(
 
         using var cancellation = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         var delay = Task.Delay(Delay, time, cancellation.Token);
-        List<Task> triggers = [delay, requestSignal.WaitAsync(_signalCounts.Requests, cancellation.Token)];
+        List<Task> triggers = [delay, .. StartSignalWaits(cancellation.Token)];
+        var firstTrigger = await Task.WhenAny(triggers);
+
+        // Cancel synchronously. Only timers and signals are registered on the token, so the callbacks do not need another thread.
+        cancellation.Cancel();
+        cancellationToken.ThrowIfCancellationRequested();
+        var wasSignaled = firstTrigger != delay;
+        if (wasSignaled)
+        {
+            await Task.Delay(timing.MinInterval, time, cancellationToken);
+        }
+    }
+
+    private List<Task> StartSignalWaits(CancellationToken cancellationToken)
+    {
+        List<Task> waits = [requestSignal.WaitAsync(_signalCounts.Requests, cancellationToken)];
 
         // Ignore changes to Kubernetes objects after a failed pass. Otherwise, a pass that changes an object and then fails would trigger
         // its own retry and bypass the backoff.
         if (FailureCount == 0)
         {
-            triggers.Add(clusterSignal.WaitAsync(_signalCounts.Cluster, cancellation.Token));
+            waits.Add(clusterSignal.WaitAsync(_signalCounts.Cluster, cancellationToken));
         }
 
         // Wake this cluster on a signal from IChangeControl only if the cluster has a postponed step. Otherwise, each signal would wake
         // every cluster.
         if (_isPostponed)
         {
-            triggers.Add(changeControlSignal.WaitAsync(_signalCounts.ChangeControl, cancellation.Token));
+            waits.Add(changeControlSignal.WaitAsync(_signalCounts.ChangeControl, cancellationToken));
         }
 
-        var firstTrigger = await Task.WhenAny(triggers);
-
-        // Cancel synchronously. Only timers and signals are registered on the token, so the callbacks do not need another thread.
-        cancellation.Cancel();
-        cancellationToken.ThrowIfCancellationRequested();
-        if (firstTrigger != delay)
-        {
-            await Task.Delay(timing.MinInterval, time, cancellationToken);
-        }
+        return waits;
     }
 
     private void SetDelay(TimeSpan delay, int waitCount, bool isPostponed)

@@ -15,15 +15,7 @@ public static class StorageReader
 
         if (storage["ephemeral"].Boolean == true)
         {
-            foreach (var field in ClaimFields.Where(storage.Has))
-            {
-                storage.AddError(
-                    field,
-                    "cannot be combined with ephemeral: true, because ephemeral storage does not use a PVC. Remove one of the two fields",
-                    MemberRules.StorageContradiction
-                );
-            }
-
+            RejectClaimFields(storage);
             return new MemberStorage.Ephemeral();
         }
 
@@ -32,8 +24,18 @@ public static class StorageReader
             storage.ReportMissing("size", spec.GetAdvice("storage"));
         }
 
-        var size = storage.GetQuantity("size");
+        return storage.GetQuantity("size") is { } size ? new MemberStorage.Persistent(size, storage["storageClassName"].Text) : null;
+    }
 
-        return size is null ? null : new MemberStorage.Persistent(size.Value, storage["storageClassName"].Text);
+    private static void RejectClaimFields(SpecSection storage)
+    {
+        foreach (var field in ClaimFields.Where(storage.Has))
+        {
+            storage.AddError(
+                field,
+                "cannot be combined with ephemeral: true, because ephemeral storage does not use a PVC. Remove one of the two fields",
+                MemberRules.StorageContradiction
+            );
+        }
     }
 }

@@ -55,15 +55,7 @@ internal sealed partial class ClusterOrigins(DomainServices services, Kubernetes
             await WaitUntilChangesAreAllowedAsync(cluster, cancellationToken);
             try
             {
-                var outdatedObjects = view
-                    .OwnedWorkloads.Concat(view.ServicesAndConfigMaps)
-                    .Where(liveObject => HasOutdatedOrigin(liveObject, cluster, origin))
-                    .ToList();
-                foreach (var outdatedObject in outdatedObjects)
-                {
-                    await AnnotateOriginAsync(outdatedObject, origin, cancellationToken);
-                }
-
+                await WriteOriginAsync(cluster, origin, cancellationToken);
                 return;
             }
             catch (Exception exception)
@@ -74,6 +66,18 @@ internal sealed partial class ClusterOrigins(DomainServices services, Kubernetes
                 LogWriteFailed(cluster, origin.Repository, exception.Message, retryDelay);
                 await Task.Delay(retryDelay, services.Time, cancellationToken);
             }
+        }
+    }
+
+    private async Task WriteOriginAsync(ClusterKey cluster, ClusterOrigin origin, CancellationToken cancellationToken)
+    {
+        var outdatedObjects = view
+            .OwnedWorkloads.Concat(view.ServicesAndConfigMaps)
+            .Where(liveObject => HasOutdatedOrigin(liveObject, cluster, origin))
+            .ToList();
+        foreach (var outdatedObject in outdatedObjects)
+        {
+            await AnnotateOriginAsync(outdatedObject, origin, cancellationToken);
         }
     }
 

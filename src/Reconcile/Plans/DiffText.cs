@@ -39,36 +39,45 @@ public static class DiffText
         text.Append($"\n**Configuration file changes**\n\n{fence}diff\n{string.Join('\n', lines)}\n{fence}\n");
     }
 
-    private static IEnumerable<string> RenderLines(ImmutableArray<TextDiff> diffs)
+    private static List<string> RenderLines(ImmutableArray<TextDiff> diffs)
     {
+        var lines = new List<string>();
         var lineBudget = MaxLines;
         foreach (var (index, diff) in diffs.Index())
         {
             if (lineBudget <= 0)
             {
-                var omittedTitles = diffs
-                    .Skip(index)
-                    .Take(MaxOmittedTitles)
-                    .Select(omittedDiff => MarkdownText.ToPrintable(omittedDiff.Title));
-                yield return $"# and {diffs.Length - index} more: {string.Join(", ", omittedTitles)}";
-                yield break;
+                lines.Add(DescribeOmittedDiffs(diffs[index..]));
+                break;
             }
 
-            yield return $"# {MarkdownText.ToPrintable(diff.Title)}";
-            foreach (var line in diff.Lines.Take(lineBudget))
-            {
-                var truncatedLine = line.Length > MaxLineLength ? line[..MaxLineLength] + "…" : line;
-                yield return MarkdownText.ToPrintable(truncatedLine);
-            }
-
-            var omittedLineCount = diff.Lines.Length - lineBudget;
-            if (omittedLineCount > 0)
-            {
-                yield return $"# and {Plural.Format(omittedLineCount, "more line")}";
-            }
-
+            lines.AddRange(RenderDiff(diff, lineBudget));
             lineBudget -= diff.Lines.Length;
         }
+
+        return lines;
+    }
+
+    private static IEnumerable<string> RenderDiff(TextDiff diff, int maxLineCount)
+    {
+        yield return $"# {MarkdownText.ToPrintable(diff.Title)}";
+        foreach (var line in diff.Lines.Take(maxLineCount))
+        {
+            var truncatedLine = line.Length > MaxLineLength ? line[..MaxLineLength] + "…" : line;
+            yield return MarkdownText.ToPrintable(truncatedLine);
+        }
+
+        var omittedLineCount = diff.Lines.Length - maxLineCount;
+        if (omittedLineCount > 0)
+        {
+            yield return $"# and {Plural.Format(omittedLineCount, "more line")}";
+        }
+    }
+
+    private static string DescribeOmittedDiffs(ImmutableArray<TextDiff> omittedDiffs)
+    {
+        var titles = omittedDiffs.Take(MaxOmittedTitles).Select(diff => MarkdownText.ToPrintable(diff.Title));
+        return $"# and {omittedDiffs.Length} more: {string.Join(", ", titles)}";
     }
 
     private static int CountMaxBacktickRun(string line)

@@ -15,29 +15,43 @@ public static class PlanText
         WriteList(text, "  ! ", plan.Warnings);
         WriteSteps(text, plan);
         DiffText.WriteText(text, plan.Diffs);
+        WriteAssumptions(text, plan);
+        WriteFaultAnalysis(text, plan, verbose);
+        WriteBlocker(text, plan);
+        return text.Append($"\n{FormatSummary(plan)}\n").ToString();
+    }
+
+    private static void WriteAssumptions(StringBuilder text, PlanForecast plan)
+    {
         if (plan.Steps.Length > 0 && plan.Assumptions.Length > 0)
         {
             text.Append("\nAssumptions\n");
             WriteList(text, "  * ", plan.Assumptions);
         }
+    }
 
-        if (plan.Faults is { } faults)
+    private static void WriteFaultAnalysis(StringBuilder text, PlanForecast plan, bool verbose)
+    {
+        if (plan.Faults is not { } faults)
         {
-            text.Append($"\nFault analysis\n  {faults.Verdict}.\n");
-            if (verbose)
-            {
-                WriteList(text, "  * ", faults.Details);
-            }
+            return;
         }
 
+        text.Append($"\nFault analysis\n  {faults.Verdict}.\n");
+        if (verbose)
+        {
+            WriteList(text, "  * ", faults.Details);
+        }
+    }
+
+    private static void WriteBlocker(StringBuilder text, PlanForecast plan)
+    {
         if (plan.Stop is { } stop)
         {
             var (reasonLabel, remediationLabel) = GetStopLabels(plan);
             text.Append($"\n{reasonLabel} [{stop.Rule}]: {ToPrintable(stop.Reason)}.\n");
             text.Append($"  {remediationLabel}: {ToPrintable(stop.Remediation)}.\n");
         }
-
-        return text.Append($"\n{FormatSummary(plan)}\n").ToString();
     }
 
     public static string FormatSummary(PlanForecast plan) =>

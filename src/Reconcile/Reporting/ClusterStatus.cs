@@ -92,8 +92,15 @@ internal sealed class ClusterStatus(ClusterKey cluster, Action<ClusterEvent> not
     public void Publish(ClusterReport report)
     {
         var previousReport = _report ?? _storedReport;
-        report = HealthFailures.TrackFailures(report);
-        report = ReportTimes.CarryOver(report, previousReport, _disruptedMemberNames, time.GetUtcNow());
+        var reportWithFailures = HealthFailures.TrackFailures(report);
+        var reportWithTimes = ReportTimes.CarryOver(reportWithFailures, previousReport, _disruptedMemberNames, time.GetUtcNow());
+        AddIncidentAndDataRiskEvents(reportWithTimes, previousReport);
+        _report = reportWithTimes with { History = _history.Entries };
+        onChanged();
+    }
+
+    private void AddIncidentAndDataRiskEvents(ClusterReport report, ClusterReport? previousReport)
+    {
         if (report.LastIncident is { } incident && incident != previousReport?.LastIncident)
         {
             _history.Add(CreateIncidentEvent(incident));
@@ -103,9 +110,6 @@ internal sealed class ClusterStatus(ClusterKey cluster, Action<ClusterEvent> not
         {
             _history.Add(new(cluster, ClusterEventKind.DataAtRisk, risk.Type, risk.Message));
         }
-
-        _report = report with { History = _history.Entries };
-        onChanged();
     }
 
     /// <summary>Publishes a report for a failed reconcile pass. The report keeps the last observed state.</summary>

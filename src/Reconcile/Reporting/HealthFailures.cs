@@ -85,11 +85,14 @@ internal sealed class HealthFailures(Action<ClusterEvent> notify)
         }
 
         var isStatusUnknown = condition is { Status: null };
-        var openProblems = _openProblemsByCheck.GetValueOrDefault(check);
-        if (isStatusUnknown || openProblems is null)
-        {
-            return report;
-        }
+        var hasOpenFailure = _openProblemsByCheck.ContainsKey(check);
+        return hasOpenFailure && !isStatusUnknown ? RecoverOrAwaitSuccess(report, condition, checkResult) : report;
+    }
+
+    /// <param name="condition">The passing condition of a check that has failed earlier, or null if the check no longer applies.</param>
+    private ClusterReport RecoverOrAwaitSuccess(ClusterReport report, Condition? condition, HealthResult checkResult)
+    {
+        var check = checkResult.Check;
 
         if (condition is null || HasRecovered(checkResult))
         {
@@ -98,7 +101,7 @@ internal sealed class HealthFailures(Action<ClusterEvent> notify)
         }
 
         _checksAwaitingSuccess.Add(check);
-        openProblems.RemoveAll(problem => !IsProblemOpen(problem, checkResult));
+        _openProblemsByCheck[check].RemoveAll(problem => !IsProblemOpen(problem, checkResult));
         var conditions = report.Conditions.Replace(condition, CreateAwaitingSuccessCondition(check));
         return WithOpenProblems(report, checkResult) with { Conditions = conditions };
     }

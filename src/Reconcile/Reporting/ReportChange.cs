@@ -26,7 +26,10 @@ public sealed record ReportChange(ChangeImportance Importance, string? Text)
         var changes = ListNewProblems(previousReport, report);
         if (previousReport is not null)
         {
-            changes = changes.Concat(ListRecoveries(previousReport, report)).Concat(ListProgress(previousReport, report));
+            changes = changes
+                .Concat(ListRecoveries(previousReport, report))
+                .Concat(ListMemberHealthChanges(previousReport, report))
+                .Concat(ListDriftAndProgress(previousReport, report));
         }
 
         return changes.MaxBy(change => change.Importance) ?? new(ChangeImportance.None, Text: null);
@@ -104,7 +107,7 @@ public sealed record ReportChange(ChangeImportance Importance, string? Text)
         }
     }
 
-    private static IEnumerable<ReportChange> ListProgress(ClusterReport previousReport, ClusterReport report)
+    private static IEnumerable<ReportChange> ListMemberHealthChanges(ClusterReport previousReport, ClusterReport report)
     {
         foreach (var member in report.Members)
         {
@@ -115,7 +118,10 @@ public sealed record ReportChange(ChangeImportance Importance, string? Text)
                 yield return new(importance, DescribeHealthChange(previousMember, member));
             }
         }
+    }
 
+    private static IEnumerable<ReportChange> ListDriftAndProgress(ClusterReport previousReport, ClusterReport report)
+    {
         var newStep = report.CurrentStep != previousReport.CurrentStep ? report.CurrentStep : null;
         var changedDrifts = report.Drifts.Except(previousReport.Drifts);
         if (changedDrifts.Any(drift => drift.IsOpen || drift.ResolvedAt is not null))

@@ -26,9 +26,9 @@ public static class ReportTimes
             .ToImmutableArray();
         var phaseSince = report.Phase == previousReport?.Phase ? previousReport.Since : null;
         var isConverged = report.Phase == ClusterPhase.Converged;
-        var updatedReport = CarryOverBlocker(report, previousReport, stabilizer, nowInWholeSeconds);
-        updatedReport = CarryOverStep(updatedReport, previousReport, stabilizer, nowInWholeSeconds);
-        return updatedReport with
+        var reportWithBlocker = CarryOverBlocker(report, previousReport, stabilizer, nowInWholeSeconds);
+        var reportWithStep = CarryOverStep(reportWithBlocker, previousReport, stabilizer, nowInWholeSeconds);
+        return reportWithStep with
         {
             Since = phaseSince ?? nowInWholeSeconds,
             Conditions =
@@ -118,19 +118,18 @@ public static class ReportTimes
             return member with { Since = now, FirstSeen = now };
         }
 
-        member = member with { FirstSeen = previousMember.FirstSeen };
-
         // A member that was already unhealthy counts as lost from the time it stops responding.
         var wasResponsive = previousMember.Healthy || previousMember.IsResponsive;
         var becameUnresponsive = wasResponsive && !member.Healthy && !member.IsResponsive;
         if (previousMember.Healthy != member.Healthy || becameUnresponsive)
         {
-            return member with { Since = now, IsLost = becameUnresponsive && !isDisrupted };
+            return member with { Since = now, FirstSeen = previousMember.FirstSeen, IsLost = becameUnresponsive && !isDisrupted };
         }
 
         return member with
         {
             Since = previousMember.Since,
+            FirstSeen = previousMember.FirstSeen,
             IsLost = previousMember.IsLost,
             Detail = stabilizer.Stabilize(previousMember.Detail, member.Detail),
         };

@@ -40,16 +40,19 @@ internal static class PlannedChecks
             ? "the new pod stays valid. It has passed a dry run, and the objects that it needs exist"
             : $"the new pod is valid, and the objects that it needs exist. The operator waits for both before a restart{caveat}";
 
-        if (replacements.FindLast(replacement => replacement.IsLastServing) is not { } lastServingReplacement)
+        if (replacements.FindLast(replacement => replacement.IsLastServing) is { } lastServingReplacement)
         {
-            yield break;
+            yield return DescribeTrial(replacements, lastServingReplacement, caveat);
         }
+    }
 
+    private static string DescribeTrial(List<PodReplacement> replacements, PodReplacement lastServingReplacement, string caveat)
+    {
         var test = replacements.Find(replacement => replacement.Test is not null)?.Test;
         var configurationClause = test is null ? "" : $", and {test.Tool} accepts the configuration";
         var checkDescription = lastServingReplacement.IsApproved
             ? "The approval in the manifest skips this check"
             : $"The operator checks this in a trial pod before it stops {lastServingReplacement.PodName}{caveat}";
-        yield return $"the new pod gets a node and its images{configurationClause}. {checkDescription}";
+        return $"the new pod gets a node and its images{configurationClause}. {checkDescription}";
     }
 }

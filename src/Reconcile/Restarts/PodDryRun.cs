@@ -50,6 +50,11 @@ internal sealed class PodDryRun(IKubernetes client, ProposedObjects proposed)
             return new(PodVerdict.Skipped, "the new pod was not checked: the chart has not created its ServiceAccount yet");
         }
 
+        return ClassifyRejectionOrFailure(error);
+    }
+
+    private static PodProblem ClassifyRejectionOrFailure(KubernetesCallException error)
+    {
         // A policy may reject every pod that this account creates, and still admit the pods of a controller. OpenShift also chooses a
         // pod's security context constraints by account.
         var isDeniedByPolicy =

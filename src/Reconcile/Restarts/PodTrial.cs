@@ -41,20 +41,29 @@ internal sealed class PodTrial(IKubernetes client, KubernetesView view, OwnedObj
             return await CreateTrialPodAsync(replacement, currentPod, nodeChoice, cancellationToken);
         }
 
-        if (_lastSeenTrialPod?.Uid != trialPod.Uid())
-        {
-            _lastSeenTrialPod = (trialPod.Uid(), time.GetTimestamp());
-        }
-
-        var isUnschedulable = TrialResult.FindSchedulingError(trialPod) is not null;
-        var isPinnedToCurrentNode = trialPod.GetAnnotation(MovedAnnotation) is null;
-        if (isUnschedulable && isPinnedToCurrentNode && await FindNodesForVolumesAsync(currentPod, cancellationToken) is { } otherNodes)
+        RecordFirstSeenTime(trialPod);
+        if (IsUnschedulableOnCurrentNode(trialPod) && await FindNodesForVolumesAsync(currentPod, cancellationToken) is { } otherNodes)
         {
             await DeleteTrialPodAsync(trialPod, cancellationToken);
             return await CreateTrialPodAsync(replacement, currentPod, otherNodes, cancellationToken);
         }
 
-        return await ReadResultAsync(trialPod, replacement, cancellationToken);
+        return await FindTrialProblemAsync(trialPod, replacement, cancellationToken);
+    }
+
+    private void RecordFirstSeenTime(V1Pod trialPod)
+    {
+        if (_lastSeenTrialPod?.Uid != trialPod.Uid())
+        {
+            _lastSeenTrialPod = (trialPod.Uid(), time.GetTimestamp());
+        }
+    }
+
+    private static bool IsUnschedulableOnCurrentNode(V1Pod trialPod)
+    {
+        var isUnschedulable = TrialResult.FindSchedulingError(trialPod) is not null;
+        var isPinnedToCurrentNode = trialPod.GetAnnotation(MovedAnnotation) is null;
+        return isUnschedulable && isPinnedToCurrentNode;
     }
 
     private bool IsOutdated(V1Pod trialPod, PodReplacement replacement, V1Pod? currentPod) =>
@@ -97,21 +106,25 @@ internal sealed class PodTrial(IKubernetes client, KubernetesView view, OwnedObj
     private bool HasExpired(V1Pod pod) =>
         _lastSeenTrialPod is { } lastPod && lastPod.Uid == pod.Uid() && time.GetElapsedTime(lastPod.FirstSeenAt) > Lifetime;
 
-    private async Task<PodProblem?> ReadResultAsync(V1Pod trialPod, PodReplacement replacement, CancellationToken cancellationToken)
+    private async Task<PodProblem?> FindTrialProblemAsync(V1Pod trialPod, PodReplacement replacement, CancellationToken cancellationToken)
     {
-        var problem = TrialResult.FindProblem(trialPod, replacement);
-        if (problem is null)
+        if (TrialResult.FindProblem(trialPod, replacement) is not { } problem)
         {
-            var skippedCheck = trialPod.GetAnnotation(MovedAnnotation);
-            return string.IsNullOrEmpty(skippedCheck) ? null : new(PodVerdict.Skipped, skippedCheck);
+            return FindSkippedCheck(trialPod);
         }
 
-        if (problem.Verdict != PodVerdict.Pending)
-        {
-            return problem;
-        }
+        return problem.Verdict == PodVerdict.Pending ? await AppendMountErrorAsync(problem, trialPod, cancellationToken) : problem;
+    }
 
-        // The kubelet reports a volume that it cannot mount only in an Event.
+    private static PodProblem? FindSkippedCheck(V1Pod trialPod)
+    {
+        var skippedCheck = trialPod.GetAnnotation(MovedAnnotation);
+        return string.IsNullOrEmpty(skippedCheck) ? null : new(PodVerdict.Skipped, skippedCheck);
+    }
+
+    /// <summary>The kubelet reports a volume that it cannot mount only in an Event.</summary>
+    private async Task<PodProblem> AppendMountErrorAsync(PodProblem problem, V1Pod trialPod, CancellationToken cancellationToken)
+    {
         var mountError = await _mountErrors.ReadLastErrorAsync(trialPod.Namespace(), trialPod.Uid(), cancellationToken);
         return mountError is null ? problem : problem with { Reason = $"{problem.Reason}: {mountError}" };
     }

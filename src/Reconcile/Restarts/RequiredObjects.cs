@@ -48,7 +48,7 @@ internal sealed class RequiredObjects(IKubernetes client, ProposedObjects propos
         var subject = $"{kind} {name}";
         try
         {
-            var existingKeys = await ReadDataKeysAsync(namespaceName, kind, name);
+            var existingKeys = await RequireObjectAndListKeysAsync(namespaceName, kind, name);
             var requiredKeys = references.Select(reference => reference.Key).OfType<string>();
             var missingKey = requiredKeys.Except(existingKeys).FirstOrDefault();
             return missingKey is null ? null : CreateMissingProblem($"key {missingKey} of {subject}", verdictIfMissing);
@@ -70,7 +70,7 @@ internal sealed class RequiredObjects(IKubernetes client, ProposedObjects propos
     private static PodProblem CreateMissingProblem(string subject, PodVerdict verdict) =>
         new(verdict, $"the new pod needs the missing {subject}", $"Create {subject}, or correct the name in the manifest");
 
-    private async Task<IEnumerable<string>> ReadDataKeysAsync(string namespaceName, string kind, string name)
+    private async Task<IEnumerable<string>> RequireObjectAndListKeysAsync(string namespaceName, string kind, string name)
     {
         var hasData = kind is PodReference.Secret or PodReference.ConfigMap;
         var referencedObject = new ReferencedObject(IsSecret: kind == PodReference.Secret, namespaceName, name);

@@ -29,17 +29,10 @@ internal static class TrialPod
         var pod = NewPod.Render(replacement.Next.Set);
         var spec = pod.Spec;
         var server = PodContainers.FindMain(pod) ?? spec.Containers[0];
-        var sidecars = spec.Containers.Concat(spec.InitContainers ?? []).Where(container => container != server);
-        var testCommands = replacement.Test?.Commands ?? [];
 
         pod.Metadata = RenderMetadata(replacement, pod, currentPod);
         spec.Volumes = [.. spec.Volumes.Where(volume => ShouldMountInTrial(volume, replacement))];
-        spec.Containers =
-        [
-            RenderServerThatExitsAtStartup(server, replacement, spec),
-            .. sidecars.Select(sidecar => RenderContainer(sidecar.Name, sidecar, [AbsentCommand], spec)),
-            .. testCommands.Select((command, index) => RenderContainer($"{TestPrefix}{index}", server, command, spec)),
-        ];
+        spec.Containers = RenderContainers(server, replacement, spec);
         spec.InitContainers = null;
         spec.RestartPolicy = "Never";
         spec.TerminationGracePeriodSeconds = 1;
@@ -52,6 +45,18 @@ internal static class TrialPod
         // With a higher priority, the trial could preempt the pod that it protects.
         spec.PriorityClassName = currentPod?.Spec.PriorityClassName;
         return pod;
+    }
+
+    private static List<V1Container> RenderContainers(V1Container server, PodReplacement replacement, V1PodSpec podSpec)
+    {
+        var sidecars = podSpec.Containers.Concat(podSpec.InitContainers ?? []).Where(container => container != server);
+        var testCommands = replacement.Test?.Commands ?? [];
+        return
+        [
+            RenderServerThatExitsAtStartup(server, replacement, podSpec),
+            .. sidecars.Select(sidecar => RenderContainer(sidecar.Name, sidecar, [AbsentCommand], podSpec)),
+            .. testCommands.Select((command, index) => RenderContainer($"{TestPrefix}{index}", server, command, podSpec)),
+        ];
     }
 
     /// <summary>
@@ -126,18 +131,20 @@ internal static class TrialPod
         }
 
         var container = RenderContainer(server.Name, server, server.Command, podSpec);
-        var arguments = server.Args ?? [];
-        if (replacement.FirstFileFlag is { } fileFlag)
-        {
-            var otherArguments = arguments.Where(argument => argument.Split('=')[0] != fileFlag);
-            var missingFileArgument = $"{fileFlag}={AbsentCommand}";
-            container.Args = [.. otherArguments, missingFileArgument];
-        }
-        else
-        {
-            container.Args = [.. arguments, "--version"];
-        }
+        container.Args = AppendArgumentThatEndsStartup(server.Args ?? [], replacement.FirstFileFlag);
         return container;
+    }
+
+    private static List<string> AppendArgumentThatEndsStartup(IList<string> arguments, string? fileFlag)
+    {
+        if (fileFlag is null)
+        {
+            return [.. arguments, "--version"];
+        }
+
+        var otherArguments = arguments.Where(argument => argument.Split('=')[0] != fileFlag);
+        var missingFileArgument = $"{fileFlag}={AbsentCommand}";
+        return [.. otherArguments, missingFileArgument];
     }
 
     private static V1Container RenderContainer(string name, V1Container original, IList<string>? command, V1PodSpec podSpec) =>

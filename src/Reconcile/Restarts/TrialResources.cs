@@ -24,6 +24,13 @@ internal sealed record TrialResources(string CpuRequest, string MemoryRequest, s
     /// <param name="releasedPodSpec">The current pod, or null to request the resources of the whole replacement.</param>
     public void ApplyTo(V1PodSpec trialPodSpec, V1PodSpec newPodSpec, V1PodSpec? releasedPodSpec)
     {
+        SetMinimumResources(trialPodSpec);
+        var serverResources = trialPodSpec.Containers[0].Resources;
+        RaiseToCoverIncrease(serverResources, newPodSpec, releasedPodSpec);
+    }
+
+    private void SetMinimumResources(V1PodSpec trialPodSpec)
+    {
         foreach (var container in trialPodSpec.Containers)
         {
             var isTest = container.Name.StartsWith(TrialPod.TestPrefix, StringComparison.Ordinal);
@@ -34,8 +41,10 @@ internal sealed record TrialResources(string CpuRequest, string MemoryRequest, s
                 Limits = CreateAmounts(CpuLimit, memoryLimit),
             };
         }
+    }
 
-        var serverResources = trialPodSpec.Containers[0].Resources;
+    private static void RaiseToCoverIncrease(V1ResourceRequirements serverResources, V1PodSpec newPodSpec, V1PodSpec? releasedPodSpec)
+    {
         foreach (var (resourceName, _) in ListAllContainers(newPodSpec).SelectMany(ListRequests))
         {
             var requestIncrease = ComputeIncrease(

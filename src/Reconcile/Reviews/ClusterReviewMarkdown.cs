@@ -27,31 +27,40 @@ internal static class ClusterReviewMarkdown
         var othersSuffix = group.Others.Length == 0 ? "" : $" and {Plural.Format(group.Others.Length, "other")}";
         var title = $"{review.Cluster}{othersSuffix}: {Summarize(review)}";
         var text = new StringBuilder($"\n<details><summary>{EscapeHtml(title)}</summary>\n");
+        WriteOtherClusterNames(text, group);
+        WriteChangedFields(text, review);
+        if (review.Plan is { } plan)
+        {
+            WritePlanSections(text, review, plan);
+        }
+
+        return text.Append($"\n**Next steps**\n\n{AdviceMessages.DescribeNextSteps(review, overallVerdict)}\n\n</details>\n").ToString();
+    }
+
+    private static void WriteOtherClusterNames(StringBuilder text, IdenticalChangeGroup group)
+    {
         if (group.Others.Length > 0)
         {
             var names = string.Join(", ", group.Others.Take(MaxListedClusters).Select(otherReview => otherReview.Cluster.ToString()));
             var omittedNote = group.Others.Length > MaxListedClusters ? $" and {group.Others.Length - MaxListedClusters} more" : "";
             text.Append($"\nThe same plan applies to {Escape(names)}{omittedNote}.\n");
         }
+    }
 
-        WriteChangedFields(text, review);
-        if (review.Plan is { } plan)
+    private static void WritePlanSections(StringBuilder text, ClusterReview review, PlanForecast plan)
+    {
+        WriteWarnings(text, plan);
+        WriteResultingChanges(text, plan);
+        WriteSteps(text, plan);
+        if (plan.Faults is { } faults)
         {
-            WriteWarnings(text, plan);
-            WriteResultingChanges(text, plan);
-            WriteSteps(text, plan);
-            if (plan.Faults is { } faults)
-            {
-                text.Append($"\n**Fault analysis:** {Escape(faults.Verdict)}.\n");
-            }
-
-            WriteBlockersAndAssumptions(text, plan);
-            WriteApprovedPlan(text, review);
-            WritePermanentSteps(text, plan);
-            WriteDrift(text, review.Drift);
+            text.Append($"\n**Fault analysis:** {Escape(faults.Verdict)}.\n");
         }
 
-        return text.Append($"\n**Next steps**\n\n{AdviceMessages.DescribeNextSteps(review, overallVerdict)}\n\n</details>\n").ToString();
+        WriteBlockersAndAssumptions(text, plan);
+        WriteApprovedPlan(text, review);
+        WritePermanentSteps(text, plan);
+        WriteDrift(text, review.Drift);
     }
 
     private static string RenderNames(IdenticalChangeGroup group, ReviewLinks links)

@@ -51,11 +51,8 @@ public static class PlanReview
     /// </summary>
     public static string? DescribeRegressions(ReviewedPlan reviewedPlan, PlanForecast plan)
     {
-        var currentPlan = Summarize(plan, reviewedPlan.ReviewedIn);
-        if (plan.FollowsNodes)
-        {
-            currentPlan = CapPerNodeCountsAtReviewedPlan(currentPlan, reviewedPlan);
-        }
+        var uncappedPlan = Summarize(plan, reviewedPlan.ReviewedIn);
+        var currentPlan = plan.FollowsNodes ? CapPerNodeCountsAtReviewedPlan(uncappedPlan, reviewedPlan) : uncappedPlan;
 
         string[] regressions =
         [

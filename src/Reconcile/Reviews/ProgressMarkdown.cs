@@ -33,6 +33,19 @@ public static class ProgressMarkdown
     {
         var prefix = progress.Done ? DonePrefix : "**";
         var text = new StringBuilder($"{prefix}{Summarize(progress)}**{MergedAs}{PlanText.ShortenCommit(progress.MergeCommit)})\n");
+        WriteClustersAndBlockers(text, progress, maxLength);
+        text.AppendWhileFits(maxLength, progress.Errors.Select(error => $"\n- {Escape(error.ToString(), MaxMessageLength)}\n"));
+        var spaceForPlan = maxLength - text.Length - DetailsStart.Length - DetailsEnd.Length;
+        if (reviewedPlan is not null && reviewedPlan.Length < spaceForPlan)
+        {
+            text.Append(DetailsStart).Append(reviewedPlan).Append(DetailsEnd).Append('\n');
+        }
+
+        return text.ToString();
+    }
+
+    private static void WriteClustersAndBlockers(StringBuilder text, MergeProgress progress, int maxLength)
+    {
         if (progress.Clusters.Length > 0)
         {
             text.Append("\n| cluster | progress | status | current step |\n|---|---|---|---|\n");
@@ -53,14 +66,6 @@ public static class ProgressMarkdown
 
         var blockedClusters = clusters[..rowCount].Where(cluster => cluster.Blocker is not null);
         text.AppendWhileFits(maxLength, blockedClusters.Select(RenderBlocker));
-        text.AppendWhileFits(maxLength, progress.Errors.Select(error => $"\n- {Escape(error.ToString(), MaxMessageLength)}\n"));
-        var spaceForPlan = maxLength - text.Length - DetailsStart.Length - DetailsEnd.Length;
-        if (reviewedPlan is not null && reviewedPlan.Length < spaceForPlan)
-        {
-            text.Append(DetailsStart).Append(reviewedPlan).Append(DetailsEnd).Append('\n');
-        }
-
-        return text.ToString();
     }
 
     /// <summary>

@@ -28,6 +28,26 @@ public static class ReviewMarkdown
         links ??= ReviewLinks.None;
         var text = new StringBuilder();
         text.Append($"**{Escape(ReviewMessages.DescribeVerdict(review))}** (at {PlanText.ShortenCommit(review.Head)})\n");
+        WriteLimitations(text, review);
+        if (review.Blocker is { } blocker)
+        {
+            WriteBlocker(text, blocker);
+        }
+
+        // Limit the validation findings to half of the comment, so that the other half is available for the clusters.
+        WriteFindings(text, review, links, maxLength / 2);
+        WriteRolloutWaves(text, review, maxLength / 2);
+
+        // The advisory preview gets at most a third of the remaining space.
+        var maxPreviewLength = (maxLength - text.Length) / 3;
+        text.Append(PreviewMarkdown.Render(review.Alerts, maxPreviewLength, links.GetFileUrl));
+        WriteClusters(text, review, maxLength, links);
+        WriteObservationTime(text, review, links);
+        return text.ToString();
+    }
+
+    private static void WriteLimitations(StringBuilder text, Review review)
+    {
         if (review.MissingLiveStateReason is { } reason && review.Blocker is null)
         {
             text.Append($"\nLive state is not shown: {Escape(reason)}.\n");
@@ -37,32 +57,25 @@ public static class ReviewMarkdown
         {
             text.Append($"\nNot checked: {Escape(skippedCheck, MaxMessageLength)}.\n");
         }
+    }
 
-        if (review.Blocker is { } blocker)
-        {
-            WriteBlocker(text, blocker);
-        }
-
-        // Limit the validation findings to half of the comment, so that the other half is available for the clusters.
-        WriteFindings(text, review, links, maxLength / 2);
+    private static void WriteRolloutWaves(StringBuilder text, Review review, int maxLength)
+    {
         if (!review.Waves.IsEmpty)
         {
             text.Append("\n**Rollout waves**\n\n");
-            text.AppendWhileFits(maxLength / 2, review.Waves.Select(wave => $"- {Escape(wave, MaxWaveLength)}\n"));
+            text.AppendWhileFits(maxLength, review.Waves.Select(wave => $"- {Escape(wave, MaxWaveLength)}\n"));
         }
+    }
 
-        // The advisory preview gets at most a third of the remaining space.
-        var maxPreviewLength = (maxLength - text.Length) / 3;
-        text.Append(PreviewMarkdown.Render(review.Alerts, maxPreviewLength, links.GetFileUrl));
-        WriteClusters(text, review, maxLength, links);
+    private static void WriteObservationTime(StringBuilder text, Review review, ReviewLinks links)
+    {
         if (review.AsOf is { } observedAt && review.Clusters.Any(cluster => cluster.Plan is not null))
         {
             var observedAtText = observedAt.UtcDateTime.ToString("yyyy-MM-dd HH:mm", CultureInfo.InvariantCulture);
             var statusLink = links.Page is { } webUiUrl ? $" [Current status of all clusters]({webUiUrl})" : "";
             text.Append($"\n{ObservationTimePrefix}{observedAtText} UTC. This comment is updated when the plan changes.{statusLink}\n");
         }
-
-        return text.ToString();
     }
 
     private static void WriteClusters(StringBuilder text, Review review, int maxLength, ReviewLinks links)

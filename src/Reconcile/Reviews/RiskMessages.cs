@@ -72,10 +72,7 @@ internal static class RiskMessages
         var finalTolerance = onlyRestartsMembers ? initialTolerance : toleranceFigures[^1].After;
         if (lowestTolerance < Math.Min(initialTolerance, finalTolerance))
         {
-            var riskySteps = plan.MajorSteps.Where(step => ReducesToleranceBelow(step, initialTolerance)).ToList();
-            var period = ApproximateDuration.DescribeTotal(riskySteps) is { } duration
-                ? $"for {duration}"
-                : $"during {riskySteps.Count} of {Plural.Format(toleranceFigures.Length, "step")}";
+            var period = DescribePeriodBelowTolerance(plan, initialTolerance, stepCount: toleranceFigures.Length);
             yield return $"tolerates {DescribeReduction(initialTolerance, lowestTolerance)} {period}";
         }
 
@@ -83,6 +80,14 @@ internal static class RiskMessages
         {
             yield return $"tolerates {DescribeReduction(initialTolerance, finalTolerance)} afterwards";
         }
+    }
+
+    private static string DescribePeriodBelowTolerance(PlanForecast plan, int tolerance, int stepCount)
+    {
+        var riskySteps = plan.MajorSteps.Where(step => ReducesToleranceBelow(step, tolerance)).ToList();
+        return ApproximateDuration.DescribeTotal(riskySteps) is { } duration
+            ? $"for {duration}"
+            : $"during {riskySteps.Count} of {Plural.Format(stepCount, "step")}";
     }
 
     private static IEnumerable<PlanFigure> ListToleranceFigures(PlannedStep step) =>

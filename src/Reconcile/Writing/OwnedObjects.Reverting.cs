@@ -55,16 +55,30 @@ public sealed partial class OwnedObjects
     )
         where T : class, IKubernetesObject<V1ObjectMeta>
     {
-        var key = ObjectKey.From(desired);
-        var live = await FindOwnedAsync(kind, key, owner.Label, cancellationToken);
+        var live = await FindOwnedAsync(kind, ObjectKey.From(desired), owner.Label, cancellationToken);
         var pathsToPatch = differences.Where(fact => fact is { Reverts: true, RevertsByPatch: true }).Select(fact => fact.Path).ToHashSet();
         if (live is not null && pathsToPatch.Count > 0)
         {
             var revertPatch = RevertPatch.Create(desired, live, pathsToPatch);
             await PatchAndRecordAdmissionAsync(kind, desired, revertPatch, pathsToPatch, owner, cancellationToken);
-            return;
         }
+        else
+        {
+            await RevertByApplyingAsync(kind, desired, live, differences, owner, cancellationToken);
+        }
+    }
 
+    private async Task RevertByApplyingAsync<T>(
+        WritableKind<T> kind,
+        T desired,
+        T? live,
+        DriftFact[] differences,
+        OwnerId owner,
+        CancellationToken cancellationToken
+    )
+        where T : class, IKubernetesObject<V1ObjectMeta>
+    {
+        var key = ObjectKey.From(desired);
         var isFromOlderRelease = differences.Any(fact => fact.IsOlderRendering);
         var objectToApply = live is not null && isFromOlderRelease ? LastApplied.BuildRevertedObject(desired, live) : desired;
         if (live is not null && ApplyPreparation.BuildPortAndServicePatch(objectToApply, live) is { } preparationPatch)

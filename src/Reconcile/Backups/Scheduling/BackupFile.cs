@@ -26,32 +26,31 @@ public sealed record BackupFile(string Volume, string Cluster, string ClusterUid
         // The retries of a failing upload share this name. Otherwise, they would displace all older backups within hours.
         var pendingPath = Path.Combine(Directory.CreateDirectory(Folder).FullName, $"not-uploaded{Extension}");
         File.Move(PartialPath, pendingPath, overwrite: true);
-        string? objectKey = null;
-        if (store is not null)
-        {
-            objectKey = await StoreCommands.UploadAndPruneAsync(
-                store,
-                pendingPath,
-                folder: $"{Cluster}/{ClusterUid}",
-                purpose: $"scheduled{Extension}",
-                Keep,
-                Retain,
-                cancellationToken
-            );
-        }
+        var objectKey = store is null ? null : await UploadAndPruneAsync(store, pendingPath, cancellationToken);
 
         var fileName = TakenAt.UtcDateTime.ToString(TimeFormat, CultureInfo.InvariantCulture) + Extension;
         File.Move(pendingPath, Path.Combine(Folder, fileName), overwrite: true);
 
         var olderFileNames = ListOtherBackupsNewestFirst(fileName);
-        var olderFilesToKeep = Keep - 1;
-        foreach (var expiredFileName in olderFileNames.Skip(olderFilesToKeep))
+        var olderCountToKeep = Keep - 1;
+        foreach (var expiredFileName in olderFileNames.Skip(olderCountToKeep))
         {
             File.Delete(Path.Combine(Folder, expiredFileName));
         }
 
-        return new($"{ClusterUid}/{fileName}", objectKey) { OlderFiles = [.. olderFileNames.Take(olderFilesToKeep)] };
+        return new($"{ClusterUid}/{fileName}", objectKey) { OlderFiles = [.. olderFileNames.Take(olderCountToKeep)] };
     }
+
+    private Task<string> UploadAndPruneAsync(ObjectStore store, string path, CancellationToken cancellationToken) =>
+        StoreCommands.UploadAndPruneAsync(
+            store,
+            path,
+            folder: $"{Cluster}/{ClusterUid}",
+            purpose: $"scheduled{Extension}",
+            Keep,
+            Retain,
+            cancellationToken
+        );
 
     private List<string> ListOtherBackupsNewestFirst(string excludedFileName) =>
         [

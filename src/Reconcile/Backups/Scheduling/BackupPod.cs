@@ -68,19 +68,28 @@ public sealed record BackupPod(string Uid, DateTimeOffset StartedAt, string? Set
 
     private static string? FindTimeoutMessage(V1Pod pod, V1ContainerStatus? storeStatus, TimeSpan age, BackupLimits limits)
     {
+        if (IsStartOverdue(pod, storeStatus, age, limits))
+        {
+            var reason = PodMessages.FindNotReadyReason(pod, storeStatus) ?? "check its events";
+            return $"the pod cannot start: {reason}".TrimEnd('.');
+        }
+
+        return age > limits.Total ? $"the pod has not finished within {Duration.Format(limits.Total)}" : null;
+    }
+
+    private static bool IsStartOverdue(V1Pod pod, V1ContainerStatus? storeStatus, TimeSpan age, BackupLimits limits)
+    {
         var containerStatuses = ListRequiredContainerStatuses(pod, storeStatus).ToList();
         var hasStartError = containerStatuses.Exists(status =>
             status.State?.Waiting?.Reason is not (null or "PodInitializing" or "ContainerCreating")
         );
-        var hasStarted = containerStatuses.Exists(status => status.State is { Running: not null } or { Terminated: not null });
-        var hasPersistentStartError = hasStartError && age > limits.Grace;
-        var hasWaitedTooLong = !hasStarted && age > BackupLimits.Provisioning;
-        if (hasPersistentStartError || hasWaitedTooLong)
+        if (hasStartError && age > limits.Grace)
         {
-            return $"the pod cannot start: {PodMessages.FindNotReadyReason(pod, storeStatus) ?? "check its events"}".TrimEnd('.');
+            return true;
         }
 
-        return age > limits.Total ? $"the pod has not finished within {Duration.Format(limits.Total)}" : null;
+        var hasStarted = containerStatuses.Exists(status => status.State is { Running: not null } or { Terminated: not null });
+        return !hasStarted && age > BackupLimits.Provisioning;
     }
 
     /// <summary>An injected init container counts, because the later containers wait for it. An injected sidecar does not.</summary>

@@ -106,7 +106,12 @@ public sealed class ScheduledBackups(BackupSettings? settings, BackupHistory? hi
             return new(ConditionType, false, "Lost", summary);
         }
 
-        if (backupSettings.GetNextStart(backupHistory.AttemptedAt, clusterUid) is not { } dueAt)
+        return CreateScheduleCondition(summary, backupSettings.GetNextStart(backupHistory.AttemptedAt, clusterUid));
+    }
+
+    private Condition CreateScheduleCondition(string summary, DateTimeOffset? nextStart)
+    {
+        if (nextStart is not { } dueAt)
         {
             return new(ConditionType, true, "Verified", $"{summary}. No backup is scheduled");
         }
@@ -165,24 +170,27 @@ public sealed class ScheduledBackups(BackupSettings? settings, BackupHistory? hi
             return history?.LastSuccess is null ? "There is no backup yet" : $"No backup is available, because PVC {claimName} is gone";
         }
 
-        var locations = new List<string>();
-        if (IsLastBackupOnClaim)
-        {
-            locations.Add($"file {backup.File} on PVC {claimName}");
-        }
-
-        if (backup.Object is { } objectKey)
-        {
-            locations.Add($"object {objectKey}");
-        }
-
-        var description = $"The latest backup was taken at {FormatTime(backup.TakenAt)} ({string.Join(", ", locations)})";
+        var locations = string.Join(", ", ListLocations(backup, claimName));
+        var description = $"The latest backup was taken at {FormatTime(backup.TakenAt)} ({locations})";
         if (IsLastBackupOnClaim && backup.OlderFiles is { Count: > 0 } olderFileNames)
         {
             return $"{description}. That folder also has {string.Join(", ", olderFileNames)}";
         }
 
         return description;
+    }
+
+    private IEnumerable<string> ListLocations(StoredBackup lastBackup, string claimName)
+    {
+        if (IsLastBackupOnClaim)
+        {
+            yield return $"file {lastBackup.File} on PVC {claimName}";
+        }
+
+        if (lastBackup.Object is { } objectKey)
+        {
+            yield return $"object {objectKey}";
+        }
     }
 
     private static string FormatTime(DateTimeOffset time) =>

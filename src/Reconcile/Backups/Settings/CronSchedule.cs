@@ -49,15 +49,10 @@ public sealed record CronSchedule
         }
 
         var zoneName = fields["timeZone"].Text;
-        if (zoneName is not null && !BackupFields.IsTimeZone(zoneName))
-        {
-            AddErrorIfNeverRuns(fields, new CronSchedule(cron), cron, rule);
-            return null;
-        }
-
-        var schedule = new CronSchedule(cron, zoneName);
+        var isZoneValid = zoneName is null || BackupFields.IsTimeZone(zoneName);
+        var schedule = new CronSchedule(cron, isZoneValid ? zoneName : null);
         AddErrorIfNeverRuns(fields, schedule, cron, rule);
-        return schedule;
+        return isZoneValid ? schedule : null;
     }
 
     private static void AddErrorIfNeverRuns(SpecSection fields, CronSchedule schedule, string cron, Rule rule)

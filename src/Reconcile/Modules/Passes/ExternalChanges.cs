@@ -4,6 +4,7 @@ using GitOpsOperator.Reconcile.Drifts;
 using GitOpsOperator.Reconcile.Reporting;
 using GitOpsOperator.Reconcile.Steps;
 using GitOpsOperator.Reconcile.Writing;
+using k8s;
 using k8s.Models;
 using Microsoft.Extensions.Logging;
 
@@ -77,28 +78,25 @@ internal sealed class ExternalChanges<TDesired, TLive, TStep>(
         {
             var liveObject = expectedObjects.FindLiveObject(domain.View, expectedObject);
             var shouldReclaim = liveObject is not null && RestoredObject.NeedsOwner(liveObject) && AreChangesAllowed();
-            if (!shouldReclaim)
+            if (shouldReclaim && expectedObjects.RenderRevertTarget(domain.View, expectedObject.Target) is { } renderedObject)
             {
-                continue;
+                await ReclaimOrLogFailureAsync(renderedObject, cancellationToken);
             }
+        }
+    }
 
-            var renderedObject = expectedObjects.RenderRevertTarget(domain.View, expectedObject.Target);
-            if (renderedObject is null)
-            {
-                continue;
-            }
-
-            var services = domain.Services;
-            try
-            {
-                var ownedObjects = new OwnedObjects(services.Kubernetes, domain.View, services.Leadership, services.Time);
-                await ownedObjects.ReclaimFieldOwnershipAsync(renderedObject, cancellationToken);
-            }
-            catch (Exception exception) when (exception is KubernetesCallException or ForeignObjectException)
-            {
-                var logger = services.Loggers.CreateLogger(domain.GetType());
-                logger.LogWarning("{Cluster}: cannot take over a restored object: {Reason}. Retrying later", cluster, exception.Message);
-            }
+    private async Task ReclaimOrLogFailureAsync(IKubernetesObject<V1ObjectMeta> renderedObject, CancellationToken cancellationToken)
+    {
+        var services = domain.Services;
+        try
+        {
+            var ownedObjects = new OwnedObjects(services.Kubernetes, domain.View, services.Leadership, services.Time);
+            await ownedObjects.ReclaimFieldOwnershipAsync(renderedObject, cancellationToken);
+        }
+        catch (Exception exception) when (exception is KubernetesCallException or ForeignObjectException)
+        {
+            var logger = services.Loggers.CreateLogger(domain.GetType());
+            logger.LogWarning("{Cluster}: cannot take over a restored object: {Reason}. Retrying later", cluster, exception.Message);
         }
     }
 

@@ -48,33 +48,34 @@ internal sealed class PassRunner<TDesired, TLive, TStep>
 
     public async Task<Pass<TDesired, TLive, TStep>> RunAsync(PassTarget<TDesired> target, CancellationToken cancellationToken)
     {
-        var decidedPass = await ObserveAndDecideAsync(target, cancellationToken);
-        Pass<TDesired, TLive, TStep> executedPass;
-        using (var permit = await AcquireStepPermitAsync(decidedPass, cancellationToken))
-        {
-            if (permit is { HasWaited: true })
-            {
-                // The cluster or its manifest may have changed while the pass waited for the concurrency limiter.
-                var latestTarget = _targets.Target ?? target;
-                decidedPass = await ObserveAndDecideAsync(latestTarget, cancellationToken);
-            }
+        var initialPass = await ObserveAndDecideAsync(target, cancellationToken);
+        using var permit = await AcquireStepPermitAsync(initialPass, cancellationToken);
 
-            var clearedPass = await _clearance.EnforceRestrictionsAsync(decidedPass, cancellationToken);
-            await _externalChanges.TrackPodsAndReclaimObjectsAsync(clearedPass, cancellationToken);
-            try
-            {
-                executedPass = await _stepRunner.ExecuteAsync(clearedPass, cancellationToken);
-            }
-            catch (Exception) when (!cancellationToken.IsCancellationRequested)
-            {
-                _reporter.ReportHealthChange(clearedPass);
-                throw;
-            }
-
-            _clearance.RenewOrReleaseDisruptionSlot(executedPass);
-        }
-
+        // The cluster or its manifest may have changed while the pass waited for the concurrency limiter.
+        var currentPass = permit is { HasWaited: true }
+            ? await ObserveAndDecideAsync(_targets.Target ?? target, cancellationToken)
+            : initialPass;
+        var clearedPass = await _clearance.EnforceRestrictionsAsync(currentPass, cancellationToken);
+        await _externalChanges.TrackPodsAndReclaimObjectsAsync(clearedPass, cancellationToken);
+        var executedPass = await ExecuteAndReportHealthOnFailureAsync(clearedPass, cancellationToken);
+        _clearance.RenewOrReleaseDisruptionSlot(executedPass);
         return executedPass;
+    }
+
+    private async Task<Pass<TDesired, TLive, TStep>> ExecuteAndReportHealthOnFailureAsync(
+        Pass<TDesired, TLive, TStep> pass,
+        CancellationToken cancellationToken
+    )
+    {
+        try
+        {
+            return await _stepRunner.ExecuteAsync(pass, cancellationToken);
+        }
+        catch (Exception) when (!cancellationToken.IsCancellationRequested)
+        {
+            _reporter.ReportHealthChange(pass);
+            throw;
+        }
     }
 
     private async Task<Pass<TDesired, TLive, TStep>> ObserveAndDecideAsync(PassTarget<TDesired> target, CancellationToken cancellationToken)

@@ -122,14 +122,17 @@ internal sealed class StepClearance<TDesired, TLive, TStep>(
         }
 
         var replacement = domain.FindReplacement(pass.Target.Desired, pass.Live, step);
-        var waitDecision = restartGate.AppliesTo(replacement)
-            ? await restartGate.DecideWaitAfterChecksAsync<TStep>(replacement, cancellationToken)
-            : null;
-        if (waitDecision is null)
+        if (!restartGate.AppliesTo(replacement))
         {
             return pass;
         }
 
+        var waitDecision = await restartGate.DecideWaitAfterChecksAsync<TStep>(replacement, cancellationToken);
+        return waitDecision is null ? pass : PostponeRestart(pass, waitDecision);
+    }
+
+    private Pass<TDesired, TLive, TStep> PostponeRestart(Pass<TDesired, TLive, TStep> pass, Decision<TStep> waitDecision)
+    {
         if (waitDecision.Blocker is null)
         {
             return pass with { Decision = waitDecision };
@@ -206,14 +209,12 @@ internal sealed class StepClearance<TDesired, TLive, TStep>(
         }
 
         var reasons = $"{denial.Reason}. In addition, {alternativeBlocker.Reason}";
-        var combinedBlocker = new Blocker(denial.Rule, reasons, $"{remediation}. {alternativeBlocker.Remediation}");
-        return new Decision<TStep>.Blocked(
-            combinedBlocker with
-            {
-                Fixes = alternativeBlocker.Fixes,
-                Approval = alternativeBlocker.Approval,
-            }
-        );
+        var combinedBlocker = new Blocker(denial.Rule, reasons, $"{remediation}. {alternativeBlocker.Remediation}")
+        {
+            Fixes = alternativeBlocker.Fixes,
+            Approval = alternativeBlocker.Approval,
+        };
+        return new Decision<TStep>.Blocked(combinedBlocker);
     }
 
     private static string GetMetricLabel(Decision<TStep> decision) =>

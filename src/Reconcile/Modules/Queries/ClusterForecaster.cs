@@ -54,20 +54,29 @@ internal sealed class ClusterForecaster<TDesired, TLive, TStep>(ClusterDomain<TD
 
     private PlanForecast AddAnalysis(TDesired desired, TLive live, PlanForecast simulatedPlan)
     {
-        var plan = domain.StepTimes.WithEstimates(simulatedPlan with { Trace = [] });
+        var planWithEstimates = domain.StepTimes.WithEstimates(simulatedPlan with { Trace = [] });
+        var planWithWarning = WarnOfSettingsAddedOutsideGit(live, planWithEstimates);
+        var detailedPlan = AddDetailsOrWarning(desired, live, planWithWarning);
+        return domain.DescribeUnresponsiveMembers(live) is { } note ? detailedPlan.WithWarning(note) : detailedPlan;
+    }
+
+    private PlanForecast WarnOfSettingsAddedOutsideGit(TLive live, PlanForecast plan)
+    {
         if (plan.Summary.Restart > 0 && domain.GetDrifts(live).FirstOrDefault(fact => fact.IsAddition) is { } addition)
         {
-            plan = plan.WithWarning(
+            return plan.WithWarning(
                 $"the plan cannot predict the effect of settings that were added outside Git, such as {addition.Location}"
             );
         }
 
-        var analyzedPlan = domain.Guard.RunWithFallback(
+        return plan;
+    }
+
+    private PlanForecast AddDetailsOrWarning(TDesired desired, TLive live, PlanForecast plan) =>
+        domain.Guard.RunWithFallback(
             desired,
             simulate: () => domain.AddDetails(desired, live, plan),
             fallback: cause =>
                 plan.WithWarning($"the plan lacks its diffs or the effects of faults, because the analysis failed with {cause}")
         );
-        return domain.DescribeUnresponsiveMembers(live) is { } note ? analyzedPlan.WithWarning(note) : analyzedPlan;
-    }
 }

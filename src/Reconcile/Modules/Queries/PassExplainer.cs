@@ -22,17 +22,7 @@ internal sealed class PassExplainer<TDesired, TLive, TStep>(ClusterDomain<TDesir
 
     public PlanForecast PlanRemainingSteps(PassTarget<TDesired> target, Pass<TDesired, TLive, TStep> lastPass, string? note)
     {
-        var plan = domain.Forecaster.ComputeDetailedPlan(target.Desired, lastPass.Live);
-        if (target.HoldReason is { } holdReason)
-        {
-            if (lastPass.WaitsForNewerManifest)
-            {
-                plan = plan.WithoutChanges();
-            }
-
-            plan = plan.WithPendingCommit(holdReason);
-        }
-
+        var plan = ComputePlanWithPendingCommit(target, lastPass);
         if (lastPass.Decision.Blocker is not { } blocker)
         {
             return plan.WithNote(note);
@@ -40,6 +30,18 @@ internal sealed class PassExplainer<TDesired, TLive, TStep>(ClusterDomain<TDesir
 
         var isBlockedOutsidePlanner = blocker.Kind == ReconcileBlockers.AcceptedNotAllowed || lastPass.IsStepRejected;
         return isBlockedOutsidePlanner ? plan.WithBlocker(blocker, PlanVerdict.Waits) : plan.WithNote(note);
+    }
+
+    private PlanForecast ComputePlanWithPendingCommit(PassTarget<TDesired> target, Pass<TDesired, TLive, TStep> lastPass)
+    {
+        var plan = domain.Forecaster.ComputeDetailedPlan(target.Desired, lastPass.Live);
+        if (target.HoldReason is not { } holdReason)
+        {
+            return plan;
+        }
+
+        var runnablePlan = lastPass.WaitsForNewerManifest ? plan.WithoutChanges() : plan;
+        return runnablePlan.WithPendingCommit(holdReason);
     }
 
     private static string DescribePostponedStep(Pass<TDesired, TLive, TStep> pass)

@@ -39,18 +39,7 @@ internal sealed class PlanGuard(ILogger logger)
     /// </summary>
     public string LogAndDescribeFailure(IDesired desired, Exception error)
     {
-        bool isNewFailure;
-        lock (_gate)
-        {
-            if (_loggedFailures.Count >= MaxLoggedFailures)
-            {
-                _loggedFailures.Clear();
-            }
-
-            isNewFailure = _loggedFailures.Add((desired.Cluster, desired.Commit, error.GetType()));
-        }
-
-        if (isNewFailure)
+        if (TryMarkAsLogged(desired, error))
         {
             // A command logs only warnings and errors, and it prints them to the user's terminal. Omit the stack trace there.
             var loggedException = logger.IsEnabled(LogLevel.Information) ? error : null;
@@ -58,6 +47,20 @@ internal sealed class PlanGuard(ILogger logger)
         }
 
         return $"an internal error ({error.GetType().Name})";
+    }
+
+    /// <summary>Returns false if the failure has already been logged.</summary>
+    private bool TryMarkAsLogged(IDesired desired, Exception error)
+    {
+        lock (_gate)
+        {
+            if (_loggedFailures.Count >= MaxLoggedFailures)
+            {
+                _loggedFailures.Clear();
+            }
+
+            return _loggedFailures.Add((desired.Cluster, desired.Commit, error.GetType()));
+        }
     }
 
     /// <param name="cause">The result of <see cref="LogAndDescribeFailure"/>.</param>
