@@ -26,7 +26,8 @@ internal static class ExternalCertificateValidator
                 return (Authority: null, Error: loadError);
             }
 
-            if (FindValidityOrUsageError(certificate, isServer, now) is { } leafError)
+            var leafError = FindValidityError(certificate, now) ?? FindUsageError(certificate, isServer);
+            if (leafError is not null)
             {
                 return (Authority: null, Error: $"the certificate in {secretDescription} {leafError}");
             }
@@ -97,18 +98,18 @@ internal static class ExternalCertificateValidator
         }
     }
 
-    private static string? FindValidityOrUsageError(X509Certificate2 certificate, bool isServer, DateTimeOffset now)
+    private static string? FindValidityError(X509Certificate2 certificate, DateTimeOffset now)
     {
         if (certificate.NotAfter <= now)
         {
             return "has expired";
         }
 
-        if (certificate.NotBefore > now)
-        {
-            return "is not valid yet";
-        }
+        return certificate.NotBefore > now ? "is not valid yet" : null;
+    }
 
+    private static string? FindUsageError(X509Certificate2 certificate, bool isServer)
+    {
         // A certificate without the extended key usage extension is valid for all purposes.
         var usages = certificate.Extensions.OfType<X509EnhancedKeyUsageExtension>().SingleOrDefault()?.EnhancedKeyUsages.OfType<Oid>();
         if (usages is null)

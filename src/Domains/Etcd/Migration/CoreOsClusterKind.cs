@@ -90,24 +90,26 @@ internal sealed class CoreOsClusterKind : OtherClusterKind
         }
         else if (hasAntiAffinity)
         {
-            var location = pod.GetLocation("antiAffinity");
-            var memberLabels = TranslatedSpec.CreateMapping(
-                location,
-                (ObjectLabels.Cluster, TranslatedSpec.CreateText(location, clusterName))
-            );
-            var term = TranslatedSpec.CreateMapping(
-                location,
-                ("labelSelector", TranslatedSpec.CreateMapping(location, ("matchLabels", memberLabels))),
-                ("topologyKey", TranslatedSpec.CreateText(location, "kubernetes.io/hostname"))
-            );
-            translated.SetField(
-                TranslatedSpec.CreateList(location, term),
-                pod.GetPath("antiAffinity"),
-                "affinity",
-                "podAntiAffinity",
-                "requiredDuringSchedulingIgnoredDuringExecution"
-            );
+            RequireOneMemberPerNode(pod, translated, clusterName);
         }
+    }
+
+    private static void RequireOneMemberPerNode(SpecSection pod, TranslatedSpec translated, string clusterName)
+    {
+        var location = pod.GetLocation("antiAffinity");
+        var memberLabels = TranslatedSpec.CreateMapping(location, (ObjectLabels.Cluster, TranslatedSpec.CreateText(location, clusterName)));
+        var term = TranslatedSpec.CreateMapping(
+            location,
+            ("labelSelector", TranslatedSpec.CreateMapping(location, ("matchLabels", memberLabels))),
+            ("topologyKey", TranslatedSpec.CreateText(location, "kubernetes.io/hostname"))
+        );
+        translated.SetField(
+            TranslatedSpec.CreateList(location, term),
+            pod.GetPath("antiAffinity"),
+            "affinity",
+            "podAntiAffinity",
+            "requiredDuringSchedulingIgnoredDuringExecution"
+        );
     }
 
     private static void TranslateClaim(SpecSection pod, TranslatedSpec translated)

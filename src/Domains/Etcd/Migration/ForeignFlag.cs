@@ -18,21 +18,7 @@ internal sealed record ForeignFlag(string Name, string Value, SourceLocation Loc
     /// </summary>
     public static void AddToSpec(TranslatedSpec spec, IEnumerable<ForeignFlag> flags)
     {
-        var allFlags = flags.ToList();
-        if (allFlags.Find(flag => flag.Name is Mode or Retention) is { } compactionFlag)
-        {
-            // Start with etcd's auto-compaction defaults (server/embed/config.go). The mode is periodic, and the retention is 0, which
-            // disables compaction.
-            var defaultMode = compactionFlag with
-            {
-                Name = Mode,
-                Value = "periodic",
-            };
-            var defaultRetention = compactionFlag with { Name = Retention, Value = "0" };
-            allFlags.InsertRange(0, [defaultMode, defaultRetention]);
-        }
-
-        foreach (var flag in allFlags)
+        foreach (var flag in PrependCompactionDefaultsIfNeeded([.. flags]))
         {
             if (FindDedicatedOptionPath(flag.Name) is { } optionPath)
             {
@@ -43,6 +29,22 @@ internal sealed record ForeignFlag(string Name, string Value, SourceLocation Loc
                 spec.SetField(TranslatedSpec.CreateText(flag.Location, flag.Value), flag.Origin, "options", "extraFlags", flag.Name);
             }
         }
+    }
+
+    /// <summary>
+    /// If any flag configures auto-compaction, starts the list with etcd's defaults (server/embed/config.go). The mode is periodic, and the
+    /// retention is 0, which disables compaction.
+    /// </summary>
+    private static List<ForeignFlag> PrependCompactionDefaultsIfNeeded(List<ForeignFlag> flags)
+    {
+        if (flags.Find(flag => flag.Name is Mode or Retention) is not { } compactionFlag)
+        {
+            return flags;
+        }
+
+        var defaultMode = compactionFlag with { Name = Mode, Value = "periodic" };
+        var defaultRetention = compactionFlag with { Name = Retention, Value = "0" };
+        return [defaultMode, defaultRetention, .. flags];
     }
 
     /// <summary>Returns the path of the field in <c>spec.options</c> that replaces the flag, or null if the flag has none.</summary>

@@ -117,11 +117,16 @@ internal static class EtcdAdvice
 
     private static void WarnOfReleaseProblems(Fields spec, EtcdSpec etcdSpec)
     {
-        if (EtcdReleases.Find(etcdSpec.Version) is not { } release)
+        if (EtcdReleases.Find(etcdSpec.Version) is { } release)
         {
-            return;
+            WarnIfSnapshotToolMissing(spec, etcdSpec, release);
+            WarnIfEndOfLife(spec, release);
+            WarnOfKnownBugs(spec, etcdSpec, release);
         }
+    }
 
+    private static void WarnIfSnapshotToolMissing(Fields spec, EtcdSpec etcdSpec, EtcdRelease release)
+    {
         if (EtcdImage.FindSnapshotTool(etcdSpec.Image, etcdSpec.Version) is null)
         {
             spec.Warn(
@@ -131,7 +136,10 @@ internal static class EtcdAdvice
                 EtcdValidationRules.EtcdRelease
             );
         }
+    }
 
+    private static void WarnIfEndOfLife(Fields spec, EtcdRelease release)
+    {
         if (release.EndOfSupport is { } endOfSupport)
         {
             spec.Warn(
@@ -141,7 +149,10 @@ internal static class EtcdAdvice
                 EtcdValidationRules.EtcdRelease
             );
         }
+    }
 
+    private static void WarnOfKnownBugs(Fields spec, EtcdSpec etcdSpec, EtcdRelease release)
+    {
         var advisories = EtcdReleases
             .ListAdvisories(etcdSpec.Version, hasTls: etcdSpec.Tls is not null)
             .Select(advisory => $"{advisory.Impact} ({advisory.Source})")

@@ -63,6 +63,23 @@ internal static partial class EtcdRestoreReader
 
     private static EtcdRestore? ReadSnapshotSource(SpecSection restore)
     {
+        var file = ReadFileName(restore);
+        var claim = restore["claim"].Text;
+        var store = ObjectStore.Read(restore);
+        if (store is not null && claim is not null)
+        {
+            restore.AddError(
+                "claim",
+                "claim and s3 are mutually exclusive. Use claim for a snapshot on a PVC, or s3 for a snapshot in a bucket",
+                EtcdValidationRules.Restore
+            );
+        }
+
+        return file is null ? null : new(claim, file) { Store = store };
+    }
+
+    private static string? ReadFileName(SpecSection restore)
+    {
         if (!restore.Has("file"))
         {
             restore.ReportMissing("file", restore.GetAdvice("file"));
@@ -79,18 +96,7 @@ internal static partial class EtcdRestoreReader
             );
         }
 
-        var claim = restore["claim"].Text;
-        var store = ObjectStore.Read(restore);
-        if (store is not null && claim is not null)
-        {
-            restore.AddError(
-                "claim",
-                "claim and s3 are mutually exclusive. Use claim for a snapshot on a PVC, or s3 for a snapshot in a bucket",
-                EtcdValidationRules.Restore
-            );
-        }
-
-        return file is null ? null : new(claim, file) { Store = store };
+        return file;
     }
 
     /// <summary>Matches a file name that is safe to use in a path and as a command-line argument.</summary>

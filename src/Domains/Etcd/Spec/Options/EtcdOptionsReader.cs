@@ -92,48 +92,71 @@ internal static partial class EtcdOptionsReader
             return extraFlags.ToImmutable();
         }
 
-        foreach (var flagEntry in flagsSection.Mapping.Entries)
+        foreach (var (key, valueNode) in flagsSection.Mapping.Entries)
         {
-            var name = flagEntry.Key.Text;
-            var path = flagsSection.GetPath(name);
-            if (!FlagNameRegex().IsMatch(name))
+            if (ValidateFlagName(options, flagsSection, key) && ReadFlagValue(flagsSection, key.Text, valueNode, version) is { } value)
             {
-                var message = $"invalid flag name {DisplayText.Quote(name)}: {options.GetAdvice("extraFlags")}";
-                flagsSection.Findings.AddError(flagEntry.Key.Location, path, message, EtcdValidationRules.OptionValue);
-            }
-            else if (EtcdOwnedFlags.FindAdviceIfReserved(name) is { } advice)
-            {
-                flagsSection.Findings.AddError(
-                    flagEntry.Key.Location,
-                    path,
-                    $"cannot set this flag: {advice}",
-                    EtcdValidationRules.OwnedFlag
-                );
-            }
-            else if (flagEntry.Value is YamlScalar { Type: not ScalarType.Null } value && IsShortLine(value.Text))
-            {
-                // A missing version has already been reported as an error.
-                if (version is not null)
-                {
-                    ValidateFlagForVersion(flagsSection, name, value, version.Value);
-                }
-                extraFlags[name] = value.Text;
-            }
-            else
-            {
-                var message = $"invalid flag value. Specify a single line of at most {MaxValueLength} characters";
-                flagsSection.Findings.AddError(flagEntry.Value.Location, path, message, EtcdValidationRules.OptionValue);
+                extraFlags[key.Text] = value;
             }
         }
 
-        var conflicts = version is null ? [] : EtcdFlagConflicts.FindConflicts(extraFlags, version.Value);
-        foreach (var conflict in conflicts)
+        if (version is not null)
+        {
+            ReportFlagConflicts(flagsSection, extraFlags, version.Value);
+        }
+
+        return extraFlags.ToImmutable();
+    }
+
+    /// <summary>Reports a malformed or reserved name. Returns true if the name is allowed.</summary>
+    private static bool ValidateFlagName(SpecSection options, Fields flagsSection, YamlScalar key)
+    {
+        var path = flagsSection.GetPath(key.Text);
+        if (!FlagNameRegex().IsMatch(key.Text))
+        {
+            var message = $"invalid flag name {DisplayText.Quote(key.Text)}: {options.GetAdvice("extraFlags")}";
+            flagsSection.Findings.AddError(key.Location, path, message, EtcdValidationRules.OptionValue);
+            return false;
+        }
+
+        if (EtcdOwnedFlags.FindAdviceIfReserved(key.Text) is { } advice)
+        {
+            flagsSection.Findings.AddError(key.Location, path, $"cannot set this flag: {advice}", EtcdValidationRules.OwnedFlag);
+            return false;
+        }
+
+        return true;
+    }
+
+    private static string? ReadFlagValue(Fields flagsSection, string name, YamlNode valueNode, EtcdVersion? version)
+    {
+        if (valueNode is not YamlScalar { Type: not ScalarType.Null } value || !IsShortLine(value.Text))
+        {
+            var message = $"invalid flag value. Specify a single line of at most {MaxValueLength} characters";
+            flagsSection.Findings.AddError(valueNode.Location, flagsSection.GetPath(name), message, EtcdValidationRules.OptionValue);
+            return null;
+        }
+
+        // A missing version has already been reported as an error.
+        if (version is not null)
+        {
+            ValidateFlagForVersion(flagsSection, name, value, version.Value);
+        }
+
+        return value.Text;
+    }
+
+    private static void ReportFlagConflicts(
+        Fields flagsSection,
+        ImmutableSortedDictionary<string, string>.Builder flags,
+        EtcdVersion version
+    )
+    {
+        foreach (var conflict in EtcdFlagConflicts.FindConflicts(flags, version))
         {
             var message = $"etcd would fail to start, because this flag {conflict.Reason}. {conflict.Advice}";
             flagsSection.AddError(conflict.Flag, message, EtcdValidationRules.EtcdFlag);
         }
-
-        return extraFlags.ToImmutable();
     }
 
     private static bool IsShortLine(string text) => text.Length <= MaxValueLength && !text.Any(char.IsControl);

@@ -25,6 +25,12 @@ internal static class EtcdAuthReader
         var users = auth.GetSections("users").Select(user => ReadUser(user, definedRoleNames, metadata)).OfType<EtcdUser>().ToArray();
         ValidateUniqueNames(auth, "roles", roles.Select(role => role.Name));
         ValidateUniqueNames(auth, "users", users.Select(user => user.Name));
+        ValidatePasswordCount(auth, users);
+        return EtcdAuth.Create(users, roles);
+    }
+
+    private static void ValidatePasswordCount(SpecSection auth, EtcdUser[] users)
+    {
         if (users.Count(user => user.Password is not null) > EtcdPassword.MaxUsers)
         {
             auth.AddError(
@@ -33,8 +39,6 @@ internal static class EtcdAuthReader
                 EtcdValidationRules.Auth
             );
         }
-
-        return EtcdAuth.Create(users, roles);
     }
 
     private static void ValidateTlsSupportsAuth(SpecSection spec, EtcdTls? tls)

@@ -28,6 +28,12 @@ internal static class EtcdTlsReader
             Overlap = tls.GetDuration("overlap"),
             ClusterDomain = ReadClusterDomain(tls, metadata) ?? EtcdTls.DefaultClusterDomain,
         };
+        RejectConflictingFields(tls, settings);
+        return settings;
+    }
+
+    private static void RejectConflictingFields(SpecSection tls, EtcdTls settings)
+    {
         if (settings is { Issuer: not null, Rotate: not null })
         {
             tls.AddError(
@@ -49,8 +55,6 @@ internal static class EtcdTlsReader
                 );
             }
         }
-
-        return settings;
     }
 
     private static ExternalCertificates? ReadCertificates(SpecSection tls, Metadata? metadata)
