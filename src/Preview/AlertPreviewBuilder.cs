@@ -13,10 +13,29 @@ public sealed class AlertPreviewBuilder(
     public async Task<AlertPreview> BuildAsync(CancellationToken cancellationToken)
     {
         var changedRoutesByCluster = await _routers.ReadChangedRoutesAsync(cancellationToken);
+        var (ruleChanges, skippedClusterNotes) = await ReadRuleChangesAsync(
+            haveRoutesChanged: changedRoutesByCluster.Count > 0,
+            cancellationToken
+        );
+        var routesByDestination = await ReadRoutesByDestinationAsync(ruleChanges, cancellationToken);
+        List<string> notes =
+        [
+            .. skippedClusterNotes,
+            .. DescribeUnusedRouteChanges(changedRoutesByCluster, ruleChanges, routesByDestination),
+        ];
+
+        var engine = new PreviewEngine(destination => routesByDestination[destination], limits, time);
+        return await engine.RunAsync(ruleChanges, notes, cancellationToken);
+    }
+
+    private async Task<(List<RuleChange> Changes, List<string> SkippedClusterNotes)> ReadRuleChangesAsync(
+        bool haveRoutesChanged,
+        CancellationToken cancellationToken
+    )
+    {
         var ruleChanges = new List<RuleChange>();
-        var notes = new List<string>();
-        var affectedSources = sources.Where(source => source.Cluster.MayChange || changedRoutesByCluster.Count > 0);
-        foreach (var (cluster, source) in affectedSources)
+        var skippedClusterNotes = new List<string>();
+        foreach (var (cluster, source) in sources.Where(source => source.Cluster.MayChange || haveRoutesChanged))
         {
             if (await ReadRuleChangeAsync(cluster, source, cancellationToken) is { } change)
             {
@@ -24,20 +43,25 @@ public sealed class AlertPreviewBuilder(
             }
             else
             {
-                notes.Add($"the alerts of {cluster.Key} are not previewed, because its configuration cannot be rendered");
+                skippedClusterNotes.Add($"the alerts of {cluster.Key} are not previewed, because its configuration cannot be rendered");
             }
         }
 
+        return (ruleChanges, skippedClusterNotes);
+    }
+
+    private async Task<Dictionary<AlertDestination, List<RouteChange>>> ReadRoutesByDestinationAsync(
+        List<RuleChange> ruleChanges,
+        CancellationToken cancellationToken
+    )
+    {
         var routesByDestination = new Dictionary<AlertDestination, List<RouteChange>>();
         foreach (var (destination, _) in ruleChanges.SelectMany(change => change.Before.Deliveries.Concat(change.After.Deliveries)))
         {
             routesByDestination[destination] = await _routers.ReadRoutesForDestinationAsync(destination, cancellationToken);
         }
 
-        notes.AddRange(DescribeUnusedRouteChanges(changedRoutesByCluster, ruleChanges, routesByDestination));
-
-        var engine = new PreviewEngine(destination => routesByDestination[destination], limits, time);
-        return await engine.RunAsync(ruleChanges, notes, cancellationToken);
+        return routesByDestination;
     }
 
     private static IEnumerable<string> DescribeUnusedRouteChanges(

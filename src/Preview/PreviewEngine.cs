@@ -129,25 +129,31 @@ public sealed class PreviewEngine(Func<AlertDestination, IReadOnlyList<RouteChan
         CancellationToken cancellationToken
     )
     {
-        async Task<ReroutedAlert> RouteBeforeAndAfterAsync(AlertLabels labelsBefore, AlertLabels labelsAfter)
-        {
-            var routeBefore = await RouteAsync(change.Before, labelsBefore, isAfterChange: false, cancellationToken);
-            var routeAfter = await RouteAsync(change.After, labelsAfter, isAfterChange: true, cancellationToken);
-            return new(change.Cluster, rulePair.Title, routeBefore, routeAfter);
-        }
-
-        var predictedAlert = await RouteBeforeAndAfterAsync(rulePair.PreviousRule!.Labels, rulePair.Rule!.Labels);
-        if (!rulePair.Rule.Labels.HasUnknownLabels)
+        var oldRule = rulePair.PreviousRule!;
+        var newRule = rulePair.Rule!;
+        var predictedAlert = await RouteBeforeAndAfterAsync(change, rulePair.Title, oldRule.Labels, newRule.Labels, cancellationToken);
+        if (!newRule.Labels.HasUnknownLabels)
         {
             return [predictedAlert];
         }
 
-        var history = await ReplayAndRecordServerErrorAsync(change, rulePair.Rule, change.After, cancellationToken);
+        var firedAlerts = await ReplayAndListReroutedOrUncertainAsync(change, rulePair.Title, newRule, cancellationToken);
+        return firedAlerts.Exists(IsRerouted) ? firedAlerts : [.. firedAlerts, predictedAlert];
+    }
+
+    private async Task<List<ReroutedAlert>> ReplayAndListReroutedOrUncertainAsync(
+        RuleChange change,
+        string title,
+        AlertRule rule,
+        CancellationToken cancellationToken
+    )
+    {
+        var history = await ReplayAndRecordServerErrorAsync(change, rule, change.After, cancellationToken);
         _hasUnreplayedUnchangedRules |= history.Failure is not null;
         var alertsToReport = new List<ReroutedAlert>();
         foreach (var labels in history.Alerts)
         {
-            var firedAlert = await RouteBeforeAndAfterAsync(labels, labels);
+            var firedAlert = await RouteBeforeAndAfterAsync(change, title, labels, labels, cancellationToken);
             var isDuplicate = alertsToReport.Exists(listedAlert => HaveSameReceivers(listedAlert, firedAlert));
             var isReroutedOrUncertain = IsRerouted(firedAlert) || !firedAlert.After.Caveats.IsEmpty;
             if (isReroutedOrUncertain && !isDuplicate)
@@ -156,8 +162,20 @@ public sealed class PreviewEngine(Func<AlertDestination, IReadOnlyList<RouteChan
             }
         }
 
-        var hasReroutedFiredAlert = alertsToReport.Exists(IsRerouted);
-        return hasReroutedFiredAlert ? alertsToReport : [.. alertsToReport, predictedAlert];
+        return alertsToReport;
+    }
+
+    private async Task<ReroutedAlert> RouteBeforeAndAfterAsync(
+        RuleChange change,
+        string title,
+        AlertLabels labelsBefore,
+        AlertLabels labelsAfter,
+        CancellationToken cancellationToken
+    )
+    {
+        var routeBefore = await RouteAsync(change.Before, labelsBefore, isAfterChange: false, cancellationToken);
+        var routeAfter = await RouteAsync(change.After, labelsAfter, isAfterChange: true, cancellationToken);
+        return new(change.Cluster, title, routeBefore, routeAfter);
     }
 
     private static bool HaveSameReceivers(ReroutedAlert first, ReroutedAlert second) =>
@@ -272,6 +290,18 @@ public sealed class PreviewEngine(Func<AlertDestination, IReadOnlyList<RouteChan
         }
 
         var startedAt = time.GetTimestamp();
+        var alertRoutes = await RouteToAllDestinationsAsync(ruleSet, labels, isAfterChange, cancellationToken);
+        _routingTime += time.GetElapsedTime(startedAt);
+        return AlertRoute.Combine(alertRoutes);
+    }
+
+    private async Task<List<AlertRoute>> RouteToAllDestinationsAsync(
+        AlertRuleSet ruleSet,
+        AlertLabels labels,
+        bool isAfterChange,
+        CancellationToken cancellationToken
+    )
+    {
         var alertRoutes = ruleSet.Caveats.Select(AlertRoute.CreateUnknown).ToList();
         try
         {
@@ -292,8 +322,7 @@ public sealed class PreviewEngine(Func<AlertDestination, IReadOnlyList<RouteChan
             alertRoutes.Add(failure.ToRoute());
         }
 
-        _routingTime += time.GetElapsedTime(startedAt);
-        return AlertRoute.Combine(alertRoutes);
+        return alertRoutes;
     }
 
     /// <summary>Both versions of an alerting rule, together with the change of the server that evaluates the rule.</summary>

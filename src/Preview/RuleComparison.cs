@@ -17,6 +17,21 @@ internal static class RuleComparison
 
     public static IReadOnlyList<RulePair> PairRules(AlertRuleSet before, AlertRuleSet after)
     {
+        var ambiguousNames = ListRepeatedNames(before).Union(ListRepeatedNames(after)).ToHashSet();
+        string GetTitle(AlertRule rule) => FormatTitle(rule, ambiguousNames.Contains(rule.Name));
+
+        var (previousVersions, removedRules) = MatchPreviousVersions(before, after);
+        var currentPairs = after.Rules.Zip(previousVersions, (newRule, oldRule) => new RulePair(GetTitle(newRule), newRule, oldRule));
+        var removedPairs = removedRules.Select(oldRule => new RulePair(GetTitle(oldRule), Rule: null, oldRule));
+        return [.. currentPairs, .. removedPairs];
+    }
+
+    /// <returns>The previous version of each rule in <c>after</c>, or null for a new rule, and the old rules that are left over.</returns>
+    private static (AlertRule?[] PreviousVersions, IEnumerable<AlertRule> RemovedRules) MatchPreviousVersions(
+        AlertRuleSet before,
+        AlertRuleSet after
+    )
+    {
         var previousVersions = new AlertRule?[after.Rules.Length];
         IEnumerable<AlertRule> unpairedOldRules = before.Rules;
         foreach (var selectKey in PairingKeySelectors)
@@ -30,12 +45,7 @@ internal static class RuleComparison
             unpairedOldRules = oldRulesByKey.Values.SelectMany(rules => rules);
         }
 
-        var ambiguousNames = ListRepeatedNames(before).Union(ListRepeatedNames(after)).ToHashSet();
-        string GetTitle(AlertRule rule) => FormatTitle(rule, ambiguousNames.Contains(rule.Name));
-
-        var currentRules = after.Rules.Zip(previousVersions, (newRule, oldRule) => new RulePair(GetTitle(newRule), newRule, oldRule));
-        var removedRules = unpairedOldRules.Select(oldRule => new RulePair(GetTitle(oldRule), Rule: null, oldRule));
-        return [.. currentRules, .. removedRules];
+        return (previousVersions, unpairedOldRules);
     }
 
     private static AlertRule? DequeueRule(Dictionary<object, Queue<AlertRule>> rulesByKey, object key) =>

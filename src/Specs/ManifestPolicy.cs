@@ -130,71 +130,76 @@ public sealed record ManifestPolicy
 
     private IEnumerable<Finding> FindSpecViolations(ClusterManifest manifest)
     {
-        if (manifest.DeletesVolumes && !VolumeDeletion)
+        Finding?[] findings =
+        [
+            FindVolumeDeletionViolation(manifest),
+            .. FindPrivilegeViolations(manifest),
+            FindServiceAccountViolation(manifest),
+            FindImportViolation(manifest),
+            FindServiceViolation(manifest),
+            .. FindImageViolations(manifest),
+            .. FindDisallowedNamespaceWarnings(manifest),
+        ];
+        return findings.OfType<Finding>();
+    }
+
+    private Finding? FindVolumeDeletionViolation(ClusterManifest manifest)
+    {
+        const string Message = "this repository is not allowed to delete volumes";
+        return manifest.DeletesVolumes && !VolumeDeletion
+            ? CreateViolation(manifest, "spec.deleteVolumes", Message, ManifestRules.DeletionNotAllowed, "Remove the field")
+            : null;
+    }
+
+    private IEnumerable<Finding> FindPrivilegeViolations(ClusterManifest manifest) =>
+        manifest
+            .Privileges.Where(privilege => !MatchesAnyPattern(Privileges ?? [], privilege.Name))
+            .Select(privilege => CreatePrivilegeFinding(manifest, privilege));
+
+    private Finding? FindServiceAccountViolation(ClusterManifest manifest)
+    {
+        if (manifest.ServiceAccount is not var (field, account) || MatchesAnyPattern(ServiceAccounts, account))
         {
-            yield return CreateViolation(
-                manifest,
-                "spec.deleteVolumes",
-                "this repository is not allowed to delete volumes",
-                ManifestRules.DeletionNotAllowed,
-                "Remove the field"
-            );
+            return null;
         }
 
-        foreach (var privilege in manifest.Privileges.Where(request => !MatchesAnyPattern(Privileges ?? [], request.Name)))
+        var message =
+            $"this repository is not allowed to run pods as service account {DisplayText.Quote(account)} (allowed: "
+            + $"{FormatList(ServiceAccounts)})";
+        return CreateViolation(manifest, field, message, ManifestRules.ServiceAccountNotAllowed);
+    }
+
+    private Finding? FindImportViolation(ClusterManifest manifest)
+    {
+        if (manifest.ImportedServer is not var (field, url) || AllowsImport(url, isManifestMerged: true))
         {
-            yield return CreatePrivilegeFinding(manifest, privilege);
+            return null;
         }
 
-        if (manifest.ServiceAccount is var (accountField, account) && !MatchesAnyPattern(ServiceAccounts, account))
+        var allowedServersHint = ImportFrom is { IsEmpty: false } servers ? $"(allowed: {FormatList(servers)})" : "or any other server";
+        var message = $"this repository is not allowed to import data from {DisplayText.Quote(url)} {allowedServersHint}";
+        return CreateViolation(manifest, field, message, ManifestRules.ImportNotAllowed, "Remove the field", $"{Option}.importFrom");
+    }
+
+    private Finding? FindServiceViolation(ClusterManifest manifest)
+    {
+        if (manifest.OpenService is not var (field, serviceType) || MatchesAnyPattern(OpenServices, serviceType))
         {
-            yield return CreateViolation(
-                manifest,
-                accountField,
-                $"this repository is not allowed to run pods as service account {DisplayText.Quote(account)} (allowed: "
-                    + $"{FormatList(ServiceAccounts)})",
-                ManifestRules.ServiceAccountNotAllowed
-            );
+            return null;
         }
 
-        if (manifest.ImportedServer is var (importField, url) && !AllowsImport(url, isManifestMerged: true))
-        {
-            var allowedServersHint = ImportFrom is { IsEmpty: false } servers ? $"(allowed: {FormatList(servers)})" : "or any other server";
-            yield return CreateViolation(
-                manifest,
-                importField,
-                $"this repository is not allowed to import data from {DisplayText.Quote(url)} {allowedServersHint}",
-                ManifestRules.ImportNotAllowed,
-                "Remove the field",
-                $"{Option}.importFrom"
-            );
-        }
+        var message = $"this repository is not allowed to expose clusters with a Service of type {serviceType}";
+        var option = $"{Option}.openServices: {serviceType}";
+        return CreateViolation(manifest, field, message, ManifestRules.ServiceNotAllowed, "Remove the field", option);
+    }
 
-        if (manifest.OpenService is var (serviceField, serviceType) && !MatchesAnyPattern(OpenServices, serviceType))
-        {
-            yield return CreateViolation(
-                manifest,
-                serviceField,
-                $"this repository is not allowed to expose clusters with a Service of type {serviceType}",
-                ManifestRules.ServiceNotAllowed,
-                "Remove the field",
-                $"{Option}.openServices: {serviceType}"
-            );
-        }
-
+    private IEnumerable<Finding> FindImageViolations(ClusterManifest manifest)
+    {
         foreach (var (field, image) in manifest.Images.Where(entry => !AllowsImage(entry.Image)))
         {
-            yield return CreateViolation(
-                manifest,
-                field,
-                $"this repository is not allowed to run image {DisplayText.Quote(image)} (allowed registries: {FormatList(Images)})",
-                ManifestRules.ImageNotAllowed
-            );
-        }
-
-        foreach (var warning in FindDisallowedNamespaceWarnings(manifest))
-        {
-            yield return warning;
+            var message =
+                $"this repository is not allowed to run image {DisplayText.Quote(image)} (allowed registries: {FormatList(Images)})";
+            yield return CreateViolation(manifest, field, message, ManifestRules.ImageNotAllowed);
         }
     }
 

@@ -105,11 +105,16 @@ public sealed class ManifestReader
         meter?.FinishReading(desiredState);
         if (shouldUpdateCache)
         {
-            var cacheableFiles = parsedFiles.Where(file => file.CacheKey.BlobId.Length > 0).DistinctBy(file => file.CacheKey);
-            _cachedContents = cacheableFiles.ToImmutableDictionary(file => file.CacheKey, file => file.Content);
+            ReplaceCache(parsedFiles);
         }
 
         return desiredState;
+    }
+
+    private void ReplaceCache(ParsedFile[] parsedFiles)
+    {
+        var cacheableFiles = parsedFiles.Where(file => file.CacheKey.BlobId.Length > 0).DistinctBy(file => file.CacheKey);
+        _cachedContents = cacheableFiles.ToImmutableDictionary(file => file.CacheKey, file => file.Content);
     }
 
     private static bool MayContainManifests(SourceFile file) =>
@@ -194,11 +199,7 @@ public sealed class ManifestReader
         var clusters = new List<ClusterManifest>();
         foreach (var manifest in validManifests.Where(manifest => !resourceDomains.Contains(manifest.Key.Domain)))
         {
-            var cluster = GetKind(manifest).Assemble(manifest, validManifests, invalidKeys, unreadFiles) with
-            {
-                Policy = _policy,
-                Origin = manifest.Origin,
-            };
+            var cluster = AssembleCluster(manifest, validManifests, invalidKeys, unreadFiles);
             memory.AddAssembledCluster(cluster);
             clusters.Add(cluster);
         }
@@ -208,6 +209,17 @@ public sealed class ManifestReader
             Resources = [.. validManifests.Where(manifest => resourceDomains.Contains(manifest.Key.Domain))],
             Bytes = memory.TotalBytes,
         };
+    }
+
+    private ClusterManifest AssembleCluster(
+        ClusterManifest manifest,
+        ClusterManifest[] validManifests,
+        HashSet<ClusterKey> invalidKeys,
+        UnreadFiles unreadFiles
+    )
+    {
+        var cluster = GetKind(manifest).Assemble(manifest, validManifests, invalidKeys, unreadFiles);
+        return cluster with { Policy = _policy, Origin = manifest.Origin };
     }
 
     private static ClusterManifest[] ListAcceptedManifests(ParsedManifest[] parsedManifests, HashSet<ClusterKey?> rejectedKeys) =>
@@ -234,30 +246,33 @@ public sealed class ManifestReader
     }
 
     /// <summary>An invalid manifest also counts, because the author may have intended it to replace the valid manifest.</summary>
-    private static IEnumerable<Finding> FindDuplicateDefinitionErrors(ParsedManifest[] manifests)
+    private static IEnumerable<Finding> FindDuplicateDefinitionErrors(ParsedManifest[] manifests) =>
+        manifests
+            .Where(manifest => manifest is { Key: not null, IsRequest: false })
+            .GroupBy(manifest => manifest.Key)
+            .Where(definitions => definitions.Count() > 1)
+            .SelectMany(definitions => CreateDuplicateDefinitionErrors([.. definitions]));
+
+    private static IEnumerable<Finding> CreateDuplicateDefinitionErrors(ParsedManifest[] duplicates)
     {
         const int MaxListedLocations = 3;
-        var definitions = manifests.Where(manifest => manifest is { Key: not null, IsRequest: false });
-        foreach (var duplicates in definitions.GroupBy(manifest => manifest.Key!.Value).Where(group => group.Count() > 1))
+        var locations = duplicates.Select(DescribeLocation).ToArray();
+        var otherLocationCount = locations.Length - 1;
+        var ellipsis = otherLocationCount > MaxListedLocations ? ", …" : "";
+        foreach (var (duplicateIndex, duplicate) in duplicates.Index())
         {
-            var clusterKey = duplicates.Key;
-            var locations = duplicates.Select(DescribeLocation).ToArray();
-            var ellipsis = locations.Length - 1 > MaxListedLocations ? ", …" : "";
-            foreach (var (duplicateIndex, duplicate) in duplicates.Index())
-            {
-                var otherLocations = locations.Where((_, index) => index != duplicateIndex).Take(MaxListedLocations);
-                var locationList = string.Join(", ", otherLocations) + ellipsis;
-                var message =
-                    $"{clusterKey} is also defined at {locationList}. All definitions are rejected until you remove the duplicates";
-                yield return new(
-                    FindingSeverity.Error,
-                    duplicate.Location,
-                    "metadata.name",
-                    message,
-                    ManifestRules.DefinedTwice.Id,
-                    clusterKey
-                );
-            }
+            var otherLocations = locations.Where((_, index) => index != duplicateIndex).Take(MaxListedLocations);
+            var locationList = string.Join(", ", otherLocations) + ellipsis;
+            var message =
+                $"{duplicate.Key} is also defined at {locationList}. All definitions are rejected until you remove the duplicates";
+            yield return new(
+                FindingSeverity.Error,
+                duplicate.Location,
+                "metadata.name",
+                message,
+                ManifestRules.DefinedTwice.Id,
+                duplicate.Key
+            );
         }
     }
 

@@ -17,7 +17,7 @@ public static partial class MarkdownText
         var escaped = EscapeRunesAndIssueReferences(text, FindMarkupEscape);
 
         // Git providers turn bare URLs into links. An HTML entity inside the URL prevents this.
-        return escaped.Replace("://", "&#58;//").Replace("www.", "www&#46;").ToString();
+        return escaped.Replace("://", "&#58;//", StringComparison.Ordinal).Replace("www.", "www&#46;", StringComparison.Ordinal);
     }
 
     public static string Escape(string text, int maxLength)
@@ -32,8 +32,7 @@ public static partial class MarkdownText
     }
 
     /// <summary>Escapes text for an HTML element, in which Markdown is not interpreted.</summary>
-    public static string EscapeHtml(string text) =>
-        EscapeRunesAndIssueReferences(text, rune => rune.Value == '"' ? "&quot;" : null).ToString();
+    public static string EscapeHtml(string text) => EscapeRunesAndIssueReferences(text, rune => rune.Value == '"' ? "&quot;" : null);
 
     /// <summary>Removes control characters, so that text cannot control a terminal.</summary>
     public static string ToPrintable(string text) =>
@@ -43,30 +42,41 @@ public static partial class MarkdownText
         rune.Value is '`' or '|' or '*' or '_' or '[' or ']' or '\\' or '#' or '~' or '$' ? $"\\{rune}" : null;
 
     /// <param name="findReplacement">Returns the replacement for a character, or null to keep the character.</param>
-    private static StringBuilder EscapeRunesAndIssueReferences(string input, Func<Rune, string?> findReplacement)
+    private static string EscapeRunesAndIssueReferences(string input, Func<Rune, string?> findReplacement)
     {
         var escaped = new StringBuilder(input.Length + 16);
         foreach (var rune in input.EnumerateRunes())
         {
-            _ = rune.Value switch
+            var replacement = FindCommonEscape(rune) ?? findReplacement(rune) ?? FindInvisibleEscape(rune);
+            if (replacement is null)
             {
-                '\r' or '\n' or '\t' => escaped.Append(' '),
-                '<' => escaped.Append("&lt;"),
-                '>' => escaped.Append("&gt;"),
-                '&' => escaped.Append("&amp;"),
-                // A zero-width space after the @ prevents a mention from notifying the user.
-                '@' => escaped.Append("@\u200b"),
-                _ when findReplacement(rune) is { } replacement => escaped.Append(replacement),
-                _ when !DisplayText.IsVisible(rune) => escaped.Append(CultureInfo.InvariantCulture, $"U+{rune.Value:X4}"),
-                _ => escaped.Append(rune),
-            };
+                escaped.Append(rune);
+            }
+            else
+            {
+                escaped.Append(replacement);
+            }
         }
 
         // A reference such as #123 would create a backlink in that issue or merge request. A zero-width space before the number prevents
         // the backlink.
-        var text = IssueReferenceRegex().Replace(escaped.ToString(), "$0\u200b");
-        return escaped.Clear().Append(text);
+        return IssueReferenceRegex().Replace(escaped.ToString(), "$0\u200b");
     }
+
+    private static string? FindCommonEscape(Rune rune) =>
+        rune.Value switch
+        {
+            '\r' or '\n' or '\t' => " ",
+            '<' => "&lt;",
+            '>' => "&gt;",
+            '&' => "&amp;",
+            // A zero-width space after the @ prevents a mention from notifying the user.
+            '@' => "@\u200b",
+            _ => null,
+        };
+
+    private static string? FindInvisibleEscape(Rune rune) =>
+        DisplayText.IsVisible(rune) ? null : string.Create(CultureInfo.InvariantCulture, $"U+{rune.Value:X4}");
 
     [GeneratedRegex("(?:[#!%$~]|&amp;|G[HL]-)(?=[0-9])", RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]
     private static partial Regex IssueReferenceRegex();

@@ -123,25 +123,35 @@ public sealed class KubernetesCache
             throw new InvalidOperationException($"Cannot register {resource.Kind} after the cache has started");
         }
 
-        if (!_cachedKindsByName.TryGetValue(resource.Kind, out var cachedKind))
+        var cachedKind = GetOrAddKind(resource, isAlwaysWatched, openSource);
+        cachedKind.Subscribe(onChanged);
+        return cachedKind;
+    }
+
+    private CachedKind<T> GetOrAddKind<T>(
+        ApiResource resource,
+        bool isAlwaysWatched,
+        Func<ApiCollection, Action<ObjectKey, T?, T>, IObjectSource> openSource
+    )
+        where T : class, IKubernetesObject<V1ObjectMeta>
+    {
+        if (_cachedKindsByName.TryGetValue(resource.Kind, out var existingKind))
         {
-            IEnumerable<IObjectSource> OpenSources(Action<ObjectKey, T?, T> publish) =>
-                ListWatchedNamespaces(resource).Select(@namespace => openSource(new ApiCollection(resource, @namespace), publish));
-
-            var newKind = new CachedKind<T>(resource.Kind, OpenSources, _reflectors.Time);
-            if (isAlwaysWatched)
-            {
-                // The handle is never disposed of, so the kind is watched for as long as the cache runs.
-                newKind.AcquireWatchHandle();
-            }
-
-            _cachedKindsByName.Add(resource.Kind, newKind);
-            cachedKind = newKind;
+            return (CachedKind<T>)existingKind;
         }
 
-        var typedKind = (CachedKind<T>)cachedKind;
-        typedKind.Subscribe(onChanged);
-        return typedKind;
+        IEnumerable<IObjectSource> OpenSources(Action<ObjectKey, T?, T> publish) =>
+            ListWatchedNamespaces(resource).Select(@namespace => openSource(new ApiCollection(resource, @namespace), publish));
+
+        var newKind = new CachedKind<T>(resource.Kind, OpenSources, _reflectors.Time);
+        if (isAlwaysWatched)
+        {
+            // The handle is never disposed of, so the kind is watched for as long as the cache runs.
+            newKind.AcquireWatchHandle();
+        }
+
+        _cachedKindsByName.Add(resource.Kind, newKind);
+        return newKind;
     }
 
     /// <summary>Returns the namespaces to watch. A null entry means a cluster-wide watch.</summary>

@@ -106,11 +106,13 @@ public static class FieldValues
         var isDefaultedZero = FieldsWhereZeroMeansDefault.Contains(path.Field) && git.ToString() == "0";
         var gitText = isDefaultedZero ? DefaultsByField[path.Field] : git.ToString();
         var liveText = live.ToString();
-        if (gitText == liveText)
-        {
-            return true;
-        }
+        return gitText == liveText || AreEqualWhenParsed(path, gitText, liveText, areBothNumbers: IsNumber(git) && IsNumber(live));
+    }
 
+    private static bool IsNumber(JsonValue value) => value.GetValueKind() == JsonValueKind.Number;
+
+    private static bool AreEqualWhenParsed(FieldPath path, string gitText, string liveText, bool areBothNumbers)
+    {
         var isQuantity = QuantityMaps.Contains(path.Parent) || QuantityFields.Contains(path.Field);
         if (isQuantity)
         {
@@ -122,7 +124,8 @@ public static class FieldValues
             return AreEqualDurations(gitText, liveText);
         }
 
-        return ShouldCompareAsNumbers(path, git, live) && AreEqualNumbers(gitText, liveText);
+        var isNumeric = areBothNumbers || IntOrStringFields.Contains(path.Field);
+        return isNumeric && AreEqualNumbers(gitText, liveText);
     }
 
     private static bool AreEqualQuantities(string gitText, string liveText) =>
@@ -133,16 +136,6 @@ public static class FieldValues
 
     private static bool AreEqualNumbers(string gitText, string liveText) =>
         ParseNumber(gitText) is { } gitNumber && ParseNumber(liveText) == gitNumber;
-
-    private static bool ShouldCompareAsNumbers(FieldPath path, JsonValue git, JsonValue live)
-    {
-        if (IntOrStringFields.Contains(path.Field))
-        {
-            return true;
-        }
-
-        return git.GetValueKind() == JsonValueKind.Number && live.GetValueKind() == JsonValueKind.Number;
-    }
 
     private static decimal? ParseNumber(string text) =>
         decimal.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out var number) ? number : null;

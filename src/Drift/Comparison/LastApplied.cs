@@ -21,13 +21,18 @@ public static class LastApplied
         var applyEntry = RestoredObject.ListManagersAsBeforeBackup(rendered, live).FirstOrDefault(RestoredObject.IsOperatorApplyEntry);
         var gitJson = ObjectDrift.ToJson(rendered);
         var liveJson = ObjectDrift.ToJson(live);
-        var lastApplied = ExtractAppliedObject(applyEntry, liveJson);
-        if (lastApplied is null)
+        if (ExtractAppliedObject(applyEntry, liveJson) is not { } lastApplied)
         {
             return rendered;
         }
 
-        foreach (var (difference, fact) in ObjectDrift.ListDifferences(rendered, live, gitJson, liveJson))
+        var differences = ObjectDrift.ListDifferences(rendered, live, gitJson, liveJson);
+        return TryRestoreGitValues(lastApplied, differences) ? DeserializeWithIdentityOf(rendered, lastApplied) : rendered;
+    }
+
+    private static bool TryRestoreGitValues(JsonObject lastApplied, IEnumerable<ClassifiedDifference> differences)
+    {
+        foreach (var (difference, fact) in differences)
         {
             var needsGitValue = fact.Class is DriftClass.Drift or DriftClass.Admission;
             if (!needsGitValue || difference.Git is null)
@@ -35,19 +40,24 @@ public static class LastApplied
                 continue;
             }
 
-            var wasSet = TrySetAtPath(lastApplied, difference.Path, difference.Git);
-            if (!wasSet)
+            if (!TrySetAtPath(lastApplied, difference.Path, difference.Git))
             {
-                return rendered;
+                return false;
             }
         }
 
-        lastApplied["apiVersion"] = rendered.ApiVersion;
-        lastApplied["kind"] = rendered.Kind;
-        var revertedObject = KubernetesJson.Deserialize<T>(lastApplied.ToJsonString());
-        revertedObject.Metadata.Name = rendered.Metadata.Name;
-        revertedObject.Metadata.NamespaceProperty = rendered.Metadata.NamespaceProperty;
-        return revertedObject;
+        return true;
+    }
+
+    private static T DeserializeWithIdentityOf<T>(T rendered, JsonObject json)
+        where T : IKubernetesObject<V1ObjectMeta>
+    {
+        json["apiVersion"] = rendered.ApiVersion;
+        json["kind"] = rendered.Kind;
+        var deserializedObject = KubernetesJson.Deserialize<T>(json.ToJsonString());
+        deserializedObject.Metadata.Name = rendered.Metadata.Name;
+        deserializedObject.Metadata.NamespaceProperty = rendered.Metadata.NamespaceProperty;
+        return deserializedObject;
     }
 
     private static JsonObject? ExtractAppliedObject(V1ManagedFieldsEntry? applyEntry, JsonObject liveJson)

@@ -40,17 +40,18 @@ public static class ManualEditMerger
     /// </summary>
     private static FieldPath FindRemovedPrefix(FieldPath path, JsonNode live)
     {
-        var node = (JsonNode?)live;
-        var fieldName = "";
+        var parent = live;
+        var parentField = "";
         foreach (var (index, segment) in path.Segments.Index())
         {
-            node = segment.Item is { } item ? ListKeys.FindMatchingItem(fieldName, node!.AsArray(), item) : node![segment.Name];
-            if (node is null)
+            var child = segment.Item is { } item ? ListKeys.FindMatchingItem(parentField, parent.AsArray(), item) : parent[segment.Name];
+            if (child is null)
             {
                 return new(path.Segments[..(index + 1)]);
             }
 
-            fieldName = segment.Name;
+            parent = child;
+            parentField = segment.Name;
         }
 
         return path;

@@ -88,22 +88,24 @@ public static class ObjectDrift
         var target = $"{rendered.Kind}/{rendered.Metadata.Name}";
         var gitJson = ToJson(rendered);
         var liveJson = ToJson(live);
-        var differences = ListDifferences(rendered, live, gitJson, liveJson).ToList();
-        if (isManifestUnchanged)
-        {
-            differences = differences.ConvertAll(classified => classified with { Fact = MarkIfOlderRendering(classified.Fact) });
-        }
-
-        // Do not apply the whole object to revert drift if that would also apply a pending Git change or modify an immutable field.
-        var canApplyAll = differences.TrueForAll(classified => AllowsFullApply(classified.Fact));
-        var declaredFieldFacts = differences
-            .Where(classified => !IsPendingHashUpdate(classified.Fact))
-            .Select(classified => PlanRevertIfDrift(classified, canApplyAll));
+        var differences = ListDifferences(rendered, live, gitJson, liveJson)
+            .Select(classified => isManifestUnchanged ? classified with { Fact = MarkIfOlderRendering(classified.Fact) } : classified)
+            .ToList();
+        var declaredFieldFacts = PlanReverts(differences);
         var injectedItemFacts = admissionChanges
             .FindInjectedItems(gitJson, liveJson)
             .Select(injectedItem => CreateAdmissionFact(target, injectedItem));
         var addedFieldFacts = owners.ListForeignFields(gitJson, liveJson).Select(field => CreateAddedFieldFact(rendered, target, field));
         return [.. declaredFieldFacts, .. injectedItemFacts, .. addedFieldFacts];
+    }
+
+    private static IEnumerable<DriftFact> PlanReverts(List<ClassifiedDifference> differences)
+    {
+        // Do not apply the whole object to revert drift if that would also apply a pending Git change or modify an immutable field.
+        var canApplyAll = differences.TrueForAll(classified => AllowsFullApply(classified.Fact));
+        return differences
+            .Where(classified => !IsPendingHashUpdate(classified.Fact))
+            .Select(classified => PlanRevertIfDrift(classified, canApplyAll));
     }
 
     private static bool AllowsFullApply(DriftFact fact) => fact.Class is DriftClass.Drift or DriftClass.Admission || fact.IsOlderRendering;

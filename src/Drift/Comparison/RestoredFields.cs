@@ -57,28 +57,9 @@ internal sealed class RestoredFields
         foreach (var field in fieldSet.EnumerateObject())
         {
             var (path, gitValue, liveValue) = FieldOwners.ResolveChild(field.Name, parentPath, gitParent, liveParent);
-            if (liveValue is null)
+            if (liveValue is not null && FindPartWithOrigin(origin, path, field.Value, gitValue, liveValue) is { } selectedPart)
             {
-                continue;
-            }
-
-            var hasChildren = field.Value.GetPropertyCount() > 0;
-            var mayHaveSeveralOrigins = gitValue is not null || HasSeparateEntries(path, liveValue);
-            if (hasChildren && mayHaveSeveralOrigins)
-            {
-                var selectedChildren = SelectFieldsWithOrigin(origin, path, field.Value, gitValue, liveValue);
-                if (selectedChildren.Count > 0)
-                {
-                    selectedFields[field.Name] = selectedChildren;
-                }
-            }
-            else
-            {
-                var fieldOrigin = gitValue is null ? InferOrigin(path, liveValue) : Origin.Operator;
-                if (fieldOrigin == origin)
-                {
-                    selectedFields[field.Name] = JsonObject.Create(field.Value);
-                }
+                selectedFields[field.Name] = selectedPart;
             }
         }
 
@@ -89,6 +70,20 @@ internal sealed class RestoredFields
         }
 
         return selectedFields;
+    }
+
+    private JsonObject? FindPartWithOrigin(Origin origin, FieldPath path, JsonElement fieldSet, JsonNode? gitValue, JsonNode liveValue)
+    {
+        var hasChildren = fieldSet.GetPropertyCount() > 0;
+        var mayHaveSeveralOrigins = gitValue is not null || HasSeparateEntries(path, liveValue);
+        if (hasChildren && mayHaveSeveralOrigins)
+        {
+            var selectedChildren = SelectFieldsWithOrigin(origin, path, fieldSet, gitValue, liveValue);
+            return selectedChildren.Count > 0 ? selectedChildren : null;
+        }
+
+        var fieldOrigin = gitValue is null ? InferOrigin(path, liveValue) : Origin.Operator;
+        return fieldOrigin == origin ? JsonObject.Create(fieldSet) : null;
     }
 
     private static bool HasSeparateEntries(FieldPath path, JsonNode value) =>

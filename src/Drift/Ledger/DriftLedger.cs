@@ -28,24 +28,30 @@ public sealed class DriftLedger(DriftOptions options, TimeProvider time)
     public ImmutableArray<DriftFact> RecordObservation(ImmutableArray<DriftFact> facts)
     {
         var now = time.GetUtcNow();
-        var currentKeys = facts.Select(EntryKey.From).ToHashSet();
-        var unverifiedEntries = ListUnverifiedEntries(facts, currentKeys);
-        currentKeys.UnionWith(unverifiedEntries.Select(driftEntry => EntryKey.From(driftEntry.Fact)));
-        foreach (var resolvedKey in _firstSeenByKey.Keys.Where(key => !currentKeys.Contains(key)).ToList())
+        var observedKeys = facts.Select(EntryKey.From).ToHashSet();
+        var unverifiedEntries = ListUnverifiedEntries(facts, observedKeys);
+        var unverifiedFacts = unverifiedEntries.ConvertAll(driftEntry => driftEntry.Fact);
+        var openKeys = observedKeys.Concat(unverifiedFacts.Select(EntryKey.From)).ToHashSet();
+        UpdateTimestamps(openKeys, now);
+        _attempts.UpdateBackoffs([.. facts.Where(fact => fact.IsDrift), .. unverifiedFacts]);
+
+        var observedEntries = facts.Select(CreateEntryWithRevertSchedule).ToImmutableArray();
+        _entries = new([.. observedEntries, .. unverifiedEntries, .. RetainRecentlyResolvedEntries(openKeys, now)]);
+        return [.. observedEntries.Select(driftEntry => driftEntry.Fact)];
+    }
+
+    private void UpdateTimestamps(HashSet<EntryKey> openKeys, DateTimeOffset now)
+    {
+        foreach (var resolvedKey in _firstSeenByKey.Keys.Where(key => !openKeys.Contains(key)).ToList())
         {
             _firstSeenByKey.Remove(resolvedKey);
         }
 
-        foreach (var key in currentKeys)
+        foreach (var key in openKeys)
         {
             _firstSeenByKey.TryAdd(key, now);
             _resolvedAtByKey.Remove(key);
         }
-
-        _attempts.UpdateBackoffs([.. facts.Where(fact => fact.IsDrift), .. unverifiedEntries.Select(driftEntry => driftEntry.Fact)]);
-        var openEntries = facts.Select(CreateEntryWithRevertSchedule).ToImmutableArray();
-        _entries = new([.. openEntries, .. unverifiedEntries, .. RetainRecentlyResolvedEntries(currentKeys, now)]);
-        return [.. openEntries.Select(driftEntry => driftEntry.Fact)];
     }
 
     public void RecordRevert(string target)

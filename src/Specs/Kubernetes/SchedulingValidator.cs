@@ -41,30 +41,32 @@ internal static class SchedulingValidator
         return path.Contains(AffinityWithoutInitial, StringComparison.Ordinal);
     }
 
-    private static IEnumerable<StructureError> ValidateRequirement(YamlMapping requirement, string path)
+    private static List<StructureError> ValidateRequirement(YamlMapping requirement, string path)
     {
         if (requirement["operator"].GetText() is not { } operatorName)
         {
-            yield break;
+            return [];
         }
 
         var isNodeAffinity = path.Contains("nodeAffinity", StringComparison.Ordinal);
-        var values = GetItems(requirement["values"]);
         var isFieldSelector = path.Contains("matchFields", StringComparison.Ordinal);
+        var values = GetItems(requirement["values"]);
         var operatorError = isFieldSelector
             ? FindFieldSelectorError(requirement, operatorName, values.Count)
             : FindOperatorError(requirement, operatorName, values.Count, isNodeAffinity);
-        if (operatorError is { } foundError)
+
+        List<StructureError> errors = operatorError is { } error ? [error] : [];
+        if (IsKubernetesSelector(path) && requirement["key"] is { } key)
         {
-            yield return foundError;
+            errors.AddRange(ValidateLabelKeys("key", [key]));
         }
 
-        var keyErrors = IsKubernetesSelector(path) && requirement["key"] is { } key ? ValidateLabelKeys("key", [key]) : [];
-        var valueErrors = isNodeAffinity ? ValidateLabelValues("values", values) : [];
-        foreach (var error in keyErrors.Concat(valueErrors))
+        if (isNodeAffinity)
         {
-            yield return error;
+            errors.AddRange(ValidateLabelValues("values", values));
         }
+
+        return errors;
     }
 
     private static StructureError? FindFieldSelectorError(YamlMapping requirement, string operatorName, int valueCount)

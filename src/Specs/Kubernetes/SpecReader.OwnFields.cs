@@ -121,21 +121,7 @@ public sealed partial class SpecReader
 
     private void WriteOwnMapping(Utf8JsonWriter json, Fields fields, FieldDefinition field, Rule rule)
     {
-        if (field.Details.IsSensitive && fields.Mapping[field.Name] is YamlScalar { Type: not ScalarType.Null })
-        {
-            // The usual message quotes the value, which would copy a password into logs and the status.
-            var advice = DisplayText.AsSentence(field.Advice);
-            fields.AddError(field.Name, $"wrong type: a secret value must not be stored in Git. {advice}", ManifestRules.WrongType);
-            json.WriteNullValue();
-            return;
-        }
-
-        if (field.Details.RefusesNull && fields.Mapping[field.Name] is YamlScalar { Type: ScalarType.Null })
-        {
-            fields.AddError(field.Name, $"missing value. {DisplayText.AsSentence(field.Advice)}", rule);
-        }
-
-        if (fields.ReadMapping(field.Name, field.Advice) is not { } nestedFields)
+        if (ReadOwnMapping(fields, field, rule) is not { } nestedFields)
         {
             json.WriteNullValue();
         }
@@ -152,6 +138,25 @@ public sealed partial class SpecReader
             // The valid values in a map depend on its keys, so the caller validates the entries.
             json.WriteRawValue("{}");
         }
+    }
+
+    private static Fields? ReadOwnMapping(Fields fields, FieldDefinition field, Rule rule)
+    {
+        var node = fields.Mapping[field.Name];
+        if (field.Details.IsSensitive && node is YamlScalar { Type: not ScalarType.Null })
+        {
+            // The usual message quotes the value, which would copy a password into logs and the status.
+            var advice = DisplayText.AsSentence(field.Advice);
+            fields.AddError(field.Name, $"wrong type: a secret value must not be stored in Git. {advice}", ManifestRules.WrongType);
+            return null;
+        }
+
+        if (field.Details.RefusesNull && node is YamlScalar { Type: ScalarType.Null })
+        {
+            fields.AddError(field.Name, $"missing value. {DisplayText.AsSentence(field.Advice)}", rule);
+        }
+
+        return fields.ReadMapping(field.Name, field.Advice);
     }
 
     private void WriteOwnList(Utf8JsonWriter json, Fields fields, FieldDefinition field, FieldType itemType, Rule rule)

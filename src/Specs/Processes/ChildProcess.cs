@@ -127,19 +127,30 @@ public sealed class ChildProcess
         );
         await WriteInputAsync(cancellationToken);
         var exitTask = _process.WaitForExitAsync(cancellationToken);
-        var needsSamples = _command.MaxCpuTime is not null || _command.MaxResidentBytes is not null;
-        while (needsSamples && !exitTask.IsCompleted)
+        var hasUsageLimits = _command.MaxCpuTime is not null || _command.MaxResidentBytes is not null;
+        if (hasUsageLimits && await SampleUntilExitOrLimitAsync(exitTask, cancellationToken) is { } exceededLimit)
+        {
+            return CreateLimitExit(exceededLimit);
+        }
+
+        await exitTask;
+        return new(_process.ExitCode, await outputTask, await errorTask);
+    }
+
+    /// <returns>The exceeded limit, or null if the wait for the exit ended first.</returns>
+    private async Task<ChildLimit?> SampleUntilExitOrLimitAsync(Task exitTask, CancellationToken cancellationToken)
+    {
+        while (!exitTask.IsCompleted)
         {
             await Task.WhenAny(exitTask, Task.Delay(SampleInterval, cancellationToken));
             SampleUsage();
             if (FindExceededLimit() is { } limit)
             {
-                return CreateLimitExit(limit);
+                return limit;
             }
         }
 
-        await exitTask;
-        return new(_process.ExitCode, await outputTask, await errorTask);
+        return null;
     }
 
     private static ChildExit CreateLimitExit(ChildLimit limit) => new(ExitCode: -1, Output: "", Errors: "") { ExceededLimit = limit };

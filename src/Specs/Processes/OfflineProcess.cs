@@ -75,16 +75,19 @@ public static class OfflineProcess
         }
 
         var hasDeniedNewPrivileges = Prctl(SetNoNewPrivileges, second: 1, third: 0, fourth: 0, fifth: 0) == 0;
-        if (!hasDeniedNewPrivileges)
+        if (hasDeniedNewPrivileges)
         {
-            return;
+            InstallFilterThatDenies(socketSyscallNumber.Value);
         }
+    }
 
+    private static void InstallFilterThatDenies(uint syscallNumber)
+    {
         const uint SyscallNumberOffset = 0;
         Instruction[] filter =
         [
             new(LoadWord, IfTrue: 0, IfFalse: 0, SyscallNumberOffset),
-            new(JumpIfEqual, IfTrue: 0, IfFalse: 1, socketSyscallNumber.Value),
+            new(JumpIfEqual, IfTrue: 0, IfFalse: 1, syscallNumber),
             new(Return, IfTrue: 0, IfFalse: 0, FailWithAccessDenied),
             new(Return, IfTrue: 0, IfFalse: 0, Allow),
         ];

@@ -74,27 +74,24 @@ internal static class DeliverySemantics
     {
         var findings = content.Findings.RemoveAll(finding => finding.Subject is { } key && lastLocationsByKey.ContainsKey(key));
         var remainingManifests = content.Manifests;
-        var definitions = content.Manifests.Where(manifest => manifest is { Key: not null, IsRequest: false });
-        foreach (var manifest in definitions.Reverse())
+        foreach (var manifest in content.Manifests.Reverse())
         {
-            var key = manifest.Key!.Value;
+            if (manifest is not { Key: { } key, IsRequest: false })
+            {
+                continue;
+            }
+
             if (lastLocationsByKey.TryGetValue(key, out var lastLocation))
             {
-                var message = $"{key} is overridden by {lastLocation}, because Argo CD uses an Application's last definition";
                 remainingManifests = remainingManifests.Remove(manifest);
-                findings = findings.Add(
-                    new(FindingSeverity.Warning, manifest.Location, Field: "", message, ManifestRules.DefinedTwice.Id, key) { Cause = "" }
-                );
+                findings = findings.Add(CreateOverriddenWarning(key, manifest.Location, lastLocation));
                 continue;
             }
 
             lastLocationsByKey.Add(key, manifest.Location);
             if (findUnreadableOverride(key) is { } unreadablePath)
             {
-                var message = $"cannot check whether {unreadablePath} overrides {key}. Correct that file";
-                findings = findings.Add(
-                    new(FindingSeverity.Error, manifest.Location, Field: "", message, ManifestRules.DefinedTwice.Id, key)
-                );
+                findings = findings.Add(CreateUnreadableOverrideError(key, manifest.Location, unreadablePath));
             }
         }
 
@@ -103,6 +100,18 @@ internal static class DeliverySemantics
             Manifests = remainingManifests,
             Findings = findings,
         };
+    }
+
+    private static Finding CreateOverriddenWarning(ClusterKey key, SourceLocation location, SourceLocation lastLocation)
+    {
+        var message = $"{key} is overridden by {lastLocation}, because Argo CD uses an Application's last definition";
+        return new(FindingSeverity.Warning, location, Field: "", message, ManifestRules.DefinedTwice.Id, key) { Cause = "" };
+    }
+
+    private static Finding CreateUnreadableOverrideError(ClusterKey key, SourceLocation location, string unreadablePath)
+    {
+        var message = $"cannot check whether {unreadablePath} overrides {key}. Correct that file";
+        return new(FindingSeverity.Error, location, Field: "", message, ManifestRules.DefinedTwice.Id, key);
     }
 
     private static string? FindUnreadableOverride(ClusterKey key, int sourceIndex, List<ArgoFile> laterUnreadableFiles)

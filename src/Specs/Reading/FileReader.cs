@@ -141,36 +141,54 @@ public sealed class FileReader(ImmutableArray<ManifestKind> kinds, ReadingLimits
         var document = YamlDocument.Read(file.Path, part, limits, root => _recognizer.IsForeign(root, needsKind));
         file.Rendering?.ApplyTo(document);
 
-        var manifests = new List<ParsedManifest>();
-        var findings = new List<Finding>();
         var documentBytes = MemoryEstimate.MeasureDocument(document.Root);
-        var isEmpty = document.Root is null or YamlScalar { Type: ScalarType.Null };
-        if (document.IsForeign)
-        {
-            findings.AddRange(ListForeignManifestWarnings(document));
-        }
-        else if (!document.IsComplete && _recognizer.IsForeign(part.Text))
-        {
-            findings.AddRange(ListSyntaxErrorsAsWarnings(document));
-        }
-        else if (documentBytes > limits.MemoryPerDocument)
-        {
-            findings.Add(CreateSizeError(document.Root!.Location, documentBytes));
-        }
-        else if (!isEmpty || document.Findings.HasErrors)
-        {
-            var documentStart = new SourceLocation(file.Path, part.FirstLine, Column: 1);
-            foreach (var (manifest, manifestFindings) in interpreter.Read(document, documentStart, file.BlobId))
-            {
-                manifests.Add(manifest);
-                findings.AddRange(manifestFindings.ListFindings(manifest.Key, limits.FindingsPerDocument));
-            }
-        }
+        var content = FindContentIfSkipped(document, part.Text, documentBytes) ?? InterpretDocument(document, file, part, interpreter);
 
         // An invalid manifest is discarded, so only its findings use memory.
-        var hasValidManifest = manifests.Exists(parsedManifest => parsedManifest.Manifest is not null);
+        var hasValidManifest = content.Manifests.Any(parsedManifest => parsedManifest.Manifest is not null);
         var manifestBytes = hasValidManifest ? documentBytes : 0;
-        return new([.. manifests], [.. findings]) { Bytes = manifestBytes + findings.Sum(MemoryEstimate.MeasureFinding) };
+        return content with { Bytes = manifestBytes + content.Findings.Sum(MemoryEstimate.MeasureFinding) };
+    }
+
+    /// <summary>Returns the findings of a document that is foreign, too large or empty. Returns null for any other document.</summary>
+    private FileContent? FindContentIfSkipped(YamlDocument document, string text, long documentBytes)
+    {
+        if (document.IsForeign)
+        {
+            return new(Manifests: [], [.. ListForeignManifestWarnings(document)]);
+        }
+
+        if (!document.IsComplete && _recognizer.IsForeign(text))
+        {
+            return new(Manifests: [], [.. ListSyntaxErrorsAsWarnings(document)]);
+        }
+
+        if (documentBytes > limits.MemoryPerDocument)
+        {
+            return new(Manifests: [], [CreateSizeError(document.Root!.Location, documentBytes)]);
+        }
+
+        var isEmpty = document.Root is null or YamlScalar { Type: ScalarType.Null };
+        return isEmpty && !document.Findings.HasErrors ? CreateEmptyContent() : null;
+    }
+
+    private FileContent InterpretDocument(
+        YamlDocument document,
+        SourceFile file,
+        DocumentSplitter.Part part,
+        ManifestInterpreter interpreter
+    )
+    {
+        var manifests = new List<ParsedManifest>();
+        var findings = new List<Finding>();
+        var documentStart = new SourceLocation(file.Path, part.FirstLine, Column: 1);
+        foreach (var (manifest, manifestFindings) in interpreter.Read(document, documentStart, file.BlobId))
+        {
+            manifests.Add(manifest);
+            findings.AddRange(manifestFindings.ListFindings(manifest.Key, limits.FindingsPerDocument));
+        }
+
+        return new([.. manifests], [.. findings]);
     }
 
     private static FileContent CreateEmptyContent() => new(Manifests: [], Findings: []);

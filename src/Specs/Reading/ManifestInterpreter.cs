@@ -13,6 +13,7 @@ public sealed class ManifestInterpreter(
 )
 {
     private const int MaxErrorLength = 200;
+    private const string SpecAdvice = "specify a mapping that describes the desired state";
 
     public IEnumerable<(ParsedManifest Manifest, FindingList Findings)> Read(
         YamlDocument document,
@@ -110,20 +111,8 @@ public sealed class ManifestInterpreter(
     {
         var metadata = MetadataReader.Read(rootFields, kind, blobId);
         var awaitsSpec = metadata?.Annotations.GetValueOrDefault(ClusterManifest.SpecFromAnnotation) == "Cluster";
-        var spec = rootFields.ReadMapping("spec", "specify a mapping that describes the desired state");
-        if (awaitsSpec)
-        {
-            spec ??= new Fields(new YamlMapping(rootFields.Location), "spec", rootFields.Findings);
-            RejectFieldsOfExternalSpec(spec);
-        }
-
+        var spec = awaitsSpec ? ReadPlaceholderSpec(rootFields) : ReadRequiredSpec(rootFields, kind);
         var manifest = spec is null ? null : ReadSpec(rootFields, kind, metadata, spec);
-        var isSpecMissing = spec is null && !rootFields.Has("spec");
-        if (isSpecMissing)
-        {
-            rootFields.ReportMissing("spec", $"add a spec that describes the desired state of the {kind.MetadataStyle.Noun}");
-        }
-
         rootFields.Ignore(kind.MetadataStyle.IgnoredRootFields);
         rootFields.ReportUnknownFields();
         if (manifest is null)
@@ -137,6 +126,26 @@ public sealed class ManifestInterpreter(
             AwaitsSpec = awaitsSpec,
             UnknownFields = [.. rootFields.Findings.UnknownFields.Where(ClusterManifest.IsDesiredField)],
         };
+    }
+
+    private static Fields? ReadRequiredSpec(Fields rootFields, ManifestKind kind)
+    {
+        var spec = rootFields.ReadMapping("spec", SpecAdvice);
+        if (spec is null && !rootFields.Has("spec"))
+        {
+            rootFields.ReportMissing("spec", $"add a spec that describes the desired state of the {kind.MetadataStyle.Noun}");
+        }
+
+        return spec;
+    }
+
+    /// <summary>Reads the optional <c>spec</c> of a manifest whose real spec comes from Kubernetes.</summary>
+    private static Fields ReadPlaceholderSpec(Fields rootFields)
+    {
+        var spec =
+            rootFields.ReadMapping("spec", SpecAdvice) ?? new Fields(new YamlMapping(rootFields.Location), "spec", rootFields.Findings);
+        RejectFieldsOfExternalSpec(spec);
+        return spec;
     }
 
     private static void RejectFieldsOfExternalSpec(Fields spec)
@@ -199,9 +208,7 @@ public sealed class ManifestInterpreter(
     private ManifestKind? ReadKind(Fields manifest, string[] allKindNames, string versionAdvice)
     {
         var apiVersion = manifest.ReadText("apiVersion", versionAdvice);
-        var group = apiVersion is null ? null : ManifestRecognizer.GetGroup(apiVersion);
-        var groupKindNames = kinds.Where(kind => kind.ApiGroup == group).Select(kind => kind.Name).ToArray();
-        var suggestedKindNames = groupKindNames.Length == 0 ? allKindNames : groupKindNames;
+        var suggestedKindNames = SuggestKindNames(apiVersion, allKindNames);
         var kindAdvice = $"Use one of {string.Join(", ", suggestedKindNames)}";
         var kindName = manifest.ReadText("kind", kindAdvice);
         if (!manifest.Mapping.IsComplete)
@@ -209,27 +216,32 @@ public sealed class ManifestInterpreter(
             return kinds.FirstOrDefault(kind => kind.ApiVersion == apiVersion && kind.Name == kindName);
         }
 
-        var isVersionMissing = apiVersion is null && !manifest.Has("apiVersion");
-        if (isVersionMissing)
+        if (apiVersion is null && !manifest.Has("apiVersion"))
         {
             ReportMissingVersion(manifest, versionAdvice);
-            return null;
         }
-
-        if (apiVersion is not null && IsWrongGroup(apiVersion, kindName))
+        else if (apiVersion is not null && IsWrongGroup(apiVersion, kindName))
         {
             var message = $"{DisplayText.Quote(apiVersion)} is not in the API group {ManifestKind.Group}. {versionAdvice}";
             manifest.AddError("apiVersion", message, ManifestRules.ApiGroup);
-            return null;
         }
-
-        var isKindMissing = kindName is null && !manifest.Has("kind");
-        if (isKindMissing)
+        else if (kindName is null && !manifest.Has("kind"))
         {
             manifest.ReportMissing("kind", kindAdvice);
         }
+        else if (apiVersion is not null && kindName is not null)
+        {
+            return ResolveKind(manifest, apiVersion, kindName, suggestedKindNames);
+        }
 
-        return apiVersion is null || kindName is null ? null : ResolveKind(manifest, apiVersion, kindName, suggestedKindNames);
+        return null;
+    }
+
+    private string[] SuggestKindNames(string? apiVersion, string[] allKindNames)
+    {
+        var group = apiVersion is null ? null : ManifestRecognizer.GetGroup(apiVersion);
+        var groupKindNames = kinds.Where(kind => kind.ApiGroup == group).Select(kind => kind.Name).ToArray();
+        return groupKindNames.Length == 0 ? allKindNames : groupKindNames;
     }
 
     private bool IsWrongGroup(string apiVersion, string? kindName) =>

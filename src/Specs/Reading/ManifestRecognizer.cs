@@ -67,12 +67,13 @@ public sealed partial class ManifestRecognizer(ImmutableArray<ManifestKind> kind
             return !dependsOnKind;
         }
 
-        var concernsOperator =
-            IsList(apiVersion, kindName)
-            || IsOwnKindInBuiltInGroup(apiVersion, kindName)
-            || groupKinds.Any(kind => IsKindNameOrTypo(kind, kindName));
-        return !concernsOperator;
+        return !ConcernsOperator(apiVersion, kindName, groupKinds);
     }
+
+    private bool ConcernsOperator(string apiVersion, string kindName, IEnumerable<ManifestKind> groupKinds) =>
+        IsList(apiVersion, kindName)
+        || IsOwnKindInBuiltInGroup(apiVersion, kindName)
+        || groupKinds.Any(kind => IsKindNameOrTypo(kind, kindName));
 
     /// <summary>
     /// Returns true if <c>name</c> is the name of <c>kind</c>, spelled correctly or with a likely typo. If misspelled kinds were ignored,
@@ -109,15 +110,7 @@ public sealed partial class ManifestRecognizer(ImmutableArray<ManifestKind> kind
 
         if (kinds.FirstOrDefault(kind => kind.ApiGroup == group && !kind.KindsOfGroup.IsEmpty) is { KindsOfGroup: var groupKindNames })
         {
-            if (groupKindNames.Contains(kindName))
-            {
-                return null;
-            }
-
-            var message =
-                $"unknown kind {DisplayText.Quote(kindName)} in API group {group}, so the manifest is ignored. Use one of "
-                + string.Join(", ", groupKindNames);
-            return (message, ManifestRules.UnknownKind);
+            return FindUnknownKindWarning(group, kindName, groupKindNames);
         }
 
         if (_ownKindNames.Contains(kindName))
@@ -129,6 +122,19 @@ public sealed partial class ManifestRecognizer(ImmutableArray<ManifestKind> kind
         }
 
         return null;
+    }
+
+    private static (string Message, Rule Rule)? FindUnknownKindWarning(string group, string kindName, ImmutableArray<string> groupKindNames)
+    {
+        if (groupKindNames.Contains(kindName))
+        {
+            return null;
+        }
+
+        var message =
+            $"unknown kind {DisplayText.Quote(kindName)} in API group {group}, so the manifest is ignored. Use one of "
+            + string.Join(", ", groupKindNames);
+        return (message, ManifestRules.UnknownKind);
     }
 
     /// <summary>Returns whether the document is a list of objects, such as the output of <c>kubectl get -o yaml</c>.</summary>
@@ -147,8 +153,7 @@ public sealed partial class ManifestRecognizer(ImmutableArray<ManifestKind> kind
 
         var productName = ExtractLowercaseLetters(ManifestKind.Group.Split('.')[0]);
         var isTypo = NearestName.ComputeDistance(group.ToLowerInvariant(), ManifestKind.Group) <= MaxTypoDistance;
-        bool StartsWithProductName(string text) => ExtractLowercaseLetters(text).StartsWith(productName, StringComparison.Ordinal);
-        return isTypo || StartsWithProductName(group);
+        return isTypo || ExtractLowercaseLetters(group).StartsWith(productName, StringComparison.Ordinal);
     }
 
     public static bool IsOwnGroup(string apiVersion) => GetGroup(apiVersion) == ManifestKind.Group;

@@ -29,30 +29,26 @@ public sealed class FindingList
         var text = (value as YamlScalar)?.Text ?? "";
         if (text.StartsWith(SopsPrefix, StringComparison.Ordinal))
         {
-            AddError(
-                location,
-                field,
-                "the value is encrypted with SOPS, and the operator cannot decrypt it. Store the manifest unencrypted",
-                ManifestRules.Encrypted
-            );
+            const string SopsError = "the value is encrypted with SOPS, and the operator cannot decrypt it. Store the manifest unencrypted";
+            AddError(location, field, SopsError, ManifestRules.Encrypted);
+            return;
         }
-        else if (Template.Explain(text) is { } templateError)
-        {
-            // Skip the template error if the value was already reported as an unresolved Flux variable, because that message has a more
-            // specific fix.
-            var isReportedAsVariable = _findings.Exists(finding =>
-                finding.Rule == ManifestRules.UnresolvedVariable.Id && finding.Location == value!.Location
-            );
-            if (!isReportedAsVariable)
-            {
-                AddError(location, field, templateError, ManifestRules.Template);
-            }
-        }
-        else
+
+        if (Template.Explain(text) is not { } templateError)
         {
             AddError(location, field, message, rule);
+            return;
+        }
+
+        // The message about an unresolved Flux variable has a more specific fix than the template error.
+        if (!IsReportedAsVariable(value))
+        {
+            AddError(location, field, templateError, ManifestRules.Template);
         }
     }
+
+    private bool IsReportedAsVariable(YamlNode? value) =>
+        _findings.Exists(finding => finding.Rule == ManifestRules.UnresolvedVariable.Id && finding.Location == value?.Location);
 
     public void Warn(SourceLocation location, string field, string message, Rule rule) =>
         Add(FindingSeverity.Warning, location, field, message, rule);

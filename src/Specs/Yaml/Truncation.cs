@@ -17,15 +17,18 @@ public static class Truncation
             return false;
         }
 
-        var lastKeptLine = SplitLines(file).LastOrDefault(HasContent) ?? "";
-        var firstRemovedLine = SplitLines(previousFile[file.Length..]).FirstOrDefault(HasContent);
-        var endsManifest =
-            firstRemovedLine is null
+        var removedText = previousFile[file.Length..];
+        return !IsCutBetweenManifests(file, removedText) || EndsAbruptly(file, previousFile);
+    }
+
+    private static bool IsCutBetweenManifests(ReadOnlySpan<byte> keptText, ReadOnlySpan<byte> removedText)
+    {
+        var lastKeptLine = SplitLines(keptText).LastOrDefault(HasContent) ?? "";
+        var firstRemovedLine = SplitLines(removedText).FirstOrDefault(HasContent);
+        return firstRemovedLine is null
             || IsMarker(firstRemovedLine, "---")
             || IsMarker(firstRemovedLine, "...")
             || IsMarker(lastKeptLine, "...");
-        var endsInsideManifest = !endsManifest;
-        return endsInsideManifest || EndsAbruptly(file, previousFile);
     }
 
     /// <summary>

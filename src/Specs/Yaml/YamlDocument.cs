@@ -206,14 +206,14 @@ public sealed class YamlDocument
 
     private YamlNode ReadContent(ParsingEvent currentEvent, int depth, SourceLocation location, Action<YamlNode> attachToParent)
     {
-        var taggedNode = currentEvent is NodeEvent { Tag.IsEmpty: false } node && !IsMergeKey(node) ? node : null;
-        if (taggedNode is not null)
+        var hasTag = currentEvent is NodeEvent { Tag.IsEmpty: false } node && !IsMergeKey(node);
+        if (hasTag)
         {
-            ReportUnsupportedTag(taggedNode, location);
+            ReportUnsupportedTag((NodeEvent)currentEvent, location);
         }
 
         // The operator cannot determine the value of a tagged node in a manifest.
-        var isRefused = _isManifest && taggedNode is not null;
+        var isRefused = _isManifest && hasTag;
 
         switch (currentEvent)
         {

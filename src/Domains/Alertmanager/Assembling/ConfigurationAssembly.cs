@@ -158,6 +158,12 @@ internal sealed class ConfigurationAssembly(
         var ledger = new AlertmanagerLedger(manifest, live?.Confirmed, _incompleteResources);
         await ledger.SelectAndRenderConfigsAsync(cluster, renderer, contents, cancellationToken);
 
+        async Task<BaseConfiguration> CheckServingFilesAndRenderBaseAsync()
+        {
+            await RequireValidServingFilesAsync(manifest, contents, cancellationToken);
+            return await renderer.RenderBaseAsync(ledger.Base, cancellationToken);
+        }
+
         // The last text that the merge validates is the text that it returns.
         ToolResult? lastValidation = null;
         async Task<string?> ValidateAndRememberAsync(string text)
@@ -168,12 +174,7 @@ internal sealed class ConfigurationAssembly(
 
         try
         {
-            var baseWithoutTemplates = lastKnownGoodBase;
-            if (baseWithoutTemplates is null)
-            {
-                await RequireValidServingFilesAsync(manifest, contents, cancellationToken);
-                baseWithoutTemplates = await renderer.RenderBaseAsync(ledger.Base, cancellationToken);
-            }
+            var baseWithoutTemplates = lastKnownGoodBase ?? await CheckServingFilesAndRenderBaseAsync();
 
             var @base = await MountedTemplates.AddTemplatesToBaseAsync(baseWithoutTemplates, manifest, contents, cancellationToken);
             var files = await new ValidatedMerge(manifest, ledger, @base, live, ValidateAndRememberAsync).MergeOrRejectConfigsAsync();

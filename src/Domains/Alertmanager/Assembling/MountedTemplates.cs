@@ -21,28 +21,21 @@ internal static class MountedTemplates
         CancellationToken cancellationToken
     )
     {
-        var patterns = (@base.Root["templates"] as ConfigSequence ?? [])
-            .OfType<ConfigScalar>()
-            .Select(pattern => new TemplatePattern(pattern.Text))
-            .ToList();
+        var patterns = ReadTemplatePatterns(@base);
         var templates = new List<MountedTemplate>();
         var warnings = new List<string>();
         var mounts = ListMounts(manifest).Where(mount => patterns.Exists(pattern => pattern.CanMatchBelow(mount.Folder)));
-        foreach (var (source, folder, keyToPathItems) in mounts)
+        foreach (var mount in mounts)
         {
-            var entries = (await contents.ReadAsync([source], cancellationToken))[source];
-            if (entries is null)
+            var entriesByObject = await contents.ReadAsync([mount.Source], cancellationToken);
+            if (entriesByObject[mount.Source] is { } entries)
             {
-                var reason = contents.FindReadError([source]) ?? "the object is missing";
-                warnings.Add($"cannot detect edits of the templates in {source}: {reason}");
-                continue;
+                templates.AddRange(ListMatchingTemplates(mount, entries, patterns));
             }
-
-            foreach (var (key, content) in entries)
+            else
             {
-                var mountedPaths = ListRelativePaths(keyToPathItems, key).Select(relativePath => $"{folder}/{relativePath}");
-                var loadedPaths = mountedPaths.Where(path => patterns.Exists(pattern => pattern.Matches(path)));
-                templates.AddRange(loadedPaths.Select(path => new MountedTemplate(source, key, path, content)));
+                var reason = contents.FindReadError([mount.Source]) ?? "the object is missing";
+                warnings.Add($"cannot detect edits of the templates in {mount.Source}: {reason}");
             }
         }
 
@@ -53,6 +46,28 @@ internal static class MountedTemplates
         };
     }
 
+    private static List<TemplatePattern> ReadTemplatePatterns(BaseConfiguration @base)
+    {
+        var patternNodes = @base.Root["templates"] as ConfigSequence ?? [];
+        return [.. patternNodes.OfType<ConfigScalar>().Select(pattern => new TemplatePattern(pattern.Text))];
+    }
+
+    private static IEnumerable<MountedTemplate> ListMatchingTemplates(
+        Mount mount,
+        IReadOnlyDictionary<string, string> entries,
+        List<TemplatePattern> patterns
+    )
+    {
+        foreach (var (key, content) in entries)
+        {
+            var mountedPaths = ListRelativePaths(mount.KeyToPathItems, key).Select(relativePath => $"{mount.Folder}/{relativePath}");
+            foreach (var path in mountedPaths.Where(path => patterns.Exists(pattern => pattern.Matches(path))))
+            {
+                yield return new(mount.Source, key, path, content);
+            }
+        }
+    }
+
     /// <summary>
     /// Returns an error if a mounted template is broken, otherwise null. Such a template fails every reload and every start, so neither a
     /// fallback configuration nor a rollback can help.
@@ -60,35 +75,43 @@ internal static class MountedTemplates
     /// <param name="live">The observed state, or null if the cluster was not observed.</param>
     public static string? FindTemplateError(RenderedConfiguration rendered, AlertmanagerLive? live)
     {
-        ConfigurationFiles[] variants =
-        [
-            .. new[] { rendered.Files, rendered.ForRunningPods, rendered.Fallback }.OfType<ConfigurationFiles>(),
-        ];
-        var replicaErrors = ListReloadAndStartErrors(live?.Replicas ?? [], variants);
+        ConfigurationFiles?[] possibleVariants = [rendered.Files, rendered.ForRunningPods, rendered.Fallback];
+        var variants = possibleVariants.OfType<ConfigurationFiles>().ToArray();
         if (variants is not [var primaryFiles, ..])
         {
             return null;
         }
 
-        foreach (var template in primaryFiles.Templates)
-        {
-            if (GoTemplateSyntax.FindError(template.Text) is { } syntaxError)
-            {
-                // The message can quote the template, so it is omitted for a Secret.
-                var safeMessage = template.Source.IsSecret ? "syntax error" : syntaxError.Message;
-                return $"invalid {template}, line {syntaxError.Line + 1}: {safeMessage}";
-            }
+        var replicaErrors = ListReloadAndStartErrors(live?.Replicas ?? [], variants);
+        return primaryFiles
+            .Templates.Select(template => FindSyntaxError(template) ?? FindReplicaRejection(template, primaryFiles, replicaErrors))
+            .FirstOrDefault(error => error is not null);
+    }
 
-            // Only Alertmanager knows its template functions. Go starts a parse error with the file name, without the folder.
-            var parseErrorPrefix = $"template: {template.FileName}:";
-            var isNameUnique = !primaryFiles.OtherFiles.ContainsKey(template.FileName);
-            if (isNameUnique && replicaErrors.Find(message => message.Contains(parseErrorPrefix, StringComparison.Ordinal)) is { } error)
-            {
-                return $"invalid {template}: a replica rejected the template: {error}";
-            }
+    private static string? FindSyntaxError(MountedTemplate template)
+    {
+        if (GoTemplateSyntax.FindError(template.Text) is not { } syntaxError)
+        {
+            return null;
         }
 
-        return null;
+        // The message can quote the template, so it is omitted for a Secret.
+        var safeMessage = template.Source.IsSecret ? "syntax error" : syntaxError.Message;
+        return $"invalid {template}, line {syntaxError.Line + 1}: {safeMessage}";
+    }
+
+    private static string? FindReplicaRejection(MountedTemplate template, ConfigurationFiles files, List<string> replicaErrors)
+    {
+        // Only Alertmanager knows its template functions. Go starts a parse error with the file name, without the folder.
+        var isNameAmbiguous = files.OtherFiles.ContainsKey(template.FileName);
+        if (isNameAmbiguous)
+        {
+            return null;
+        }
+
+        var parseErrorPrefix = $"template: {template.FileName}:";
+        var parseError = replicaErrors.Find(message => message.Contains(parseErrorPrefix, StringComparison.Ordinal));
+        return parseError is null ? null : $"invalid {template}: a replica rejected the template: {parseError}";
     }
 
     private static List<string> ListReloadAndStartErrors(ImmutableArray<ReplicaLive> replicas, ConfigurationFiles[] variants)
@@ -104,32 +127,31 @@ internal static class MountedTemplates
     {
         var spec = manifest.Spec;
         var namespaceName = manifest.Key.Namespace;
-        foreach (var secretName in spec["secrets"].Texts.Distinct())
+        var secretMounts = spec["secrets"]
+            .Texts.Distinct()
+            .Select(name => new Mount(new(IsSecret: true, namespaceName, name), $"/etc/alertmanager/secrets/{name}"));
+        var configMapMounts = spec["configMaps"]
+            .Texts.Distinct()
+            .Select(name => new Mount(new(IsSecret: false, namespaceName, name), $"/etc/alertmanager/configmaps/{name}"));
+        var volumeMounts = spec["volumeMounts"]
+            .Items.Where(volumeMount => !HasSubPath(volumeMount))
+            .SelectMany(volumeMount => ResolveVolumeMount(volumeMount, spec["volumes"], namespaceName));
+        return secretMounts.Concat(configMapMounts).Concat(volumeMounts);
+    }
+
+    private static bool HasSubPath(SpecNode volumeMount) =>
+        volumeMount["subPath"].NonEmptyText is not null || volumeMount["subPathExpr"].NonEmptyText is not null;
+
+    private static IEnumerable<Mount> ResolveVolumeMount(SpecNode volumeMount, SpecNode volumes, string namespaceName)
+    {
+        if (volumeMount["name"].Text is not { } volumeName)
         {
-            yield return new(new(IsSecret: true, namespaceName, secretName), $"/etc/alertmanager/secrets/{secretName}");
+            return [];
         }
 
-        foreach (var configMapName in spec["configMaps"].Texts.Distinct())
-        {
-            yield return new(new(IsSecret: false, namespaceName, configMapName), $"/etc/alertmanager/configmaps/{configMapName}");
-        }
-
-        foreach (var volumeMount in spec["volumeMounts"].Items)
-        {
-            var hasSubPath = volumeMount["subPath"].NonEmptyText is not null || volumeMount["subPathExpr"].NonEmptyText is not null;
-            var volumeName = volumeMount["name"].Text;
-            if (hasSubPath || volumeName is null)
-            {
-                continue;
-            }
-
-            var volumes = spec["volumes"].Items.Where(volume => volume["name"].Text == volumeName);
-            var mountPath = volumeMount["mountPath"].Text ?? "";
-            foreach (var mount in volumes.SelectMany(volume => ListVolumeSources(volume, mountPath, namespaceName)))
-            {
-                yield return mount;
-            }
-        }
+        var mountPath = volumeMount["mountPath"].Text ?? "";
+        var mountedVolumes = volumes.Items.Where(volume => volume["name"].Text == volumeName);
+        return mountedVolumes.SelectMany(volume => ListVolumeSources(volume, mountPath, namespaceName));
     }
 
     private static IEnumerable<Mount> ListVolumeSources(SpecNode volume, string mountPath, string namespaceName)

@@ -40,19 +40,23 @@ internal sealed class RecoveredConfigs(AlertmanagerManifest manifest, Configurat
         var unclaimedRules = new Lazy<HashSet<ConfigMapping>>(() => FindInhibitionsMissingFrom(merger.Merge(@base.Root, currentConfigs)));
         foreach (var config in keys.Select(CreatePlaceholderManifest))
         {
-            if (FindRecordedInhibitions(config.Name) is { } recordedRules)
-            {
-                recoveredConfigs.Add(RecoverConfig(config, recordedRules));
-                continue;
-            }
-
-            // Older releases did not record the owners of inhibition rules. Assign the rules that no other resource accounts for.
-            ImmutableArray<ConfigMapping> claimedRules = [.. unclaimedRules.Value.Where(rule => merger.MayOwnInhibition(config, rule))];
-            unclaimedRules.Value.ExceptWith(claimedRules);
-            recoveredConfigs.Add(RecoverConfig(config, claimedRules));
+            var inhibitions = FindRecordedInhibitions(config.Name) ?? ClaimInhibitions(config, unclaimedRules.Value, merger);
+            recoveredConfigs.Add(RecoverConfig(config, inhibitions));
         }
 
         return [.. recoveredConfigs];
+    }
+
+    /// <summary>Takes the rules that no other resource accounts for. Older releases did not record the owners of rules.</summary>
+    private static ImmutableArray<ConfigMapping> ClaimInhibitions(
+        AlertmanagerConfigManifest config,
+        HashSet<ConfigMapping> unclaimedRules,
+        MergedConfiguration merger
+    )
+    {
+        ImmutableArray<ConfigMapping> claimedRules = [.. unclaimedRules.Where(rule => merger.MayOwnInhibition(config, rule))];
+        unclaimedRules.ExceptWith(claimedRules);
+        return claimedRules;
     }
 
     private HashSet<ConfigMapping> FindInhibitionsMissingFrom(ConfigMapping currentRoot)

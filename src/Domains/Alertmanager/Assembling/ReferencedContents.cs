@@ -31,7 +31,7 @@ internal sealed class ReferencedContents(IReferencedObjects referencedObjects)
         {
             if (!_cache.TryGetValue(reference, out var entries))
             {
-                entries = await ReadAsync(reference, cancellationToken);
+                entries = await FetchOrRecordErrorAsync(reference, cancellationToken);
                 _cache[reference] = entries;
             }
 
@@ -57,7 +57,10 @@ internal sealed class ReferencedContents(IReferencedObjects referencedObjects)
     public string? FindReadError(IEnumerable<ReferencedObject> objects) =>
         objects.Select(reference => _readErrors.GetValueOrDefault(reference)).FirstOrDefault(readError => readError is not null);
 
-    private async Task<IReadOnlyDictionary<string, string>?> ReadAsync(ReferencedObject reference, CancellationToken cancellationToken)
+    private async Task<IReadOnlyDictionary<string, string>?> FetchOrRecordErrorAsync(
+        ReferencedObject reference,
+        CancellationToken cancellationToken
+    )
     {
         try
         {

@@ -20,28 +20,27 @@ internal static class ServingFileValidator
     )
     {
         var namespaceName = manifest.Key.Namespace;
-        List<PodFile> files =
-        [
-            .. new[]
-            {
-                AlertmanagerServer.RenderWebConfig(manifest.Spec),
-                ClusterTls.Render(manifest.Spec, manifest.Version),
-            }.OfType<PodFile>(),
-        ];
+        var files = RenderServingFiles(manifest);
         var mountedFields = files.SelectMany(file => file.Entries);
-        ReferencedObject GetSourceObject(MountedEntry entry) => new(entry.IsSecret, namespaceName, entry.Name);
+        var sourceObjects = mountedFields.Select(field => GetSourceObject(field.Entry, namespaceName)).Distinct();
+        var contents = await readObjects(sourceObjects);
+        string? FindValue(MountedEntry entry) =>
+            contents.GetValueOrDefault(GetSourceObject(entry, namespaceName))?.GetValueOrDefault(entry.Key);
 
-        var contents = await readObjects(mountedFields.Select(mountedField => GetSourceObject(mountedField.Entry)).Distinct());
-        string? FindValue(MountedEntry entry) => contents.GetValueOrDefault(GetSourceObject(entry))?.GetValueOrDefault(entry.Key);
-        string[] errors =
-        [
-            .. mountedFields
-                .Where(mountedField => FindValue(mountedField.Entry) is null)
-                .Select(mountedField =>
-                    $"{mountedField.Section}.{mountedField.Field}: {mountedField.Entry.Describe(namespaceName)} is missing"
-                ),
-            .. files.Select(file => file.FindKeyPairError(namespaceName, FindValue)).OfType<string>(),
-        ];
+        var missingEntryErrors = mountedFields
+            .Where(field => FindValue(field.Entry) is null)
+            .Select(field => $"{field.Section}.{field.Field}: {field.Entry.Describe(namespaceName)} is missing");
+        var keyPairErrors = files.Select(file => file.FindKeyPairError(namespaceName, FindValue)).OfType<string>();
+        string[] errors = [.. missingEntryErrors, .. keyPairErrors];
         return errors.Length == 0 ? null : string.Join("; ", errors);
     }
+
+    private static List<PodFile> RenderServingFiles(AlertmanagerManifest manifest)
+    {
+        PodFile?[] optionalFiles = [AlertmanagerServer.RenderWebConfig(manifest.Spec), ClusterTls.Render(manifest.Spec, manifest.Version)];
+        return [.. optionalFiles.OfType<PodFile>()];
+    }
+
+    private static ReferencedObject GetSourceObject(MountedEntry entry, string namespaceName) =>
+        new(entry.IsSecret, namespaceName, entry.Name);
 }

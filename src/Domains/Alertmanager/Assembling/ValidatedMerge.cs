@@ -67,18 +67,11 @@ internal sealed class ValidatedMerge(
     private async Task RejectInvalidConfigsAsync(IReadOnlyList<ConfigRendering> mergedConfigs, string mergeError)
     {
         var invalidConfigs = await FindInvalidConfigsAsync(mergedConfigs);
+        await ThrowIfBaseBreaksLoadedConfigAsync(invalidConfigs);
 
-        // A last known good form that amtool accepts in the last known good configuration can fail only because the base has changed.
-        var configsBrokenByBase = invalidConfigs.FindAll(invalidConfig => invalidConfig.LastKnownGoodError is not null);
-        if (configsBrokenByBase is [var brokenConfig, ..] && await findAmtoolError(live!.Confirmed!.Text) is null)
-        {
-            throw CreateBaseError(brokenConfig.Config, $"amtool validation failed: {brokenConfig.LastKnownGoodError}");
-        }
-
-        var loadedCount = invalidConfigs.Count(invalidConfig => invalidConfig.WasLoaded);
-        var isEveryLastKnownGoodBroken = loadedCount > 0 && configsBrokenByBase.Count == loadedCount;
-        var wouldLoseAllConfigs = invalidConfigs.Count == mergedConfigs.Count && isEveryLastKnownGoodBroken;
         var failsOnlyInCombination = invalidConfigs.Count == 0;
+        var areAllConfigsInvalid = invalidConfigs.Count == mergedConfigs.Count;
+        var wouldLoseAllConfigs = areAllConfigsInvalid && IsEveryLastKnownGoodBroken(invalidConfigs);
         if (failsOnlyInCombination || wouldLoseAllConfigs)
         {
             throw new InvalidDataException(
@@ -91,6 +84,28 @@ internal sealed class ValidatedMerge(
         {
             ledger.TryReject(AlertmanagerLedger.GetName(invalidConfig.Config), $"amtool validation failed: {invalidConfig.Error}");
         }
+    }
+
+    private async Task ThrowIfBaseBreaksLoadedConfigAsync(List<InvalidConfig> invalidConfigs)
+    {
+        var brokenConfig = invalidConfigs.Find(invalidConfig => invalidConfig.LastKnownGoodError is not null);
+        if (brokenConfig is null)
+        {
+            return;
+        }
+
+        // A last known good form that amtool accepts in the last known good configuration can fail only because the base has changed.
+        var wasValidWithPreviousBase = await findAmtoolError(live!.Confirmed!.Text) is null;
+        if (wasValidWithPreviousBase)
+        {
+            throw CreateBaseError(brokenConfig.Config, $"amtool validation failed: {brokenConfig.LastKnownGoodError}");
+        }
+    }
+
+    private static bool IsEveryLastKnownGoodBroken(List<InvalidConfig> invalidConfigs)
+    {
+        var loadedConfigs = invalidConfigs.FindAll(invalidConfig => invalidConfig.WasLoaded);
+        return loadedConfigs.Count > 0 && loadedConfigs.TrueForAll(loadedConfig => loadedConfig.LastKnownGoodError is not null);
     }
 
     private async Task<List<InvalidConfig>> FindInvalidConfigsAsync(IReadOnlyList<ConfigRendering> mergedConfigs)
@@ -143,9 +158,7 @@ internal sealed class ValidatedMerge(
 
         var digests = ResourceDigests.ComputeDigestsByOwner(files);
         var isAnyRejected = false;
-        foreach (
-            var rendering in mergedConfigs.Where(rendering => ledger.GetForm(AlertmanagerLedger.GetName(rendering)) == ResourceForm.Current)
-        )
+        foreach (var rendering in mergedConfigs.Where(IsInCurrentForm))
         {
             var name = rendering.Config.Name;
             if (digests.TryGetValue(name, out var digest) && live.FindHoldBackReason(name, digest) is { } reason)
@@ -156,6 +169,9 @@ internal sealed class ValidatedMerge(
 
         return isAnyRejected;
     }
+
+    private bool IsInCurrentForm(ConfigRendering rendering) =>
+        ledger.GetForm(AlertmanagerLedger.GetName(rendering)) == ResourceForm.Current;
 
     private InvalidDataException CreateBaseError(ConfigRendering config, string error)
     {

@@ -56,8 +56,8 @@ public sealed class AmtoolCheck : IDisposable
             return new ToolResult.NotChecked("amtool is not installed");
         }
 
-        var key = (version, ConfigurationFiles.ComputeDigest(text));
-        if (_cache.TryGetValue(key, out var cachedResult))
+        var cacheKey = (version, ConfigurationFiles.ComputeDigest(text));
+        if (_cache.TryGetValue(cacheKey, out var cachedResult))
         {
             return cachedResult;
         }
@@ -70,22 +70,13 @@ public sealed class AmtoolCheck : IDisposable
         await _concurrencyLimit.WaitAsync(cancellationToken);
         try
         {
-            var program = _standalonePath ?? Path.Combine(_folder, toolVersion.ToString(), "amtool");
-            var (isDone, output) = await ConfigurationTool.ValidateAsync(
-                program,
-                [checkableText],
-                ["check-config"],
-                Limits,
-                cancellationToken
-            );
-            var error = output?.Replace("amtool: error: failed to validate 1 file(s)", "", StringComparison.Ordinal).Trim();
-            var versionOrder = (toolVersion.Major, toolVersion.Minor).CompareTo((version.Major, version.Minor));
+            var (hasFinished, error) = await RunCheckConfigAsync(toolVersion, checkableText, cancellationToken);
             var toolResult = ToolResult
-                .Interpret($"amtool {toolVersion}", versionOrder, isDone, error)
+                .Interpret($"amtool {toolVersion}", CompareMinorReleases(toolVersion, version), hasFinished, error)
                 .MaskSecrets(message => SensitiveConfigValues.MaskInMessage(message, text));
-            if (isDone)
+            if (hasFinished)
             {
-                CacheResult(key, toolResult);
+                CacheResult(cacheKey, toolResult);
             }
 
             return toolResult;
@@ -95,6 +86,21 @@ public sealed class AmtoolCheck : IDisposable
             _concurrencyLimit.Release();
         }
     }
+
+    private async Task<(bool HasFinished, string? Error)> RunCheckConfigAsync(
+        AlertmanagerVersion toolVersion,
+        string text,
+        CancellationToken cancellationToken
+    )
+    {
+        const string FailureSummary = "amtool: error: failed to validate 1 file(s)";
+        var program = _standalonePath ?? Path.Combine(_folder, toolVersion.ToString(), "amtool");
+        var (hasFinished, output) = await ConfigurationTool.ValidateAsync(program, [text], ["check-config"], Limits, cancellationToken);
+        return (hasFinished, output?.Replace(FailureSummary, "", StringComparison.Ordinal).Trim());
+    }
+
+    private static int CompareMinorReleases(AlertmanagerVersion left, AlertmanagerVersion right) =>
+        (left.Major, left.Minor).CompareTo((right.Major, right.Minor));
 
     private void CacheResult((AlertmanagerVersion, string) key, ToolResult toolResult)
     {

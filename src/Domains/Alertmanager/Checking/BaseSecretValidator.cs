@@ -63,16 +63,17 @@ internal static class BaseSecretValidator
             TemplateValidator.CheckText(templateFindings, entry.Value, entry.Field, "Alertmanager rejects the configuration");
         }
 
-        return CheckConfiguration(root, server)
-            .Select(finding =>
-                finding with
-                {
-                    Location = configurationScalar.LocateLine(finding.Location.Line - 1),
-                    Field = $"{configurationField}.{finding.Field}",
-                }
-            )
-            .Concat(templateFindings.ListFindings(server.Key, Limits.FindingsPerDocument));
+        var configurationFindings = CheckConfiguration(root, server)
+            .Select(finding => LocateInSecret(finding, configurationField, configurationScalar));
+        return configurationFindings.Concat(templateFindings.ListFindings(server.Key, Limits.FindingsPerDocument));
     }
+
+    private static Finding LocateInSecret(Finding finding, string entryField, YamlScalar entryValue) =>
+        finding with
+        {
+            Location = entryValue.LocateLine(finding.Location.Line - 1),
+            Field = $"{entryField}.{finding.Field}",
+        };
 
     private static IEnumerable<Finding> CheckConfiguration(YamlMapping root, AlertmanagerManifest server)
     {

@@ -53,39 +53,53 @@ internal static class CheckableText
     private static string ClearTemplateList(string text)
     {
         var events = new YamlEvents(text);
-        var nestingLevel = 0;
-        var isNextNodeKey = true;
-        var isFlow = false;
         try
         {
-            while (events.Advance())
+            if (!TryAdvanceToTemplatesKey(events, out var isFlow))
             {
-                nestingLevel += events.Current.NestingIncrease;
-                isFlow |= nestingLevel == TopLevel && events.Current is MappingStart { Style: MappingStyle.Flow };
-                var endsTopLevelNode = nestingLevel == TopLevel && events.Current is Scalar or AnchorAlias or SequenceEnd or MappingEnd;
-                if (!endsTopLevelNode)
-                {
-                    continue;
-                }
-
-                if (isNextNodeKey && events.Current is Scalar { Value: TemplatesKey })
-                {
-                    events.Advance();
-                    var valueStart = checked((int)events.Current.Start.Index);
-                    events.SkipStructure();
-                    var nextKeyStart = checked((int)events.Current.Start.Index);
-                    return ReplaceWithEmptyList(text, valueStart, nextKeyStart, isFlow);
-                }
-
-                isNextNodeKey = !isNextNodeKey;
+                return text;
             }
+
+            events.Advance();
+            var valueStart = checked((int)events.Current.Start.Index);
+            events.SkipStructure();
+            var nextKeyStart = checked((int)events.Current.Start.Index);
+            return ReplaceWithEmptyList(text, valueStart, nextKeyStart, isFlow);
         }
         catch (YamlException)
         {
             return text;
         }
+    }
 
-        return text;
+    /// <param name="isFlow">True if the root mapping is written in flow style.</param>
+    private static bool TryAdvanceToTemplatesKey(YamlEvents events, out bool isFlow)
+    {
+        isFlow = false;
+        var nestingLevel = 0;
+        var expectsKey = true;
+        while (events.Advance())
+        {
+            nestingLevel += events.Current.NestingIncrease;
+            if (nestingLevel != TopLevel)
+            {
+                continue;
+            }
+
+            switch (events.Current)
+            {
+                case MappingStart { Style: MappingStyle.Flow }:
+                    isFlow = true;
+                    break;
+                case Scalar { Value: TemplatesKey } when expectsKey:
+                    return true;
+                case Scalar or AnchorAlias or SequenceEnd or MappingEnd:
+                    expectsKey = !expectsKey;
+                    break;
+            }
+        }
+
+        return false;
     }
 
     /// <summary>The removed text reaches to the next key, so it includes the comma in flow style and the key's indentation.</summary>

@@ -67,28 +67,33 @@ internal sealed class NotificationCheck(string defaultAmtool) : IManifestCheck
         }
 
         var baseText = BaseSecretValidator.FindConfiguration(server, secrets);
-        var objects = new AssumedObjects(server, baseText);
+        var assembly = new ConfigurationAssembly(amtool, new AssumedObjects(server, baseText), TimeProvider.System);
+        var resourcesByName = GetMergedResourcesByName(server);
+        var rendered = await assembly.RenderAsync(WithoutCertificates(server), live: null, cancellationToken);
+        var renderingFindings = new RenderingFindings(server, rendered, resourcesByName);
 
-        // Certificates are not part of the configuration, and placeholders would fail their checks.
-        var serverWithoutCertificates = server with
+        var isBaseUnknown = baseText is null && server.BaseConfigName is null;
+        string[] unknownBaseNotes =
+            isBaseUnknown && resourcesByName.Count > 0
+                ? [$"Not checked: the global settings that the receivers of {server.Key} need, because no file has its base configuration."]
+                : [];
+        return new(
+            [.. renderingFindings.ListErrors(AlertmanagerValidationRules.RefusedByAlertmanager)],
+            [.. renderingFindings.ListSkippedCheckNotes(_amtoolOption.Name), .. unknownBaseNotes]
+        );
+    }
+
+    /// <summary>Certificates are not part of the configuration, and placeholders would fail their checks.</summary>
+    private static AlertmanagerManifest WithoutCertificates(AlertmanagerManifest server) =>
+        server with
         {
             Spec = server.Spec.WithFields(new() { ["web"] = null, ["clusterTLS"] = null }),
         };
-        var assembly = new ConfigurationAssembly(amtool, objects, TimeProvider.System);
-        var resourcesByName = server
+
+    private static Dictionary<string, ClusterManifest> GetMergedResourcesByName(AlertmanagerManifest server) =>
+        server
             .Configs.Where(config => config.Name != server.BaseConfigName && server.MaySelect(config))
             .ToDictionary(config => $"{AlertmanagerConfigKind.KindName} {config.Name}", ClusterManifest (config) => config);
-        var rendered = await assembly.RenderAsync(serverWithoutCertificates, live: null, cancellationToken);
-        var renderingFindings = new RenderingFindings(server, rendered, resourcesByName);
-        var assumesBase = baseText is null && server.BaseConfigName is null && resourcesByName.Count > 0;
-        string[] assumptions = assumesBase
-            ? [$"Not checked: the global settings that the receivers of {server.Key} need, because no file has its base configuration."]
-            : [];
-        return new(
-            [.. renderingFindings.ListErrors(AlertmanagerValidationRules.RefusedByAlertmanager)],
-            [.. renderingFindings.ListSkippedCheckNotes(_amtoolOption.Name), .. assumptions]
-        );
-    }
 
     private static string? FindMissingInput(AlertmanagerManifest server)
     {

@@ -44,20 +44,10 @@ internal sealed partial record ConfigRendering(
 
         var (receivers, unsupportedReceiverNames) = RenderReceiversIfRouted(config, renderer);
         var route = spec["route"].Exists ? RenderRoute(config, renderer, spec["route"], unsupportedReceiverNames) : null;
-
-        var intervalSpecs = spec["muteTimeIntervals"].Items.Concat(spec["timeIntervals"].Items);
-        ImmutableArray<ConfigMapping> intervals = route is null
-            ? []
-            : [.. intervalSpecs.Select(interval => RenderInterval(config, interval))];
+        var intervals = route is null ? [] : RenderIntervals(config);
         var unsupportedNotes = unsupportedReceiverNames.Select(name =>
             $"receiver {name} has no supported integrations, so the parent route's receiver is used instead"
         );
-
-        var rootReceiverName = spec["route"]["receiver"].Text;
-        var isRootUnsupported = rootReceiverName is not null && unsupportedReceiverNames.Contains(rootReceiverName);
-        var error = isRootUnsupported
-            ? $"receiver {rootReceiverName} cannot send notifications: Alertmanager {version} does not support any of its integrations"
-            : null;
 
         return new(
             config,
@@ -71,9 +61,24 @@ internal sealed partial record ConfigRendering(
             [.. renderer.Notes, .. unsupportedNotes]
         )
         {
-            Error = error,
+            Error = FindRootReceiverError(spec["route"], unsupportedReceiverNames, version),
         };
     }
+
+    private static ImmutableArray<ConfigMapping> RenderIntervals(AlertmanagerConfigManifest config)
+    {
+        var intervalSpecs = config.Spec["muteTimeIntervals"].Items.Concat(config.Spec["timeIntervals"].Items);
+        return [.. intervalSpecs.Select(interval => RenderInterval(config, interval))];
+    }
+
+    private static string? FindRootReceiverError(
+        SpecNode rootRoute,
+        HashSet<string> unsupportedReceiverNames,
+        AlertmanagerVersion version
+    ) =>
+        rootRoute["receiver"].Text is { } name && unsupportedReceiverNames.Contains(name)
+            ? $"receiver {name} cannot send notifications: Alertmanager {version} does not support any of its integrations"
+            : null;
 
     private static (List<ConfigMapping> Receivers, HashSet<string> UnsupportedNames) RenderReceiversIfRouted(
         AlertmanagerConfigManifest config,

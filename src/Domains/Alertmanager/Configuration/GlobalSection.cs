@@ -33,16 +33,26 @@ internal static class GlobalSection
         var prefix = serviceName.Replace("_", "", StringComparison.Ordinal);
         foreach (var (field, setting) in serviceSettings)
         {
-            var isSmartHost = field == "smart_host";
-            var key = isSmartHost ? $"{prefix}_smarthost" : $"{prefix}_{field}";
-            if (isSmartHost && setting is ConfigMapping address)
+            if (field == "smart_host")
             {
-                section.Add(key, $"{GetText(address, "host")}:{GetText(address, "port")}");
+                AddSmartHost(section, $"{prefix}_smarthost", setting);
             }
             else
             {
-                section.Add(key, setting);
+                section.Add($"{prefix}_{field}", setting);
             }
+        }
+    }
+
+    private static void AddSmartHost(ConfigMapping section, string key, ConfigNode smartHost)
+    {
+        if (smartHost is ConfigMapping address)
+        {
+            section.Add(key, $"{GetText(address, "host")}:{GetText(address, "port")}");
+        }
+        else
+        {
+            section.Add(key, smartHost);
         }
     }
 

@@ -8,35 +8,36 @@ internal static class ResourceDigests
 {
     public static ImmutableSortedDictionary<string, string> ComputeDigestsByOwner(ConfigurationFiles files)
     {
-        var root = ConfigParser.Parse(files.Text) as ConfigMapping ?? [];
-        var rootRoute = root["route"] as ConfigMapping ?? [];
-
-        var sections = new List<OwnedSection>();
-        foreach (var namedSection in GetItems(root, "receivers").Concat(GetItems(root, "mute_time_intervals")))
-        {
-            sections.Add(new(GetOwner(namedSection["name"]), namedSection));
-        }
-
-        foreach (var route in GetItems(rootRoute, "routes"))
-        {
-            var tenantOwners = ListReceivers(route).Select(GetOwner).Where(owner => owner != SuspectResources.ManifestKey);
-            sections.Add(new(tenantOwners.FirstOrDefault(SuspectResources.ManifestKey), route));
-        }
-
-        sections.AddRange(AssignInhibitionOwners(root, files));
-
-        var baseSettings = root.Without("receivers")
-            .Without("mute_time_intervals")
-            .Without("inhibit_rules")
-            .With("route", rootRoute.Without("routes"));
-        sections.Add(new(SuspectResources.ManifestKey, baseSettings));
-
-        var textsByOwner = sections.ToLookup(section => section.Owner, section => ConfigWriter.Write(section.Content));
+        var textsByOwner = SplitIntoOwnedSections(files).ToLookup(section => section.Owner, section => ConfigWriter.Write(section.Content));
         return textsByOwner.ToImmutableSortedDictionary(
             ownerTexts => ownerTexts.Key,
             ownerTexts => ComputeDigest(string.Concat(ownerTexts), files),
             StringComparer.Ordinal
         );
+    }
+
+    private static List<OwnedSection> SplitIntoOwnedSections(ConfigurationFiles files)
+    {
+        var root = ConfigParser.Parse(files.Text) as ConfigMapping ?? [];
+        var rootRoute = root["route"] as ConfigMapping ?? [];
+        var namedSections = GetItems(root, "receivers").Concat(GetItems(root, "mute_time_intervals"));
+        var baseSettings = root.Without("receivers")
+            .Without("mute_time_intervals")
+            .Without("inhibit_rules")
+            .With("route", rootRoute.Without("routes"));
+        return
+        [
+            .. namedSections.Select(section => new OwnedSection(GetOwner(section["name"]), section)),
+            .. GetItems(rootRoute, "routes").Select(route => new OwnedSection(GetRouteOwner(route), route)),
+            .. AssignInhibitionOwners(root, files),
+            new OwnedSection(SuspectResources.ManifestKey, baseSettings),
+        ];
+    }
+
+    private static string GetRouteOwner(ConfigMapping route)
+    {
+        var tenantOwners = ListReceivers(route).Select(GetOwner).Where(owner => owner != SuspectResources.ManifestKey);
+        return tenantOwners.FirstOrDefault(SuspectResources.ManifestKey);
     }
 
     /// <summary>

@@ -13,37 +13,35 @@ internal static class AlertCanary
     public static Decision<ServerStep>? DecideOutdatedReplicaRestart(AlertmanagerComparison context)
     {
         var decision = ReplicaRules.DecideOutdatedRestart(context);
-        if (decision is not Act { Step: ServerStep.Restart restart })
-        {
-            return decision;
-        }
-
-        if (HealthApproval.IsApproved(context.Desired.Source))
+        if (decision is not Act { Step: ServerStep.Restart restart } || HealthApproval.IsApproved(context.Desired.Source))
         {
             return decision;
         }
 
         var nextReplica = context.Live.Replicas.First(replica => replica.PodUid == restart.PodUid);
         var mayHaveAlerts = nextReplica.GetProcess() is { AlertCount: > 0 } or { HasCountFailed: true };
-        if (!mayHaveAlerts)
+        if (mayHaveAlerts && FindCanaryWithoutAlerts(context) is { } canary)
         {
-            return decision;
+            return BlockRestart(context, nextReplica, canary);
         }
 
+        return decision;
+    }
+
+    /// <summary>Returns an updated replica that responds, unless some updated replica has alerts.</summary>
+    private static ReplicaLive? FindCanaryWithoutAlerts(AlertmanagerComparison context)
+    {
         var updatedReplicas = context.Pods.UpToDateReplicas.Select(pod => pod.Replica).ToList();
-        var updatedReplicaHasAlerts = updatedReplicas.Exists(replica => replica.GetProcess()?.AlertCount > 0);
-        var canary = updatedReplicas.Find(replica => replica.Server is { IsAssumed: false });
-        if (updatedReplicaHasAlerts || canary is null)
-        {
-            return decision;
-        }
+        var hasAnyReceivedAlerts = updatedReplicas.Exists(replica => replica.GetProcess()?.AlertCount > 0);
+        return hasAnyReceivedAlerts ? null : updatedReplicas.Find(replica => replica.Server is { IsAssumed: false });
+    }
 
-        return new Blocked(
+    private static Blocked BlockRestart(AlertmanagerComparison context, ReplicaLive nextReplica, ReplicaLive canary) =>
+        new(
             ServerBlockers.CanaryWorse,
             $"the operator finds no alerts on the updated replica {context.Names.GetPodName(canary.Ordinal)}, so restarting "
                 + $"{context.Names.GetPodName(nextReplica.Ordinal)} could stop all notifications. The operator has paused the rollout",
             $"{HealthCheck.Alerts.Remedy} of each Prometheus, or revert the change. "
                 + HealthApproval.DescribeRemediation(context.Desired.Source)
         );
-    }
 }

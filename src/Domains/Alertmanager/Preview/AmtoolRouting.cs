@@ -39,25 +39,25 @@ internal sealed class AmtoolRouting(Func<AlertmanagerVersion?, string?> findProg
     {
         var program = findProgram(version) ?? throw new AlertRoutingException($"amtool is not installed. {installAdvice}");
         var cacheKey = ContentDigest.Compute([program, configuration, .. labels]);
-        if (!_outputsByCacheKey.TryGetValue(cacheKey, out var output))
+        if (_outputsByCacheKey.TryGetValue(cacheKey, out var cachedOutput))
         {
-            // Do not report amtool's error, because it can quote a configuration that is stored in a Secret.
-            output = await ConfigurationTool.ReadOutputAsync(
+            return ParseReceiverNames(cachedOutput);
+        }
+
+        // Do not report amtool's error, because it can quote a configuration that is stored in a Secret.
+        var output =
+            await ConfigurationTool.ReadOutputAsync(
                 program,
                 configuration,
                 ["config", "routes", "test", .. labels, "--config.file"],
                 Limits,
                 cancellationToken
-            );
-            if (output is null)
-            {
-                throw new AlertRoutingException("amtool cannot evaluate the routes");
-            }
-            CacheOutput(cacheKey, output);
-        }
-
-        return output.Trim().Split(',');
+            ) ?? throw new AlertRoutingException("amtool cannot evaluate the routes");
+        CacheOutput(cacheKey, output);
+        return ParseReceiverNames(output);
     }
+
+    private static string[] ParseReceiverNames(string output) => output.Trim().Split(',');
 
     private void CacheOutput(string cacheKey, string output)
     {

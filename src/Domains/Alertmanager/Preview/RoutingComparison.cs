@@ -23,6 +23,13 @@ internal sealed class RoutingComparison
     public async Task ReportAndValidateChangesAsync(RoutingValidation validation, CancellationToken cancellationToken)
     {
         _checkout.Findings.AddRange(_syntaxErrors.Where(error => _checkout.IsChanged(error.Location.Path)));
+        ReportSettingChanges();
+        ReportTemplateChanges();
+        await ValidateEditedSourcesAsync(validation, cancellationToken);
+    }
+
+    private void ReportSettingChanges()
+    {
         foreach (var pair in _sourcePairs.Where(pair => pair.IsChanged))
         {
             _checkout.ChangesRoutes = true;
@@ -33,16 +40,25 @@ internal sealed class RoutingComparison
                 _checkout.AddNotPreviewed(pair.Latest.Location.Path, change);
             }
         }
+    }
 
+    private void ReportTemplateChanges()
+    {
         foreach (var path in _checkout.ChangedPaths.Where(IsTemplateFile))
         {
             _checkout.AddNotPreviewed(path, "a notification template changes. Test it with amtool template render");
         }
+    }
 
-        // Quotes alone can make a value invalid, so any edit is validated.
-        foreach (var pair in _sourcePairs.Where(pair => pair.After is not null && pair.After.Text != pair.Before?.Text))
+    /// <summary>Quotes alone can make a value invalid, so any edit is validated.</summary>
+    private async Task ValidateEditedSourcesAsync(RoutingValidation validation, CancellationToken cancellationToken)
+    {
+        foreach (var (oldSource, newSource) in _sourcePairs)
         {
-            await validation.ValidateAsync(pair.After!, pair.Before, cancellationToken);
+            if (newSource is not null && newSource.Text != oldSource?.Text)
+            {
+                await validation.ValidateAsync(newSource, oldSource, cancellationToken);
+            }
         }
     }
 
@@ -52,29 +68,28 @@ internal sealed class RoutingComparison
         var basePairs = _sourcePairs.FindAll(pair => pair.Latest.IsBase);
         var changedPairs = basePairs.FindAll(pair => pair.IsChanged);
         var editedPairs = changedPairs.FindAll(pair => pair.After is not null);
-        var selectedPair = editedPairs.Count == 1 ? editedPairs[0] : null;
-        foreach (var skippedPair in changedPairs.Where(pair => pair != selectedPair))
+        if (editedPairs is [var editedPair])
         {
-            var reason = skippedPair.After is null
+            ReportAsNotPreviewed(changedPairs.Where(pair => pair != editedPair));
+            _checkout.Notes.Add($"the receivers follow from the changed file {editedPair.Latest.Location.Path}");
+            var oldRoot = RouteNode.ReadRoot(editedPair.Before?.Settings) ?? liveRoot;
+            return new(oldRoot, RouteNode.ReadRoot(editedPair.Latest.Settings));
+        }
+
+        ReportAsNotPreviewed(changedPairs);
+        var unchangedRoot = liveRoot is null && basePairs is [var onlyPair] ? RouteNode.ReadRoot(onlyPair.After?.Settings) : liveRoot;
+        return new(Before: unchangedRoot, After: unchangedRoot);
+    }
+
+    private void ReportAsNotPreviewed(IEnumerable<SourcePair> skippedPairs)
+    {
+        foreach (var pair in skippedPairs)
+        {
+            var reason = pair.After is null
                 ? "the routing configuration is removed"
                 : "several routing configurations change. Preview each environment's folder separately";
-            _checkout.AddNotPreviewed(skippedPair.Latest.Location.Path, reason);
+            _checkout.AddNotPreviewed(pair.Latest.Location.Path, reason);
         }
-
-        if (selectedPair is not null)
-        {
-            _checkout.Notes.Add($"the receivers follow from the changed file {selectedPair.Latest.Location.Path}");
-            var oldRoot = RouteNode.ReadRoot(selectedPair.Before?.Settings) ?? liveRoot;
-            return new(oldRoot, RouteNode.ReadRoot(selectedPair.Latest.Settings));
-        }
-
-        if (liveRoot is null && basePairs is [var onlyPair])
-        {
-            var fileRoot = RouteNode.ReadRoot(onlyPair.After?.Settings);
-            return new(Before: fileRoot, After: fileRoot);
-        }
-
-        return new(Before: liveRoot, After: liveRoot);
     }
 
     private bool IsTemplateFile(string path)

@@ -33,26 +33,38 @@ internal sealed partial class RoutingValidation(CheckoutComparison checkout, str
 
         var wasValidBefore = previousSource is not null && previousError is null;
         var mayLackChartDefaults = !wasValidBefore || AlertingText.IsTemplate(source.Text);
+        var hadSameErrorBefore = RemovePositions(previousError ?? "") == RemovePositions(error);
         if (source.IsPartial && mayLackChartDefaults)
         {
             checkout.AddNotPreviewed(source.Location.Path, "amtool cannot validate these values without their chart or role");
-            return;
         }
-
-        var message = SensitiveConfigValues.MaskInMessage(RemovePositions(error), source.Text);
-        var hadSameErrorBefore = RemovePositions(previousError ?? "") == RemovePositions(error);
-        if (!hasFinished || hadSameErrorBefore)
+        else if (!hasFinished)
         {
-            var cause = hasFinished ? "amtool also rejects the base" : "amtool did not finish";
-            checkout.AddNotPreviewed(source.Location.Path, $"the change was not validated, because {cause}: {message}");
-            return;
+            ReportNotValidated(source, "amtool did not finish", error);
         }
+        else if (hadSameErrorBefore)
+        {
+            ReportNotValidated(source, "amtool also rejects the base", error);
+        }
+        else
+        {
+            ReportInvalid(source, error);
+        }
+    }
 
+    private void ReportNotValidated(RoutingSource source, string cause, string error) =>
+        checkout.AddNotPreviewed(source.Location.Path, $"the change was not validated, because {cause}: {FormatSafely(error, source)}");
+
+    private void ReportInvalid(RoutingSource source, string error)
+    {
+        var message = $"amtool validation failed: {FormatSafely(error, source)}";
         var lineOffset = source.IsBase ? FindErrorLineIndex(error, source.Text) : 0;
         var location = source.Location with { Line = source.Location.Line + lineOffset };
-        var rule = AlertmanagerValidationRules.RefusedByAlertmanager;
-        checkout.Findings.Add(new(FindingSeverity.Error, location, "", $"amtool validation failed: {message}", rule.Id));
+        checkout.Findings.Add(new(FindingSeverity.Error, location, "", message, AlertmanagerValidationRules.RefusedByAlertmanager.Id));
     }
+
+    private static string FormatSafely(string error, RoutingSource source) =>
+        SensitiveConfigValues.MaskInMessage(RemovePositions(error), source.Text);
 
     private Task<(bool IsDone, string? Error)> RunCheckConfigAsync(string yaml, CancellationToken cancellationToken)
     {

@@ -35,32 +35,14 @@ public sealed class AlertmanagerKind : ManifestKind
 
     public override ClusterManifest? Read(Metadata? metadata, Fields spec)
     {
-        var parsedSpec = new SpecReader(
-            spec.Findings,
-            AlertmanagerFieldTable.Table,
-            FieldsWithoutEffect.FindAdvice,
-            FindingSeverity.Warning
-        )
+        var reader = new SpecReader(spec.Findings, AlertmanagerFieldTable.Table, FieldsWithoutEffect.FindAdvice, FindingSeverity.Warning)
         {
             Schema = UpstreamKinds.Release,
-        }.Read(spec.Mapping, "AlertmanagerSpec");
-        CheckVersion(spec, parsedSpec);
-        AdditionalArgsValidator.Check(spec, parsedSpec);
-        FeatureFlagValidator.Check(spec, parsedSpec);
-        FlagFieldValidator.Check(spec, parsedSpec);
-        ServingSettingsValidator.Check(spec, parsedSpec);
-        ServerConflicts.Check(spec, parsedSpec, "alertmanager", ["alertmanagerConfig"]);
+        };
+        var parsedSpec = reader.Read(spec.Mapping, "AlertmanagerSpec");
+        CheckServerSettings(spec, parsedSpec);
         CheckBaseConfiguration(spec, parsedSpec, metadata?.Key.Namespace ?? "");
-        var hasReloader = parsedSpec["listenLocal"].Boolean == true;
-        string[] containerNames = hasReloader ? ["alertmanager", "config-reloader"] : ["alertmanager"];
-        new PodValidator(containerNames, ["mesh-tcp", "mesh-udp"], AlertmanagerValidationRules.WithoutEffect).Check(spec, parsedSpec);
-        if (!spec.Findings.HasErrors)
-        {
-            new MountValidator(spec.Findings, parsedSpec, containerNames, name => IsOperatorVolume(name, metadata?.Key.Name)).Check(
-                spec.Mapping
-            );
-        }
-
+        CheckPodSettings(spec, parsedSpec, metadata?.Key.Name);
         if (metadata is null)
         {
             return null;
@@ -99,6 +81,28 @@ public sealed class AlertmanagerKind : ManifestKind
         ClusterManifest manifest,
         IReadOnlyCollection<ClusterManifest> manifests
     ) => AlertDestinationValidator.Check(manifest, manifests);
+
+    private static void CheckServerSettings(Fields spec, SpecNode parsedSpec)
+    {
+        CheckVersion(spec, parsedSpec);
+        AdditionalArgsValidator.Check(spec, parsedSpec);
+        FeatureFlagValidator.Check(spec, parsedSpec);
+        FlagFieldValidator.Check(spec, parsedSpec);
+        ServingSettingsValidator.Check(spec, parsedSpec);
+        ServerConflicts.Check(spec, parsedSpec, "alertmanager", ["alertmanagerConfig"]);
+    }
+
+    private static void CheckPodSettings(Fields spec, SpecNode parsedSpec, string? clusterName)
+    {
+        var hasReloader = parsedSpec["listenLocal"].Boolean == true;
+        string[] containerNames = hasReloader ? ["alertmanager", "config-reloader"] : ["alertmanager"];
+        new PodValidator(containerNames, ["mesh-tcp", "mesh-udp"], AlertmanagerValidationRules.WithoutEffect).Check(spec, parsedSpec);
+        if (!spec.Findings.HasErrors)
+        {
+            var mountValidator = new MountValidator(spec.Findings, parsedSpec, containerNames, name => IsOperatorVolume(name, clusterName));
+            mountValidator.Check(spec.Mapping);
+        }
+    }
 
     private static bool IsOperatorVolume(string name, string? alertmanager) =>
         name is "config-volume" or "web-config" or "cluster-tls-config" || name == $"alertmanager-{alertmanager}-db";

@@ -42,6 +42,12 @@ internal static class FeatureFlagValidator
 
         // The flag is a comma-separated list, so one entry can contain several features.
         var features = parsedSpec["enableFeatures"].Texts.SelectMany(featureList => featureList.Split(',')).ToList();
+        WarnAboutUnknownFeature(spec, features, version);
+        RejectConflictingModes(spec, features);
+    }
+
+    private static void WarnAboutUnknownFeature(Fields spec, List<string> features, AlertmanagerVersion version)
+    {
         var supportedFeatures = KnownFeatures
             .Where(feature => feature.First <= version.Minor && version.Minor <= feature.Last)
             .Select(feature => feature.Name);
@@ -54,7 +60,10 @@ internal static class FeatureFlagValidator
                 AlertmanagerValidationRules.RefusedByAlertmanager
             );
         }
+    }
 
+    private static void RejectConflictingModes(Fields spec, List<string> features)
+    {
         if (features.Contains("classic-mode") && features.Contains("utf8-strict-mode"))
         {
             spec.AddError(

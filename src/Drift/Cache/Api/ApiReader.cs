@@ -129,17 +129,22 @@ public sealed class ApiReader(Kubernetes client, string? serverName, ApiLiveness
     private static async Task<string> ReadErrorMessageAsync(HttpResponseMessage response, CancellationToken cancellationToken)
     {
         const int MaxLength = 500;
-        var message = await response.Content.ReadAsStringAsync(cancellationToken);
+        var body = await response.Content.ReadAsStringAsync(cancellationToken);
+        var message = FindStatusMessage(body) ?? body;
+        var truncatedMessage = message.Length > MaxLength ? message[..MaxLength] : message;
+        return truncatedMessage.Trim();
+    }
+
+    private static string? FindStatusMessage(string body)
+    {
         try
         {
-            message = KubernetesJson.Deserialize<V1Status>(message)?.Message ?? message;
+            return KubernetesJson.Deserialize<V1Status>(body)?.Message;
         }
         catch (JsonException)
         {
-            // The response may come from a proxy that does not send JSON, so use the raw response text.
+            // The response may come from a proxy that does not send JSON.
+            return null;
         }
-
-        var truncatedMessage = message.Length > MaxLength ? message[..MaxLength] : message;
-        return truncatedMessage.Trim();
     }
 }

@@ -128,6 +128,11 @@ public sealed class JoinedSource<T> : IObjectSource
             return publishedObject;
         }
 
+        return ResolveWithoutFullWatch(key, metadataOnlyObject, publishedObject);
+    }
+
+    private T? ResolveWithoutFullWatch(ObjectKey key, T metadataOnlyObject, T? publishedObject)
+    {
         if (NeedsIndividualFetch(metadataOnlyObject.Metadata))
         {
             return _bodyReader.FindOrRequest(key, metadataOnlyObject.Metadata.ResourceVersion) ?? publishedObject;
