@@ -24,8 +24,8 @@ internal static class OutdatedMember
             return true;
         }
 
-        // Ignore the new volume size if Kubernetes rejected the expansion or the new StatefulSet, because a restart cannot apply it either.
-        var isSizeRefused = IsExpansionRefused(effectiveTarget, member) || IsRecreationRefused(effectiveTarget, member, hashes);
+        // Ignore the new volume size if Kubernetes rejected the expansion, because a restart would not expand the volume either.
+        var isSizeRefused = IsExpansionRefused(effectiveTarget, member);
         var achievableTarget = isSizeRefused ? effectiveTarget.WithStorageFrom(statefulSet) : effectiveTarget;
         if (IsObjectOutdated(achievableTarget, member, hashes, statefulSet.SpecHash, statefulSet.DesiredHash))
         {
@@ -35,9 +35,6 @@ internal static class OutdatedMember
         return member.Pod is { Terminating: false, SpecHash: not null } pod
             && IsObjectOutdated(achievableTarget, member, hashes, pod.SpecHash, pod.DesiredHash);
     }
-
-    public static bool IsRecreationRefused(EtcdTarget target, MemberLive member, EtcdHashes hashes) =>
-        member.RefusedRecreation is { } refusal && refusal.DesiredHash == hashes.MemberSettings(target, member.Index);
 
     private static bool IsExpansionRefused(EtcdTarget target, MemberLive member) =>
         member.Claim is { } claim && target.Spec.Storage is MemberStorage.Persistent storage && claim.IsExpansionRefused(storage.Size);

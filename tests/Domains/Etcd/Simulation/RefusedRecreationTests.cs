@@ -9,16 +9,16 @@ public sealed class RefusedRecreationTests
 
     [Fact]
     [Tier(Tier.Test)]
-    public void Refused_recreation_is_reported_and_retried_without_blocking_a_scale_up()
+    public void Refused_recreation_is_reported_and_retried_while_all_members_keep_running()
     {
         using var day = new SimulatedScenario(seed: 1);
         day.Commit(CreateManifest(size: 3, volumeSize: "1Gi"));
         day.Rest(900);
         day.Happen("admission refuses orders-0-next", () => day.Refused = "orders-0-next");
 
-        day.Commit(CreateManifest(size: 5, volumeSize: "2Gi"));
+        day.Commit(CreateManifest(size: 3, volumeSize: "2Gi"));
 
-        AdvanceUntil(day, () => day.Etcd.Running.Count == 5 && day.Report?.Phase == ClusterPhase.Blocked);
+        AdvanceUntil(day, () => day.Etcd.Running.Count == 3 && day.Report?.Phase == ClusterPhase.Blocked);
         Assert.Contains("replace StatefulSet/", day.Report!.Blocker!.Reason, StringComparison.Ordinal);
 
         day.Happen("admission refuses nothing", () => day.Refused = null);

@@ -1,6 +1,5 @@
 using System.Text.Json.Serialization;
 using GitOpsOperator.Reconcile.Certificates;
-using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Members;
 
 namespace GitOpsOperator.Domains.Etcd.Live;
@@ -36,15 +35,7 @@ public sealed record MemberLive(int Index)
     /// <summary>The etcd error message from a recent failed defragmentation, or null if there is no known error.</summary>
     [JsonPropertyName("DefragmentationFault")]
     public string? DefragmentationError { get; init; }
-
-    /// <summary>The recent rejection of a StatefulSet with a new PVC template, or null if there is none or a retry is due.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public RefusedRecreation? RefusedRecreation { get; init; }
 }
-
-/// <summary>A replacement for a member's StatefulSet that Kubernetes rejected in a dry run.</summary>
-/// <param name="DesiredHash">The hash of the member's accepted settings. Different settings may still succeed.</param>
-public sealed record RefusedRecreation(string DesiredHash, Blocker Reason);
 
 /// <param name="SpecHash">The hash of the applied StatefulSet, excluding the voter label.</param>
 public sealed record StatefulSetLive(string Uid, string? SpecHash, bool HasVoterRole, bool Terminating)

@@ -207,7 +207,6 @@ public sealed partial class EtcdObserver(
             Claim = recentRefusals.WithExpansionError(claim),
             IsSetRefused = recentRefusals.TrackWhetherStatefulSetIsRefused(memberIndex, statefulSet),
             DefragmentationError = recentRefusals.FindDefragmentationError(memberIndex, claim),
-            RefusedRecreation = recentRefusals.FindRefusedRecreation(statefulSet),
         };
     }
 

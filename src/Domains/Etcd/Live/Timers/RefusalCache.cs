@@ -11,7 +11,6 @@ internal sealed class RefusalCache(Backoff retry, TimeProvider time)
     private readonly Lock _lock = new();
     private readonly BackoffTable<string, ExpansionError> _expansions = new(retry, time);
     private readonly BackoffTable<int, DefragmentationFailure> _defragmentations = new(retry, time);
-    private readonly BackoffTable<string, RefusedRecreation> _recreations = new(retry, time);
 
     /// <summary>The rejection of the client Service, by the hash of the desired Service. The table has at most one entry.</summary>
     private readonly BackoffTable<string, Blocker> _serviceRefusals = new(retry, time);
@@ -29,13 +28,6 @@ internal sealed class RefusalCache(Backoff retry, TimeProvider time)
                 ExpansionError = refusal.Reason,
             }
             : claim;
-
-    public void RecordRefusedRecreation(string statefulSetUid, RefusedRecreation refusal) =>
-        _recreations.RecordFailure(statefulSetUid, refusal);
-
-    /// <summary>Returns the last rejection of a StatefulSet's replacement, unless a retry is due.</summary>
-    public RefusedRecreation? FindRefusedRecreation(StatefulSetLive? statefulSet) =>
-        statefulSet is null ? null : _recreations.FindActiveBackoff(statefulSet.Uid)?.Reason;
 
     public void RecordDefragmentationError(int memberIndex, ClaimLive? claim, string reason) =>
         _defragmentations.RecordFailure(memberIndex, new(claim?.Capacity ?? claim?.Size, reason));

@@ -1,5 +1,4 @@
 using GitOpsOperator.Domains.Etcd.Live;
-using GitOpsOperator.Domains.Etcd.Rendering;
 using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Domains.Etcd.Steps;
 using GitOpsOperator.Reconcile.Deciding;
@@ -41,9 +40,7 @@ internal static class VolumeRules
             return DecideIntentRemoval(context, $"{context.GetName(index)} will be replaced because it needs a different volume");
         }
 
-        var member = context.Live.Members.FirstOrDefault(candidate =>
-            HasOutdatedTemplate(context, candidate) && !IsRecreationRefused(context, candidate)
-        );
+        var member = context.Live.Members.FirstOrDefault(candidate => HasOutdatedTemplate(context, candidate));
         if (member is not { StatefulSet: { } statefulSet })
         {
             return null;
@@ -60,14 +57,6 @@ internal static class VolumeRules
     /// </summary>
     public static Decision<EtcdStep>? DecideExpansionWait(EtcdPlanningContext context)
     {
-        var refusedMember = context.Live.Members.FirstOrDefault(member =>
-            IsRecreationRefused(context, member) && HasOutdatedTemplate(context, member)
-        );
-        if (refusedMember?.RefusedRecreation is { } refusal)
-        {
-            return new Blocked(refusal.Reason);
-        }
-
         var volume = FindSmallVolume(context, (claim, desiredSize) => (claim.Capacity ?? claim.Size) < desiredSize);
         if (volume is null)
         {
@@ -106,9 +95,6 @@ internal static class VolumeRules
 
     private static bool NeedsDifferentVolume(EtcdPlanningContext context, int memberIndex) =>
         context.FindMember(memberIndex) is { } member && NeedsDifferentVolume(context, member);
-
-    private static bool IsRecreationRefused(EtcdPlanningContext context, MemberLive member) =>
-        OutdatedMember.IsRecreationRefused(context.Accepted, member, context.Hashes);
 
     private static bool HasOutdatedTemplate(EtcdPlanningContext context, MemberLive member)
     {

@@ -60,11 +60,6 @@ internal sealed class RefusalRecorder(EtcdDesired desired, EtcdLive live, Refusa
                 // The planner proceeds with other steps until the expansion is retried.
                 refusals?.RecordExpansionError(grow.ClaimUid, new(message, grow.To));
                 return true;
-            case EtcdStep.OrphanStatefulSet orphan:
-                // The member keeps its StatefulSet, and the planner proceeds with other steps until the recreation is retried.
-                var desiredHash = EtcdHashes.Rendered.MemberSettings(desired.GetEffectiveTarget(live), orphan.Index);
-                refusals?.RecordRefusedRecreation(orphan.Uid, new(desiredHash, blocker));
-                return true;
             case EtcdStep.TakeSnapshot snapshot
                 when snapshot.File == live.RequestedSnapshot || snapshot.File == live.Record?.Rescue?.Snapshot:
                 // The snapshot counts as failed. The operator tries again when the next snapshot is due.
