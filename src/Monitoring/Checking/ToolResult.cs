@@ -57,11 +57,11 @@ public abstract partial record ToolResult
     [GeneratedRegex("not found in type|unknown function", RegexOptions.CultureInvariant)]
     private static partial Regex UnknownNameRegex();
 
-    /// <summary>Some builds of promtool omit service discoveries.</summary>
+    /// <summary>Some builds of promtool omit service discoveries. A discovery in any other section is misplaced.</summary>
     [GeneratedRegex(
         "field (aws|azure|consul|digitalocean|dns|docker|dockerswarm|ec2|eureka|file|gce|hetzner|http|ionos|kubernetes|kuma|lightsail"
-            + "|linode|marathon|nerve|nomad|openstack|outscale|ovhcloud|puppetdb|scaleway|serverset|stackit|triton|uyuni|vultr)"
-            + "_sd_configs not found in type",
+            + "|linode|marathon|nerve|nomad|oci|openstack|outscale|ovhcloud|puppetdb|scaleway|serverset|stackit|triton|uyuni|vultr)"
+            + @"_sd_configs not found in type config\.(plain|ScrapeConfig|AlertmanagerConfig)",
         RegexOptions.CultureInvariant
     )]
     private static partial Regex UnknownDiscoveryRegex();

@@ -57,4 +57,12 @@ public sealed class ConfigurationToolTests
 
         Assert.IsType(isInvalid ? typeof(ToolResult.Invalid) : typeof(ToolResult.NotChecked), toolResult);
     }
+
+    [Fact]
+    public void Service_discovery_inside_a_relabeling_is_invalid()
+    {
+        const string Error = "yaml: unmarshal errors: line 7: field kubernetes_sd_configs not found in type relabel.plain";
+
+        Assert.IsType<ToolResult.Invalid>(ToolResult.Interpret("promtool 3.5.3", versionOrder: 0, isDone: true, Error));
+    }
 }
