@@ -18,6 +18,9 @@ internal sealed record Pass<TDesired, TLive, TStep>(PassTarget<TDesired> Target,
     /// <summary>True if the restart gate or the API server rejected the planner's step. Plans cannot predict that blocker.</summary>
     public bool IsStepRejected { get; init; }
 
+    /// <summary>True if the pass runs another step, such as a backup, because the planner's step must wait.</summary>
+    public bool IsAlternativeStep { get; init; }
+
     public bool IsPostponed => PostponedStep is not null;
 
     /// <summary>True if the step waits for a newer manifest, whose plan will replace the remaining steps.</summary>

@@ -81,7 +81,7 @@ internal sealed class StepClearance<TDesired, TLive, TStep>(
         var alternative = domain.DecideWhilePostponed(pass.Target.Desired, pass.Live, mayRun);
         if (alternative is (Decision<TStep>.Act stepDecision, var rule) && mayRun(stepDecision.Step))
         {
-            var alternativePass = pass with { Decision = stepDecision };
+            var alternativePass = pass with { Decision = stepDecision, IsAlternativeStep = true };
             recordDecision(alternativePass, rule);
             return alternativePass;
         }
@@ -178,7 +178,7 @@ internal sealed class StepClearance<TDesired, TLive, TStep>(
             return CreateWaitingPass(alternativeBlocker: null);
         }
 
-        var alternativePass = pass with { Decision = alternativeDecision };
+        var alternativePass = pass with { Decision = alternativeDecision, IsAlternativeStep = true };
         recordDecision(alternativePass, rule);
         return alternativePass;
     }

@@ -39,7 +39,7 @@ internal sealed class StepRunner<TDesired, TLive, TStep>(
             RevertNotes.RecordAttempt(drifts, step, error.Message);
             if (FindRefusal(error) is { } refusal)
             {
-                return pass with { Decision = new Decision<TStep>.Blocked(refusal), IsStepRejected = true };
+                return pass with { Decision = new Decision<TStep>.Blocked(refusal), IsStepRejected = !pass.IsAlternativeStep };
             }
 
             throw;
