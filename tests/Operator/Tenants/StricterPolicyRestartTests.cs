@@ -119,6 +119,8 @@ public sealed class StricterPolicyRestartTests
         _allow = allow => allow.Privileges = ["sysctls"];
         await using var world = await StartAsync(allow => _allow(allow), withAlertmanager: true);
         await world.GrantAsync(TeamA, "alertmanager");
+        var account = new V1ServiceAccount { Metadata = new() { Name = "admin" } };
+        await world.Client.CoreV1.CreateNamespacedServiceAccountAsync(account, TeamA, cancellationToken: Token);
         var document = Alertmanager(TeamA, setting);
         world.Commit(TeamA, ("main.yaml", document));
         await world.AlertmanagerBeginsAsync(TeamA);
