@@ -199,14 +199,14 @@ internal sealed record EtcdPlanningContext(EtcdDesired Desired, EtcdLive Live, E
         Intent switch
         {
             null => true,
-            EtcdIntent.Add add => !HasBegunJoining(add.Index),
+            EtcdIntent.Add add => !HasStartedJoining(add.Index),
             EtcdIntent.Remove { Reason: RemovalReason.Departed } => true,
             EtcdIntent.Remove remove => FindMember(remove.Index)?.Entry?.Id == remove.MemberId,
             EtcdIntent.Update => true,
             _ => false,
         };
 
-    private bool HasBegunJoining(int memberIndex)
+    private bool HasStartedJoining(int memberIndex)
     {
         if (FindMember(memberIndex) is not { } member)
         {

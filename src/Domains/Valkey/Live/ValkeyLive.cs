@@ -190,8 +190,8 @@ internal sealed record ValkeyLive(ClusterKey Cluster)
             return server.Follows == Primary.Index;
         }
 
-        var hasOwnFault = server.HasDiskError || member.Pod is { HasUnreadySidecar: true };
-        return hasOwnFault || !IsPrimaryAlone;
+        var hasOwnFailure = server.HasDiskError || member.Pod is { HasUnreadySidecar: true };
+        return hasOwnFailure || !IsPrimaryAlone;
     }
 
     /// <summary>Returns true if the settings lower maxmemory or change which keys are evicted, and leave the primary nearly full.</summary>

@@ -132,8 +132,12 @@ internal sealed class ValkeyTimers(TimeProvider time, TimeSpan settlePeriod, Tim
     /// </summary>
     private MemberLive CacheOrRestoreResponse(MemberLive member)
     {
-        var isBrieflySilent = TrackTimeWithoutResponse(member) < settlePeriod;
-        if (isBrieflySilent && _lastResponses.TryGetValue(member.Index, out var lastResponse) && lastResponse.Pod?.Uid == member.Pod?.Uid)
+        var isBrieflyUnresponsive = TrackTimeWithoutResponse(member) < settlePeriod;
+        if (
+            isBrieflyUnresponsive
+            && _lastResponses.TryGetValue(member.Index, out var lastResponse)
+            && lastResponse.Pod?.Uid == member.Pod?.Uid
+        )
         {
             return member with { Server = lastResponse.Server };
         }

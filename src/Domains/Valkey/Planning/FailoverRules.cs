@@ -108,15 +108,15 @@ internal static class FailoverRules
     private static bool HasLostPrimary(ServerState replica, MemberLive primary, TimeSpan failoverDelay)
     {
         // A missing pod proves nothing while a replica is still linked, because the pod may have been deleted by force.
-        var isSilentTooLong = replica.Silence >= failoverDelay;
+        var isUnresponsiveTooLong = replica.Silence >= failoverDelay;
         if (replica.IsLinked)
         {
-            return isSilentTooLong;
+            return isUnresponsiveTooLong;
         }
 
         // The silence of a replica without a link proves nothing either, because it may be waiting for its copy.
         var hasPrimaryTerminated = primary.Pod is not { IsRunning: true };
-        var isSilenceConfirmed = isSilentTooLong && !primary.IsBrieflyUnresponsive;
+        var isSilenceConfirmed = isUnresponsiveTooLong && !primary.IsBrieflyUnresponsive;
         return hasPrimaryTerminated || isSilenceConfirmed;
     }
 

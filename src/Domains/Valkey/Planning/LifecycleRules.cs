@@ -39,7 +39,7 @@ internal static class LifecycleRules
     {
         // A deletion may wait for a window. It counts from the moment when it stops the primary.
         var isSuspended = context.Desired.Manifest.IsSuspended;
-        var hasDeletionStarted = IsPrimaryStatefulSetGoneOrTerminating(context.Live) && context.Desired.RequestsDeletionOf(record);
+        var hasDeletionStarted = IsPrimaryStatefulSetDeleted(context.Live) && context.Desired.RequestsDeletionOf(record);
         var staysDeleted = record.IsDeleted && isSuspended;
         var updatedRecord = record with { IsSuspended = isSuspended, IsDeleted = hasDeletionStarted || staysDeleted };
         return updatedRecord == record ? null : new Act(new WriteRecord(updatedRecord, "spec.suspend or the tombstone has changed"));
@@ -111,7 +111,7 @@ internal static class LifecycleRules
 
         // A cluster whose deletion Kubernetes rejects keeps serving.
         var live = context.Live;
-        var isDeletionRejected = live.FailedStep == nameof(DeleteObject) && !IsPrimaryStatefulSetGoneOrTerminating(live);
+        var isDeletionRejected = live.FailedStep == nameof(DeleteObject) && !IsPrimaryStatefulSetDeleted(live);
         if (isDeletionRejected && ValkeyPlanner.DecideRepair(context) is Act repair)
         {
             return repair;
@@ -247,7 +247,7 @@ internal static class LifecycleRules
             : null;
     }
 
-    private static bool IsPrimaryStatefulSetGoneOrTerminating(ValkeyLive live)
+    private static bool IsPrimaryStatefulSetDeleted(ValkeyLive live)
     {
         var statefulSet = ObjectId.ForMember(live.Primary.Index);
         return !live.Objects.ContainsKey(statefulSet) || live.Terminating.Contains(statefulSet);

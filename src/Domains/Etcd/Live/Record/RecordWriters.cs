@@ -25,7 +25,7 @@ internal sealed class RecordWriters(string ownName)
     private static readonly TimeSpan ReminderInterval = QuietPeriod / 3;
 
     private string? _lastSeenVersion;
-    private bool _wasLastWriteOurs;
+    private bool _wasLastWriteOwned;
     private bool _isConflictFlagged;
     private long _ownWriteAt;
     private int _overwriteCount;
@@ -70,7 +70,7 @@ internal sealed class RecordWriters(string ownName)
         _isConflictFlagged = contender is not null;
         if (writer == ownName)
         {
-            _wasLastWriteOurs = true;
+            _wasLastWriteOwned = true;
             _ownWriteAt = time.GetTimestamp();
         }
         else if (writer is not null)
@@ -81,7 +81,7 @@ internal sealed class RecordWriters(string ownName)
 
     private void TrackRivalWrite(string writer, bool hasRivalReportedConflict, TimeProvider time)
     {
-        var isContested = _wasLastWriteOurs || _overwriteCount > 0 || hasRivalReportedConflict;
+        var isContested = _wasLastWriteOwned || _overwriteCount > 0 || hasRivalReportedConflict;
         if (!isContested)
         {
             return;
@@ -91,13 +91,13 @@ internal sealed class RecordWriters(string ownName)
         {
             _overwriteCount = OverwriteLimit;
         }
-        else if (_wasLastWriteOurs)
+        else if (_wasLastWriteOwned)
         {
             _overwriteCount++;
         }
 
         _otherWriter = writer;
         _otherWriteAt = time.GetTimestamp();
-        _wasLastWriteOurs = false;
+        _wasLastWriteOwned = false;
     }
 }

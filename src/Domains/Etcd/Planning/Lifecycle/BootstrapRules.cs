@@ -164,8 +164,8 @@ internal static class BootstrapRules
             return DecideRecreationWait(context, seed);
         }
 
-        var isVolumeGone = seed is { StatefulSet: null, Claim: null or { Terminating: true } };
-        if (isVolumeGone && bootstrap.IsRestored)
+        var isVolumeDeleted = seed is { StatefulSet: null, Claim: null or { Terminating: true } };
+        if (isVolumeDeleted && bootstrap.IsRestored)
         {
             var reason = $"{context.GetName(seed.Index)}'s volume was deleted, so the snapshot will be restored again";
             return DecideIntentWrite(context, bootstrap with { IsRestored = false }, reason);

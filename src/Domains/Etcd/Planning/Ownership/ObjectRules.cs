@@ -137,14 +137,14 @@ internal static class ObjectRules
 
         if (member.StatefulSet is not null || member.Pod is not null)
         {
-            return DecideUntilPodIsGone(context, member, podDescription);
+            return DecideUntilPodIsDeleted(context, member, podDescription);
         }
 
         var mustClaimDisappear = shouldDeleteClaim || member.Claim is { Terminating: true };
         return mustClaimDisappear ? DecideClaimDeletion(context, member.Index, member.Claim) : null;
     }
 
-    private static Decision<EtcdStep> DecideUntilPodIsGone(EtcdPlanningContext context, MemberLive member, string podDescription)
+    private static Decision<EtcdStep> DecideUntilPodIsDeleted(EtcdPlanningContext context, MemberLive member, string podDescription)
     {
         var podName = context.Names.GetPodName(member.Index);
         if (member is { StatefulSet: null, Pod.Terminating: false })
