@@ -182,17 +182,8 @@ internal static class ValidateCommand
         return configuration;
     }
 
-    private static ImmutableArray<ManifestKind> ListValidatedKinds(OperatorConfiguration configuration)
-    {
-        // Validate every workload type unless the configuration file explicitly disables it. The operator's environment may enable a
-        // type that the file does not mention.
-        var settings = configuration.FileContent;
-        var modules = configuration.Modules;
-        bool IsExplicitlyDisabled(IDomainModule module) =>
-            !module.IsEnabled && SettingsTree.HasOption(settings, $"{module.Options?.Section}", "enabled");
-
-        return Modules.ListKinds([.. modules.Where(module => !IsExplicitlyDisabled(module))]);
-    }
+    private static ImmutableArray<ManifestKind> ListValidatedKinds(OperatorConfiguration configuration) =>
+        Modules.ListKinds(configuration.Modules.RemoveAll(configuration.IsExplicitlyDisabled));
 
     private static ImmutableArray<Finding> MergeFindings(ImmutableArray<Finding> findings, List<Finding> checkFindings)
     {

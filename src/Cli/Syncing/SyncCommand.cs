@@ -53,7 +53,7 @@ internal sealed class SyncCommand(OperatorConfiguration configuration, Terminal 
 
         // The supervisor is disposed first, so the reconcile loops stop before the Lease is released.
         await using var supervisor = services.GetRequiredService<ClusterSupervisor>();
-        var run = services.Create<SyncRun>();
+        var run = services.Create<SyncRun>(services.Create<SkippedManifests>());
         await run.ReconcileAsync(timeout, leadership.LeaseLost, cancellationToken);
         return run.PrintResult(terminal);
     }

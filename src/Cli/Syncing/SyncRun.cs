@@ -18,12 +18,15 @@ internal sealed class SyncRun(
     IReadOnlyDictionary<string, RepositoryFollower> repositories,
     IReadOnlyDictionary<string, RepositoryRollout> rolloutsByRepository,
     IReadOnlyDictionary<string, StatusBranchWriter> writers,
+    SkippedManifests skippedManifests,
     ClusterSupervisor supervisor,
     OperatorState state
 )
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan PauseAfterFailedPoll = TimeSpan.FromSeconds(2);
+
+    private readonly List<Problem> _skippedManifestProblems = [];
 
     private static DateTimeOffset Now => TimeProvider.System.GetUtcNow();
 
@@ -46,9 +49,17 @@ internal sealed class SyncRun(
         }
 
         await AdvanceRolloutsUntilIdleAsync(deadline: Now + timeout, leaseLost, cancellationToken);
-        foreach (var writer in writers.Values)
+        foreach (var repository in repositories.Values)
         {
-            await writer.WriteAsync(cancellationToken);
+            var problems = skippedManifests.ListProblems(repository);
+            _skippedManifestProblems.AddRange(problems);
+
+            // The write would delete the status files of the skipped clusters.
+            var skipsManagedCluster = problems.Any(problem => problem.Verdict != Verdict.Done);
+            if (!skipsManagedCluster && writers.TryGetValue(repository.Name, out var writer))
+            {
+                await writer.WriteAsync(cancellationToken);
+            }
         }
     }
 
@@ -94,9 +105,10 @@ internal sealed class SyncRun(
 
         if (verdicts.Count == 0 && problems.Count == 0)
         {
-            return Problem.PrintAndCombineVerdicts(terminal, Problem.NothingDefined);
+            problems.Add(Problem.NothingDefined);
         }
 
+        problems.AddRange(_skippedManifestProblems);
         verdicts.Add(Problem.PrintAndCombineVerdicts(terminal, problems));
         return Verdicts.Combine(verdicts);
     }

@@ -12,7 +12,7 @@ namespace GitOpsOperator.Operator.Configuration;
 /// </summary>
 public sealed class OperatorConfiguration
 {
-    /// <summary>Creates a default configuration with the modules for etcd, Prometheus and Alertmanager.</summary>
+    /// <summary>Creates a default configuration with the modules of all workload types.</summary>
     public OperatorConfiguration()
         : this(Operator.Modules.Create()) { }
 
@@ -90,10 +90,7 @@ public sealed class OperatorConfiguration
     /// </summary>
     internal string? SecretsDenied { get; set; }
 
-    /// <summary>
-    /// The module for each workload type (etcd, Prometheus and Alertmanager). Each module holds the options from its section of the
-    /// configuration file.
-    /// </summary>
+    /// <summary>The module for each workload type. Each module holds the options from its section of the configuration file.</summary>
     public ImmutableArray<IDomainModule> Modules { get; }
 
     /// <summary>The options of each workload type, keyed by the name of their top-level section, such as <c>prometheus</c>.</summary>
@@ -105,6 +102,10 @@ public sealed class OperatorConfiguration
 
     /// <summary>The manifest kinds of the enabled workload types. The operator ignores other kinds.</summary>
     public ImmutableArray<ManifestKind> Kinds => [.. Modules.Where(module => module.IsEnabled).SelectMany(module => module.Kinds)];
+
+    /// <summary>A type that the file only omits may still be enabled through the environment of an installed operator.</summary>
+    internal bool IsExplicitlyDisabled(IDomainModule module) =>
+        !module.IsEnabled && SettingsTree.HasOption(FileContent, $"{module.Options?.Section}", "enabled");
 
     internal ImmutableArray<ManifestKind> GetKinds(RepositoryConfiguration repository) =>
         [.. Kinds, .. Operator.Modules.ListForeignKinds(Modules.Where(module => module.IsEnabled), repository.AlsoRead)];

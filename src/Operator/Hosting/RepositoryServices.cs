@@ -51,6 +51,7 @@ internal static class RepositoryServices
             .AddScoped<RepositoryUpkeep>()
             .AddByRepository<RepositoryMemory>()
             .AddByRepository<RepositoryRollout>()
+            .AddByRepository<RepositoryManifests>()
             .AddByRepository<RepositoryFollower>()
             .AddByRepository<RepositoryUpkeep>();
     }

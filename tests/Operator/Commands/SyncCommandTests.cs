@@ -54,6 +54,34 @@ public sealed class SyncCommandTests
         Assert.Contains("repository platform: cannot write the status", error, StringComparison.Ordinal);
     }
 
+    /// <summary>The Kustomize components enable a workload type in the operator's environment, which the command does not have.</summary>
+    [Fact]
+    public async Task Sync_fails_and_keeps_the_status_of_a_managed_cluster_whose_kind_is_not_configured()
+    {
+        const string StatusPath = "status/default/prometheus-main.yaml";
+        await using var world = await OperatorWorld.StartAsync();
+        var toys = new ToyCommands(world);
+        ToyCommands.Commit(world, nodes: 1, "a");
+        var (_, manifest, _) = await toys.RunAsync("init", "prometheus/main");
+        world.Commit("main.yaml", _ => manifest);
+        Task<(ExitCode Code, string Output, string Error)> SyncWithAsync(string settings) =>
+            toys.RunAsync("sync", "--config", toys.Configure(settings: settings, writeBack: true), "--timeout", "3");
+
+        var beforeManagement = await SyncWithAsync(settings: "");
+        Assert.Equal(ExitCode.Success, beforeManagement.Code);
+        Assert.Contains("[domain-disabled]", beforeManagement.Error, StringComparison.Ordinal);
+
+        await SyncWithAsync("prometheus: {enabled: true}");
+        var status = world.StatusFile(StatusPath);
+        Assert.NotNull(status);
+
+        var omitted = await SyncWithAsync(settings: "");
+        Assert.Equal((ExitCode.Error, status), (omitted.Code, world.StatusFile(StatusPath)));
+        Assert.Contains("does not set prometheus.enabled", omitted.Error, StringComparison.Ordinal);
+
+        Assert.Equal(ExitCode.Success, (await SyncWithAsync("prometheus: {enabled: false}")).Code);
+    }
+
     private static async Task<ExitCode> SyncAsync(OperatorWorld world, int seconds)
     {
         var configuration = world.Write(

@@ -1,0 +1,51 @@
+using GitOpsOperator.Operator.Configuration;
+using GitOpsOperator.Operator.Repositories;
+using GitOpsOperator.Reconcile.Commands;
+using GitOpsOperator.Reconcile.Modules;
+
+namespace GitOpsOperator.Cli;
+
+/// <summary>
+/// Finds the manifests that <c>sync</c> skips because its configuration omits their workload type. An installed operator can enable a type
+/// through its environment, so a copy of its configuration file may cover fewer clusters than the operator does.
+/// </summary>
+internal sealed class SkippedManifests(
+    IReadOnlyDictionary<string, RepositoryManifests> manifestsByRepository,
+    OperatorConfiguration configuration
+)
+{
+    /// <summary>Returns a failure for each skipped cluster that the status branch lists as managed, and a warning for the rest.</summary>
+    public List<Problem> ListProblems(RepositoryFollower repository)
+    {
+        var omittedModules = configuration.Modules.RemoveAll(module => module.IsEnabled || configuration.IsExplicitlyDisabled(module));
+        if (omittedModules.IsEmpty || repository.Report.Revision is not { } revision)
+        {
+            return [];
+        }
+
+        var manifests = manifestsByRepository[repository.Name];
+        var files = manifests.ReadFiles(revision);
+        List<Problem> problems = [];
+        foreach (var module in omittedModules)
+        {
+            var warnings = IgnoredManifests.ListDisabledKindWarnings(files, [module]);
+            problems.AddRange(warnings.Select(warning => CreateProblem(warning, module, manifests)));
+        }
+
+        return problems;
+    }
+
+    private static Problem CreateProblem(Finding warning, IDomainModule module, RepositoryManifests manifests)
+    {
+        if (warning.Subject is { } cluster && manifests.WasManaged(cluster))
+        {
+            return new(
+                Verdict.Unknown,
+                $"{warning.Location}: cannot sync {cluster} or write the status branch, because the configuration does not set "
+                    + $"{module.Options?.Section}.enabled. Set it to true, or to false to stop managing this workload type"
+            );
+        }
+
+        return new(Verdict.Done, warning.ToString());
+    }
+}
