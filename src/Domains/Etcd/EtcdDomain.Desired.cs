@@ -55,13 +55,13 @@ public sealed partial class EtcdDomain
 
     private EtcdDesired WithAcceptedSourceIfUnchanged(EtcdDesired desired)
     {
-        var acceptedVersion = _observer.FindRecord(desired.Cluster, Services.Owner)?.Accepted;
+        var acceptedVersion = _recordReader.FindRecord(desired.Cluster)?.Accepted;
         return acceptedVersion is not null && acceptedVersion.Spec == desired.Spec ? desired with { Source = acceptedVersion } : desired;
     }
 
     protected override EtcdDesired? LoadAcceptedDesired(ClusterKey cluster, ManifestRevision manifestRevision)
     {
-        if (_observer.FindRecord(cluster, Services.Owner) is not { } record)
+        if (_recordReader.FindRecord(cluster) is not { } record)
         {
             return null;
         }

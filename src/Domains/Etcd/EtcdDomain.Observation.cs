@@ -129,6 +129,6 @@ public sealed partial class EtcdDomain
         live with
         {
             Drifts = await _driftDetection.DetectAsync(desired, live, cancellationToken),
-            SnapshotInOtherCluster = _observer.FindSnapshotInOtherCluster(live, Services.Owner, desired.Spec.Restore),
+            SnapshotInOtherCluster = _recordReader.FindSnapshotInOtherCluster(live, desired.Spec.Restore),
         };
 }

@@ -24,6 +24,7 @@ public sealed partial class EtcdDomain : ClusterDomain<EtcdDesired, EtcdLive, Et
 {
     private readonly EtcdEndpoints _endpoints;
     private readonly EtcdObserver _observer;
+    private readonly EtcdRecordReader _recordReader;
     private readonly EtcdExecutor _executor;
     private readonly EtcdDrift _driftDetection;
     private readonly EtcdRecordStore _records;
@@ -91,6 +92,7 @@ public sealed partial class EtcdDomain : ClusterDomain<EtcdDesired, EtcdLive, Et
     {
         _endpoints = endpoints;
         _observer = observer;
+        _recordReader = new(view, services.Owner);
         _executor = executor;
         _driftDetection = new(view, DriftDetector);
         _records = new(services.Kubernetes, "");
@@ -113,8 +115,7 @@ public sealed partial class EtcdDomain : ClusterDomain<EtcdDesired, EtcdLive, Et
         ).RunAsync(Services.Leadership, cancellationToken);
 
     public override bool DiffersFromAcceptedSpec(ClusterManifest manifest) =>
-        _observer.FindRecord(manifest.Key, Services.Owner) is { Accepted: not null } record
-        && !record.IsAlreadyApplied((EtcdClusterManifest)manifest);
+        _recordReader.FindRecord(manifest.Key) is { Accepted: not null } record && !record.IsAlreadyApplied((EtcdClusterManifest)manifest);
 
     protected override string Explain(EtcdDesired desired, EtcdLive live, Predicate<string> omitsWarning) =>
         EtcdExplanation.Write(desired, live, DescribeUnresponsiveMembers(live));

@@ -161,9 +161,9 @@ internal static class EtcdConditions
         }
 
         var message = string.Join(". ", ListDeletionDetails(context, deletion));
-        var areAllMembersGone = !context.Live.Members.Any(EtcdReport.HasWorkload);
+        var areAllMembersDeleted = !context.Live.Members.Any(EtcdReport.HasWorkload);
         var reason = deletion.IsRecreated ? "DataLost" : "Tombstone";
-        return [new("Deleted", areAllMembersGone, reason, message)];
+        return [new("Deleted", areAllMembersDeleted, reason, message)];
     }
 
     private static IEnumerable<string> ListDeletionDetails(EtcdPlanningContext context, DeletedCluster deletion)

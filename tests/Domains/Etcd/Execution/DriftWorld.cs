@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
+using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Drift.Ledger;
 using GitOpsOperator.Reconcile.Loop;
@@ -89,7 +90,7 @@ public sealed class DriftWorld : IAsyncDisposable
     {
         Desire(mode);
         await UntilAsync(
-            () => World.Observer.FindRecord(OneMemberWorld.Cluster, OneMemberWorld.Owner)?.Accepted?.Spec.Mode == mode,
+            () => new EtcdRecordReader(World.View, OneMemberWorld.Owner).FindRecord(OneMemberWorld.Cluster)?.Accepted?.Spec.Mode == mode,
             $"mode {mode} accepted",
             cancellationToken
         );

@@ -64,14 +64,15 @@ public sealed partial class EtcdObserver(
         var certificateReader = view.Secrets is { } secretCache
             ? new EtcdCertificates(secretCache.Objects, names, owner, time.GetUtcNow())
             : null;
-        SetClientIdentities(endpoints, names, podByIndex, certificateReader);
+        var connections = new MemberConnections(endpoints, names, history);
+        connections.SetClientIdentities(podByIndex, certificateReader);
 
         var runningIndexes = objects.Indexes.Where(index => podByIndex[index] is { Phase: PodPhase.Running });
         var responses = await queries.GetEndpointsAsync([.. runningIndexes], cancellationToken);
         var observation = new Observation(names, objects, history, responses, grace);
         var live = await ReadRecordAndMembershipAsync(observation, queries, requestedImport, mayStartImport, cancellationToken);
         var runningUrls = runningIndexes.Select(index => names.GetClientUrl(index));
-        CloseStaleConnections(endpoints, history, runningUrls.Concat(live.ForeignVoters.Select(member => member.Url)));
+        connections.CloseAllExcept(runningUrls.Concat(live.ForeignVoters.Select(member => member.Url)));
         var managesSecrets = certificateReader is not null;
         await RefreshExternalSecretsAsync(live, history, managesSecrets, cancellationToken);
         var successorSecrets = managesSecrets ? await ReadSuccessorSecretsAsync(live, cancellationToken) : null;
@@ -84,7 +85,7 @@ public sealed partial class EtcdObserver(
         live = await EvaluateMembersAsync(live, observation, limits, cancellationToken);
         live = TrackDueWork(live, history);
         live = await AddRisksAsync(live, history, cancellationToken);
-        CloseConnectionsAwaitingNewCertificate(endpoints, names, live.Certificates);
+        connections.CloseIfAwaitingNewCertificate(live.Certificates);
 
         var settlesIn = history.Settling.TrackTimeUntilSettled(live, options.Settle, time);
         live = RetainedClaims.SeparateVolumesFromMembers(live) with { IsSettled = settlesIn is null, SettlesIn = settlesIn };
@@ -107,37 +108,6 @@ public sealed partial class EtcdObserver(
                 successorSecrets
             ),
         };
-
-    private static void SetClientIdentities(
-        EtcdEndpoints endpoints,
-        EtcdNames names,
-        Dictionary<int, PodLive?> podByIndex,
-        EtcdCertificates? certificates
-    )
-    {
-        foreach (var (index, pod) in podByIndex)
-        {
-            var identity = pod is { ServesTls: true } ? certificates?.FindIdentity() : null;
-            endpoints.SetIdentity(names.GetClientUrl(index), identity);
-        }
-    }
-
-    /// <summary>A member presents its certificate only during the TLS handshake, so the next observation needs a new connection.</summary>
-    private static void CloseConnectionsAwaitingNewCertificate(EtcdEndpoints endpoints, EtcdNames names, CertificatesLive? certificates)
-    {
-        if (certificates is null)
-        {
-            return;
-        }
-
-        foreach (var (index, certificate) in certificates.Members)
-        {
-            if (!certificate.IsLoaded)
-            {
-                endpoints.Close(names.GetClientUrl(index));
-            }
-        }
-    }
 
     private async Task<EtcdLive> ReadRecordAndMembershipAsync(
         Observation observation,
@@ -215,7 +185,7 @@ public sealed partial class EtcdObserver(
         var version = configMap?.Metadata.ResourceVersion;
         var writer = configMap?.GetAnnotation(EtcdRecordStore.WriterAnnotation);
         var contender = configMap?.GetAnnotation(EtcdRecordStore.ContenderAnnotation);
-        var deletedRecord = live.RecordError is null ? history.RememberRecordOrRecallIfDeleted(live.Record) : null;
+        var deletedRecord = live.RecordError is null ? history.TrackRecordDeletion(live.Record) : null;
         var otherWriter = history.Writers.DetectRivalOperator(writer, contender, version, time);
         return live with { RecordVersion = version, DeletedRecord = deletedRecord, OtherWriter = otherWriter };
     }
@@ -291,7 +261,13 @@ public sealed partial class EtcdObserver(
         }
 
         var tls = live.Record?.Accepted?.Spec.Tls;
-        history.ExternalSecrets = await ReadExternalSecretsAsync(live.Cluster.Namespace, tls, history.ExternalSecrets, cancellationToken);
+        history.ExternalSecrets = await ExternalSecrets.ReadAsync(
+            secrets,
+            live.Cluster.Namespace,
+            tls,
+            history.ExternalSecrets,
+            cancellationToken
+        );
     }
 
     /// <returns>The TLS settings and Secrets of the restored cluster that will replace this cluster, if there is one.</returns>
@@ -305,41 +281,14 @@ public sealed partial class EtcdObserver(
             return null;
         }
 
-        var externalSecrets = await ReadExternalSecretsAsync(live.Cluster.Namespace, successorSpec.Tls, previous: null, cancellationToken);
+        var externalSecrets = await ExternalSecrets.ReadAsync(
+            secrets,
+            live.Cluster.Namespace,
+            successorSpec.Tls,
+            previous: null,
+            cancellationToken
+        );
         return (successorSpec.Tls, externalSecrets);
-    }
-
-    private async Task<ExternalSecrets?> ReadExternalSecretsAsync(
-        string @namespace,
-        EtcdTls? tls,
-        ExternalSecrets? previous,
-        CancellationToken cancellationToken
-    )
-    {
-        if (tls?.Issuer is { } issuerSecretName)
-        {
-            var issuerSecret = await secrets.ReadAsync(@namespace, issuerSecretName, cancellationToken, previous?.Issuer?.Secret);
-            return new(issuerSecret);
-        }
-
-        if (tls?.Certificates is { } providedCertificates)
-        {
-            var memberSecret = await secrets.ReadAsync(
-                @namespace,
-                providedCertificates.MemberSecret,
-                cancellationToken,
-                previous?.Member?.Secret
-            );
-            var clientSecret = await secrets.ReadAsync(
-                @namespace,
-                providedCertificates.ClientSecret,
-                cancellationToken,
-                previous?.Client?.Secret
-            );
-            return new(Issuer: null, memberSecret, clientSecret);
-        }
-
-        return null;
     }
 
     /// <summary>
@@ -354,55 +303,11 @@ public sealed partial class EtcdObserver(
     /// </summary>
     internal RefusalCache? FindRefusals(ClusterKey cluster) => _histories.GetValueOrDefault(cluster)?.Refusals;
 
-    /// <summary>Returns the cluster's record from the watch cache, or null if the record is missing or unreadable.</summary>
-    public EtcdRecord? FindRecord(ClusterKey cluster, OwnerId owner) =>
-        new EtcdObjects(view, cluster, owner).Record is { } configMap ? EtcdRecordJson.Read(configMap).Record : null;
-
-    /// <inheritdoc cref="EtcdLive.SnapshotInOtherCluster"/>
-    public KeptSnapshot? FindSnapshotInOtherCluster(EtcdLive live, OwnerId owner, EtcdRestore? restore)
-    {
-        if (restore?.Claim is null || EtcdNames.ParseSnapshotClaim(live.Cluster.Namespace, restore.Claim) is not { } sourceCluster)
-        {
-            return null;
-        }
-
-        var isAlreadyRestored =
-            live.Record is { ClusterId: not null, Accepted: { } accepted } && restore.IsSameDataAs(accepted.Spec.Restore);
-        if (sourceCluster == live.Cluster || isAlreadyRestored)
-        {
-            return null;
-        }
-
-        return FindSnapshotOnClaim(sourceCluster, owner, restore.File);
-    }
-
-    private KeptSnapshot? FindSnapshotOnClaim(ClusterKey cluster, OwnerId owner, string fileName)
-    {
-        var objects = new EtcdObjects(view, cluster, owner);
-        var record = objects.Record is { } configMap ? EtcdRecordJson.Read(configMap).Record : null;
-        var snapshots = record is null ? [] : KeptSnapshot.ListAll(record);
-        return snapshots.FirstOrDefault(snapshot => snapshot.File == fileName && snapshot.IsStoredOn(objects.SnapshotClaim));
-    }
-
-    private static void CloseStaleConnections(EtcdEndpoints endpoints, EtcdHistory history, IEnumerable<string> runningUrls)
-    {
-        var urls = runningUrls.ToHashSet(StringComparer.Ordinal);
-        foreach (var staleUrl in history.QueriedUrls.Except(urls))
-        {
-            endpoints.Close(staleUrl);
-        }
-
-        history.QueriedUrls = urls;
-    }
-
     public void Forget(ClusterKey cluster)
     {
         if (_histories.TryRemove(cluster, out var history))
         {
-            foreach (var url in history.QueriedUrls)
-            {
-                allEndpoints.ForCluster(cluster).Close(url);
-            }
+            new MemberConnections(allEndpoints.ForCluster(cluster), new(cluster), history).CloseAllExcept([]);
         }
     }
 

@@ -1,3 +1,5 @@
+using GitOpsOperator.Domains.Etcd.Spec;
+using GitOpsOperator.Reconcile.References;
 using k8s.Models;
 
 namespace GitOpsOperator.Domains.Etcd.Live;
@@ -13,4 +15,40 @@ internal sealed record ExternalSecrets(
     (V1Secret? Secret, string? Error)? Issuer,
     (V1Secret? Secret, string? Error)? Member = null,
     (V1Secret? Secret, string? Error)? Client = null
-);
+)
+{
+    /// <returns>Null if the TLS settings reference no external Secret.</returns>
+    public static async Task<ExternalSecrets?> ReadAsync(
+        SecretReader secrets,
+        string @namespace,
+        EtcdTls? tls,
+        ExternalSecrets? previous,
+        CancellationToken cancellationToken
+    )
+    {
+        if (tls?.Issuer is { } issuerSecretName)
+        {
+            var issuerSecret = await secrets.ReadAsync(@namespace, issuerSecretName, cancellationToken, previous?.Issuer?.Secret);
+            return new(issuerSecret);
+        }
+
+        if (tls?.Certificates is { } providedCertificates)
+        {
+            var memberSecret = await secrets.ReadAsync(
+                @namespace,
+                providedCertificates.MemberSecret,
+                cancellationToken,
+                previous?.Member?.Secret
+            );
+            var clientSecret = await secrets.ReadAsync(
+                @namespace,
+                providedCertificates.ClientSecret,
+                cancellationToken,
+                previous?.Client?.Secret
+            );
+            return new(Issuer: null, memberSecret, clientSecret);
+        }
+
+        return null;
+    }
+}

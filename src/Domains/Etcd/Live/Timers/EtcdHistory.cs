@@ -90,7 +90,7 @@ internal sealed class EtcdHistory
     }
 
     /// <returns>The last known details of a deleted cluster record. Null if the record exists or was never observed.</returns>
-    public DeletedRecord? RememberRecordOrRecallIfDeleted(EtcdRecord? record)
+    public DeletedRecord? TrackRecordDeletion(EtcdRecord? record)
     {
         if (record is null)
         {

@@ -188,20 +188,20 @@ internal static class AcceptanceRules
         var isPreviousVersion = context.Accepted.Spec.Version != version && context.PreviousSpec.Version == version;
         var fallbackSpec = isPreviousVersion ? context.PreviousSpec : context.Accepted.Spec;
         var pinsImage = requestedSpec.ImageDetails is { Tag: not null } or { Digest: not null };
-        var spec = pinsImage ? WithImageOf(requestedSpec, fallbackSpec) : requestedSpec with { Version = version };
-        return SupportsAllExtraFlags(spec) ? spec : WithExtraFlagsOf(spec, fallbackSpec);
+        var spec = pinsImage ? WithImageFrom(requestedSpec, fallbackSpec) : requestedSpec with { Version = version };
+        return SupportsAllExtraFlags(spec) ? spec : WithExtraFlagsFrom(spec, fallbackSpec);
     }
 
     private static bool SupportsAllExtraFlags(EtcdSpec spec) =>
         EtcdFlags.RemoveInvalidAndConflictingFlags(spec.Version, spec.Options.ExtraFlags).Count == spec.Options.ExtraFlags.Count;
 
-    private static EtcdSpec WithExtraFlagsOf(EtcdSpec spec, EtcdSpec otherSpec) =>
+    private static EtcdSpec WithExtraFlagsFrom(EtcdSpec spec, EtcdSpec otherSpec) =>
         spec with
         {
             Options = spec.Options with { ExtraFlags = otherSpec.Options.ExtraFlags },
         };
 
-    private static EtcdSpec WithImageOf(EtcdSpec spec, EtcdSpec otherSpec) =>
+    private static EtcdSpec WithImageFrom(EtcdSpec spec, EtcdSpec otherSpec) =>
         spec with
         {
             Version = otherSpec.Version,

@@ -24,7 +24,7 @@ internal static class MaintenanceRules
     /// </summary>
     public static Decision<EtcdStep>? DecideSpaceReclamation(EtcdPlanningContext context)
     {
-        if (!context.Voters.Any(AlarmRules.HasNoSpaceAlarm))
+        if (!context.Voters.Any(QuotaRules.HasNoSpaceAlarm))
         {
             return null;
         }
@@ -51,18 +51,18 @@ internal static class MaintenanceRules
     public static Act? DecideReclamationDuringMemberChange(EtcdPlanningContext context) => DecideSpaceReclamation(context) as Act;
 
     public static bool CanReclaimSpace(EtcdPlanningContext context) =>
-        context.Voters.Any(AlarmRules.HasNoSpaceAlarm) && context.Voters.Any(member => NeedsDefragmentation(context, member));
+        context.Voters.Any(QuotaRules.HasNoSpaceAlarm) && context.Voters.Any(member => NeedsDefragmentation(context, member));
 
     private static bool NeedsDefragmentation(EtcdPlanningContext context, MemberLive member) =>
         member.DefragmentationError is null
-        && !AlarmRules.HasSpace(context, member)
-        && AlarmRules.WouldDefragmentationHelp(context, member);
+        && !QuotaRules.HasSpace(context, member)
+        && QuotaRules.WouldDefragmentationHelp(context, member);
 
     public static Blocked? DecideFailedDefragmentationBlocker(EtcdPlanningContext context)
     {
         var failedVoters = context
             .Voters.Where(member => member.DefragmentationError is not null)
-            .Where(member => AlarmRules.HasNoSpaceAlarm(member) && AlarmRules.WouldDefragmentationHelp(context, member))
+            .Where(member => QuotaRules.HasNoSpaceAlarm(member) && QuotaRules.WouldDefragmentationHelp(context, member))
             .ToArray();
         if (failedVoters.Length == 0)
         {

@@ -38,7 +38,7 @@ internal static class AdditionRules
             return DecideJoinAbort(context, learner, "lost its data while joining", RemovalReason.Wiped);
         }
 
-        if (AlarmRules.DescribeCorruptMember(context) is { } corruptMember)
+        if (CorruptionRules.DescribeCorruptMember(context) is { } corruptMember)
         {
             return DecideJoinAbort(context, learner, $"could replicate data from {corruptMember}");
         }

@@ -93,7 +93,7 @@ internal static class QuorumGateChecks
     private static IEnumerable<string> ListOtherMemberAlarms(EtcdPlanningContext context, IGatedStep step) =>
         context
             .Voters.Concat(context.Learners)
-            .Where(member => member.Index != step.Subject && AlarmRules.IsCorrupt(member))
+            .Where(member => member.Index != step.Subject && CorruptionRules.IsCorrupt(member))
             .Select(member => $"{context.GetName(member.Index)} {MemberAlarm.Corrupt}");
 
     private static IEnumerable<string> ListForeignVoterAlarms(EtcdPlanningContext context) =>
@@ -102,7 +102,7 @@ internal static class QuorumGateChecks
             .Select(member => $"{member.Member.Name} {MemberAlarm.Corrupt}");
 
     private static string[] ListUnidentifiedAlarms(EtcdPlanningContext context) =>
-        AlarmRules.IsUnknownMemberCorrupt(context) ? [$"{MemberAlarm.Corrupt} on an unidentified member"] : [];
+        CorruptionRules.IsUnknownMemberCorrupt(context) ? [$"{MemberAlarm.Corrupt} on an unidentified member"] : [];
 
     private static GateCheck CheckVotersRespond(EtcdPlanningContext context, IGatedStep step)
     {

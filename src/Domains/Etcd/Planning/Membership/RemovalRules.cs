@@ -85,7 +85,7 @@ internal static class RemovalRules
         };
 
     private static bool CanResumeJoin(EtcdPlanningContext context, MemberLive member) =>
-        !MemberHealth.IsUnresponsive(member) && AlarmRules.DescribeCorruptMember(context) is null;
+        !MemberHealth.IsUnresponsive(member) && CorruptionRules.DescribeCorruptMember(context) is null;
 
     private static bool IsRescueDue(EtcdPlanningContext context, MemberLive member) =>
         VolumeHealth.WouldLoseDataWithPod(member) && RescueRules.IsRemovalDue(context);
@@ -114,7 +114,9 @@ internal static class RemovalRules
     }
 
     private static bool IsAlarmDisarmed(EtcdPlanningContext context, MemberLive member) =>
-        MemberHealth.GetStatus(member) is not null && !AlarmRules.IsCorrupt(member) && !AlarmRules.IsUnknownMemberCorrupt(context);
+        MemberHealth.GetStatus(member) is not null
+        && !CorruptionRules.IsCorrupt(member)
+        && !CorruptionRules.IsUnknownMemberCorrupt(context);
 
     /// <summary>
     /// Checks again whether a voter still has to be replaced. The voter may have recovered. Also, after an operator restart, the voter must

@@ -35,8 +35,8 @@ internal static class UnrunnableMemberRules
 
         var reasons = string.Join("; ", members.Select(member => MemberHealth.GetNotRunningReason(member)).Distinct());
         var verb = members.Length == 1 ? "is" : "are";
-        var whoseData = members.Length == 1 ? "this member, because its data" : "these members, because their data";
-        var problem = $"{context.JoinNames(members)} {verb} not running: {reasons}. The operator does not replace {whoseData}";
+        var memberPhrase = members.Length == 1 ? "this member, because its data" : "these members, because their data";
+        var problem = $"{context.JoinNames(members)} {verb} not running: {reasons}. The operator does not replace {memberPhrase}";
         var deferredFieldsNote = AcceptanceRules.DescribeDeferredFields(context);
         if (members.Any(LacksNode))
         {

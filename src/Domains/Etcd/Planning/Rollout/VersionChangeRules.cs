@@ -21,7 +21,7 @@ internal static class VersionChangeRules
             ?? ImportRules.DecideExistingClusterRefusal(context)
             ?? VolumeRules.DecideStorageChangeRefusal(context, previousSpec.Storage, desiredSpec.Storage)
             ?? DecideVersionRefusal(context, previousSpec.Version, desiredSpec.Version)
-            ?? AlarmRules.DecideQuotaReductionRefusal(context)
+            ?? QuotaRules.DecideQuotaReductionRefusal(context)
             ?? DecideDirectTlsSwitchRefusal(context, GetClientTlsMode(previousSpec), GetClientTlsMode(desiredSpec))
             ?? AuthenticationRules.DecideLockoutRefusal(context, previousSpec, desiredSpec)
             ?? ToCommitRefusal(FindUnmanagedFeatureBlocker(context, previousSpec, desiredSpec))
