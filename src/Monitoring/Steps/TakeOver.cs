@@ -58,10 +58,7 @@ public abstract partial record ServerStep
             else
             {
                 var replicaCount = execution.Live.FindShard(Shard)?.Set?.Replicas ?? 0;
-                await objects.RenameAndDryRunReplacementAsync(
-                    execution.Rendering.RenderStatefulSet(Shard, replicaCount),
-                    cancellationToken
-                );
+                await objects.DryRunReplacementAsync(execution.Rendering.RenderStatefulSet(Shard, replicaCount), cancellationToken);
                 await objects.AdoptPodsAndDeleteWorkloadAsync(
                     objects.Kinds.StatefulSets,
                     key,

@@ -18,7 +18,7 @@ public sealed partial class OwnedObjects
     public async Task OrphanStatefulSetAsync(V1StatefulSet replacement, string uid, OwnerId owner, CancellationToken cancellationToken)
     {
         var key = ObjectKey.From(replacement);
-        await RenameAndDryRunReplacementAsync(replacement, cancellationToken);
+        await DryRunReplacementAsync(replacement, cancellationToken);
         for (var ordinal = 0; ordinal < replacement.Spec.Replicas; ordinal++)
         {
             await ProtectPodFromPruningAsync(new(key.Namespace, $"{key.Name}-{ordinal}"), owner, cancellationToken);
@@ -28,23 +28,24 @@ public sealed partial class OwnedObjects
     }
 
     /// <summary>
-    /// Validates a replacement StatefulSet with a server-side dry run. The method renames the replacement, because the current
+    /// Validates a replacement StatefulSet with a server-side dry run. The request uses another name, because the current
     /// StatefulSet still exists.
     /// </summary>
     /// <exception cref="KubernetesCallException">
     /// The API server would reject the replacement, so the current StatefulSet must be kept.
     /// </exception>
-    public async Task RenameAndDryRunReplacementAsync(V1StatefulSet replacement, CancellationToken cancellationToken)
+    public async Task DryRunReplacementAsync(V1StatefulSet replacement, CancellationToken cancellationToken)
     {
         var key = ObjectKey.From(replacement);
-        replacement.Metadata.Name += "-next";
+        var renamedCopy = KubernetesJson.Deserialize<V1StatefulSet>(KubernetesJson.Serialize(replacement));
+        renamedCopy.Metadata.Name += "-next";
         try
         {
             await SendWriteAsync(
                 $"replace StatefulSet/{key}",
                 () =>
                     client.AppsV1.CreateNamespacedStatefulSetAsync(
-                        replacement,
+                        renamedCopy,
                         key.Namespace,
                         dryRun: "All",
                         fieldManager: ObjectLabels.FieldManager,

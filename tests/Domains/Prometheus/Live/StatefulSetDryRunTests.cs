@@ -21,11 +21,11 @@ public sealed class StatefulSetDryRunTests
 
         await edits.Client.CoreV1.CreateNamespaceAsync(new() { Metadata = new() { Name = "monitoring" } }, cancellationToken: token);
 
-        await edits.Objects.RenameAndDryRunReplacementAsync(PrometheusRendering.RenderStatefulSet(desired, shard: 0, replicas: 2), token);
+        await edits.Objects.DryRunReplacementAsync(PrometheusRendering.RenderStatefulSet(desired, shard: 0, replicas: 2), token);
 
         var refused = PrometheusRendering.RenderStatefulSet(desired, shard: 0, replicas: 2);
         refused.Spec.Selector.MatchLabels["nobody"] = "has this";
-        await Assert.ThrowsAsync<KubernetesCallException>(() => edits.Objects.RenameAndDryRunReplacementAsync(refused, token));
+        await Assert.ThrowsAsync<KubernetesCallException>(() => edits.Objects.DryRunReplacementAsync(refused, token));
         Assert.Empty((await edits.Client.AppsV1.ListNamespacedStatefulSetAsync("monitoring", cancellationToken: token)).Items);
     }
 }
