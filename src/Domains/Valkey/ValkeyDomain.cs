@@ -135,7 +135,7 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
     )
     {
         var live = GetStepHistory(desired.Cluster).ApplyTo(await _observer.ObserveAsync(desired, cancellationToken), Services.Time);
-        if (live.Obstacle is not null || desired.RequestsDeletionOf(live.Record))
+        if (live.Obstacle is not null || desired.RequestsDeletion(live.Record))
         {
             return live with
             {
@@ -320,7 +320,7 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
     }
 
     protected override ExpectedObjects ListExpectedObjects(ValkeyDesired desired, ValkeyLive live) =>
-        live is { Obstacle: null, Record: { } record } && !desired.RequestsDeletionOf(record)
+        live is { Obstacle: null, Record: { } record } && !desired.RequestsDeletion(record)
             ? new ValkeyExpectedObjects(desired, live, record).List()
             : new(live.Cluster, []);
 

@@ -14,7 +14,7 @@ internal static class ValkeyReport
     {
         var phase = DecisionReport.GetPhase(decision, desired.Manifest.IsSuspended);
         var currentStep = DecisionReport.DescribeCurrentStep(decision, step => step.Describe(live).Sentence, note);
-        var isDeleted = desired.RequestsDeletionOf(live.Record);
+        var isDeleted = desired.RequestsDeletion(live.Record);
         var readyCondition = ReportReadiness(live);
 
         // Another blocker, such as a rejected write, must not hide the approval that ends an outage.

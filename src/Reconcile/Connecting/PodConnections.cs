@@ -233,8 +233,8 @@ public sealed class PodConnections
         Volatile.Write(ref _lastForwardAttemptAt, _time.GetTimestamp());
 
         // Record the attempt as failed until it succeeds, because the caller may cancel before the API server responds.
-        var errorIfUnanswered = PortForwardException.CreateTimeout(target.Pod);
-        _forwardErrorsByAddress.TryAdd(hostAndPort, errorIfUnanswered);
+        var timeoutError = PortForwardException.CreateTimeout(target.Pod);
+        _forwardErrorsByAddress.TryAdd(hostAndPort, timeoutError);
         try
         {
             var connection = await _forwarding.OpenAsync(target.Pod, target.Port, cancellationToken);

@@ -101,9 +101,9 @@ public sealed class FindingList
     public IEnumerable<Finding> ListFindings(ClusterKey? subject, int limit)
     {
         // If the list is truncated, errors take priority, so that warnings cannot hide the reason for a rejection.
-        var shownFindings =
+        var findingsWithinLimit =
             _findings.Count <= limit ? _findings : [.. _findings.OrderByDescending(finding => finding.Severity).Take(limit)];
-        foreach (var finding in shownFindings)
+        foreach (var finding in findingsWithinLimit)
         {
             yield return finding with
             {

@@ -166,7 +166,7 @@ internal sealed class ConfigurationAssembly(
 
         // The last text that the merge validates is the text that it returns.
         ToolResult? lastValidation = null;
-        async Task<string?> ValidateAndRememberAsync(string text)
+        async Task<string?> ValidateAndStoreResultAsync(string text)
         {
             lastValidation = await ValidateWithAmtoolAsync(version, text, live, cancellationToken);
             return (lastValidation as ToolResult.Invalid)?.Error;
@@ -177,7 +177,7 @@ internal sealed class ConfigurationAssembly(
             var baseWithoutTemplates = lastKnownGoodBase ?? await CheckServingFilesAndRenderBaseAsync();
 
             var @base = await MountedTemplates.AddTemplatesToBaseAsync(baseWithoutTemplates, manifest, contents, cancellationToken);
-            var files = await new ValidatedMerge(manifest, ledger, @base, live, ValidateAndRememberAsync).MergeOrRejectConfigsAsync();
+            var files = await new ValidatedMerge(manifest, ledger, @base, live, ValidateAndStoreResultAsync).MergeOrRejectConfigsAsync();
             ledger.AddWarnings(ListWarnings(@base, ledger.ListConfigsToMerge(@base)));
             return new(files, null, ledger.Selection, ledger.Notes) { MissingBase = @base.MissingMessage, Validation = lastValidation };
         }

@@ -49,9 +49,9 @@ internal sealed class RemoteSettings
         var configuration = fileText is null
             ? await DownloadConfigurationAsync(server, checkout, cancellationToken)
             : ParseConfigurationFile(fileText);
-        var wasServerAsked = isFromServer && server is not null;
+        var wasServerQueried = isFromServer && server is not null;
         var hasConfiguration = configuration is not null;
-        IsPrometheus = wasServerAsked ? hasConfiguration : null;
+        IsPrometheus = wasServerQueried ? hasConfiguration : null;
 
         var settings = CreateSettings(configuration, parsed, isFromServer);
         if (hasConfiguration && isFromServer)

@@ -78,13 +78,13 @@ public static class PrometheusReport
         return new("Ready", true, "EveryShardServes", $"Every shard has a replica that scrapes targets and {activity}");
     }
 
-    private static List<string> ListShardsLackingReplica(PrometheusComparison context, Func<ReplicaLive, bool> isWanted)
+    private static List<string> ListShardsLackingReplica(PrometheusComparison context, Func<ReplicaLive, bool> isMatch)
     {
         var shardNames = new List<string>();
         foreach (var shardIndex in context.Pods.DesiredShardIndexes)
         {
             var replicas = context.Live.FindShard(shardIndex)?.Replicas ?? [];
-            if (!replicas.Any(isWanted))
+            if (!replicas.Any(isMatch))
             {
                 shardNames.Add(context.Names.GetShardName(shardIndex));
             }

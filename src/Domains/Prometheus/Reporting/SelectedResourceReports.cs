@@ -38,12 +38,12 @@ internal static partial class SelectedResourceReports
         var isFallbackActive = activeFiles.Digest == live.Rendered.Fallback?.Digest;
         if (isFallbackActive)
         {
-            var fallbackTexts = IndexRenderedTexts(activeFiles, exceptJobFilesOf: null);
+            var fallbackTexts = IndexRenderedTexts(activeFiles, excludedJobFiles: null);
             return resource => FindRenderedText(fallbackTexts, resource) is { Length: > 0 };
         }
 
-        var activeTexts = IndexRenderedTexts(activeFiles, exceptJobFilesOf: desiredFiles);
-        var desiredTexts = desiredFiles is null ? null : IndexRenderedTexts(desiredFiles, exceptJobFilesOf: activeFiles);
+        var activeTexts = IndexRenderedTexts(activeFiles, excludedJobFiles: desiredFiles);
+        var desiredTexts = desiredFiles is null ? null : IndexRenderedTexts(desiredFiles, excludedJobFiles: activeFiles);
         return resource => IsDesiredTextActive(resource, activeFiles, activeTexts, desiredTexts);
     }
 
@@ -107,13 +107,13 @@ internal static partial class SelectedResourceReports
     }
 
     /// <summary>Returns the rendered jobs keyed by monitor, and the rule files keyed by file name.</summary>
-    private static Dictionary<string, string> IndexRenderedTexts(PrometheusFiles files, PrometheusFiles? exceptJobFilesOf)
+    private static Dictionary<string, string> IndexRenderedTexts(PrometheusFiles files, PrometheusFiles? excludedJobFiles)
     {
         var textsByName = files
             .Rules.SelectMany(map => map.Files)
             .Where(file => file.Key != RuleFile.MarkerFile)
             .ToDictionary(StringComparer.Ordinal);
-        foreach (var job in files.ListJobTexts(exceptJobFilesOf).SelectMany(text => JobStartRegex().Split(text).Skip(1)))
+        foreach (var job in files.ListJobTexts(excludedJobFiles).SelectMany(text => JobStartRegex().Split(text).Skip(1)))
         {
             var jobName = job[..Math.Max(0, job.IndexOf('\n', StringComparison.Ordinal))];
             if (RenderingWithValues.FindMonitorName(jobName) is { } monitor)

@@ -28,7 +28,7 @@ internal static class BackupRules
             return null;
         }
 
-        var mayAct = desired.RequestsDeletionOf(live.Record) || IsServing(desired, live);
+        var mayAct = desired.RequestsDeletion(live.Record) || IsServing(desired, live);
         if (!mayAct)
         {
             return null;
@@ -70,7 +70,7 @@ internal static class BackupRules
             return null;
         }
 
-        var settings = desired.RequestsDeletionOf(live.Record) ? null : live.Record.Spec.Backup;
+        var settings = desired.RequestsDeletion(live.Record) ? null : live.Record.Spec.Backup;
         return new(settings, live.Record.Backups, live.Backup, live.Record.Uid);
     }
 

@@ -29,7 +29,7 @@ internal sealed record ValkeyDesired(ValkeyManifest Manifest, ManifestRevision M
     /// <summary>True if the operator has no manifest from Git, so <see cref="Manifest"/> was rebuilt from the record.</summary>
     public bool IsFromRecord { get; init; }
 
-    public bool RequestsDeletionOf(ValkeyRecord? record) => Manifest.Tombstone is { } uid && (record is null || record.Uid == uid);
+    public bool RequestsDeletion(ValkeyRecord? record) => Manifest.Tombstone is { } uid && (record is null || record.Uid == uid);
 
     public ValkeyRecord CreateRecord() =>
         new()

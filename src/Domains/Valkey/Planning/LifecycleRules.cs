@@ -39,7 +39,7 @@ internal static class LifecycleRules
     {
         // A deletion may wait for a window. It counts from the moment when it stops the primary.
         var isSuspended = context.Desired.Manifest.IsSuspended;
-        var hasDeletionStarted = IsPrimaryStatefulSetDeleted(context.Live) && context.Desired.RequestsDeletionOf(record);
+        var hasDeletionStarted = IsPrimaryStatefulSetDeleted(context.Live) && context.Desired.RequestsDeletion(record);
         var staysDeleted = record.IsDeleted && isSuspended;
         var updatedRecord = record with { IsSuspended = isSuspended, IsDeleted = hasDeletionStarted || staysDeleted };
         return updatedRecord == record ? null : new Act(new WriteRecord(updatedRecord, "spec.suspend or the tombstone has changed"));
@@ -104,7 +104,7 @@ internal static class LifecycleRules
     /// <summary>Keeps the record and the Secrets, so that removing the tombstone starts the cluster again from its volumes.</summary>
     public static Decision<ValkeyStep>? DecideClusterDeletion(PlanningContext context)
     {
-        if (!context.Desired.RequestsDeletionOf(context.Live.Record))
+        if (!context.Desired.RequestsDeletion(context.Live.Record))
         {
             return null;
         }

@@ -37,7 +37,7 @@ public static class RuleDistribution
 
         foreach (var (fileName, fileText) in unassignedFiles)
         {
-            AddToFirstConfigMapWithRoom(configMaps, fileName, fileText, mountedCount);
+            AddToFirstConfigMapWithSpace(configMaps, fileName, fileText, mountedCount);
         }
 
         var lastUsedIndex = configMaps.FindLastIndex(configMap => configMap.Files.Count > 0);
@@ -69,7 +69,7 @@ public static class RuleDistribution
         return configMaps[index];
     }
 
-    private static void AddToFirstConfigMapWithRoom(List<ConfigMapBuilder> configMaps, string fileName, string fileText, int mountedCount)
+    private static void AddToFirstConfigMapWithSpace(List<ConfigMapBuilder> configMaps, string fileName, string fileText, int mountedCount)
     {
         foreach (var configMap in configMaps)
         {
