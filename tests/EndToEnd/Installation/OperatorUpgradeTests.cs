@@ -1,16 +1,50 @@
 using System.Text.RegularExpressions;
 using GitOpsOperator.Demo;
+using GitOpsOperator.Demo.Environments;
 using GitOpsOperator.EndToEnd.Tests.Valkey;
 
 namespace GitOpsOperator.EndToEnd.Tests.Installation;
 
-/// <summary>Replaces a released operator with this one. </summary>
+/// <summary>Replaces a released operator with this one, while a cluster of each workload type is running.</summary>
 [Tier(Tier.Nightly)]
 public sealed partial class OperatorUpgradeTests
 {
     private const string Release = "00829e0a";
 
     private static CancellationToken Token => ValkeyRun.Token;
+
+    /// <summary>The clusters besides Valkey. Each manifest has the same file name as its status.</summary>
+    private static Dictionary<string, string> OtherManifestsByFile =>
+        new()
+        {
+            ["orders.yaml"] = $$"""
+                apiVersion: gitops-operator.dev/v1alpha1
+                kind: EtcdCluster
+                metadata: {name: orders}
+                spec:
+                  size: 3
+                  version: {{Binaries.Etcd(Binaries.Newer)}}
+                  storage: {size: 1Gi}
+                  tls: {}
+                """,
+            ["prometheus-main.yaml"] = string.Join(
+                "\n---\n",
+                PrometheusManifests.Prometheus(Binaries.FindLatest("prometheus"), more: "  enableRemoteWriteReceiver: true"),
+                PrometheusManifests.OwnMonitor,
+                PrometheusManifests.Rule("targets", "count(up)")
+            ),
+            ["prometheusagent-edge.yaml"] = $$"""
+                apiVersion: monitoring.coreos.com/v1alpha1
+                kind: PrometheusAgent
+                metadata: {name: edge}
+                spec:
+                  version: v{{Binaries.FindLatest("prometheus")}}
+                  serviceAccountName: prometheus
+                  serviceMonitorSelector: {}
+                  remoteWrite: [{url: "http://prometheus-operated.default.svc:9090/api/v1/write"}]
+                """,
+            ["alertmanager-main.yaml"] = AlertmanagerRunHelpers.Alertmanager(replicas: 2),
+        };
 
     [Fact]
     public async Task Upgrade_restarts_no_pod_and_changes_no_record()
@@ -20,24 +54,11 @@ public sealed partial class OperatorUpgradeTests
         run.Sandbox.Environment.StartOperator([
             Environment.GetEnvironmentVariable("TEST_RELEASED_OPERATOR") ?? await BuildReleaseAsync(run.Sandbox.Folder),
         ]);
-        var etcdFile = Path.Combine(run.Sandbox.Clone.Folder, "clusters", "orders.yaml");
-        await File.WriteAllTextAsync(
-            etcdFile,
-            $$"""
-            apiVersion: gitops-operator.dev/v1alpha1
-            kind: EtcdCluster
-            metadata: {name: orders}
-            spec:
-              size: 3
-              version: {{Binaries.Etcd(Binaries.Newer)}}
-              storage: {size: 1Gi}
-              tls: {}
-            """,
-            Token
-        );
+        await PrometheusAccess.GrantAsync(run.Sandbox.Environment, Token);
         var manifest = run.Carts.WriteManifest(3, fields: "config: {maxmemory-policy: volatile-lru}");
-        await CommitAsync(run, manifest);
+        await CommitAsync(run, manifest, comment: "");
         var before = await ReadPodsAndRecordsAsync(run);
+        Assert.All(before, Assert.NotEmpty);
         await run.Carts.StartWritingAsync();
 
         await run.Sandbox.Environment.KillOperatorAsync();
@@ -46,9 +67,7 @@ public sealed partial class OperatorUpgradeTests
             "the new permissions",
             async () => await run.Carts.AdministerAsync(2, "ACL", "DRYRUN", "default", "ROLE") == "OK"
         );
-        const string Comment = "\n# A changed file makes the new operator report a revision.\n";
-        await File.AppendAllTextAsync(etcdFile, Comment, Token);
-        await CommitAsync(run, manifest + Comment);
+        await CommitAsync(run, manifest, comment: "\n# A changed file makes the new operator report a revision.\n");
 
         Assert.Equal(before, await ReadPodsAndRecordsAsync(run));
 
@@ -73,15 +92,23 @@ public sealed partial class OperatorUpgradeTests
         return Path.Combine(source, "out", "gitops-operator");
     }
 
-    private static async Task CommitAsync(ValkeyRun run, string manifest)
+    private static async Task CommitAsync(ValkeyRun run, string valkeyManifest, string comment)
     {
-        var revision = (await run.CommitAsync(manifest)).Revision;
-        await run.Sandbox.UntilFileAsync(
-            "status/default/orders.yaml",
-            "convergence",
-            text => text is not null && StatusFile.Parse(text) is { Phase: "Converged" } status && status.Revision == revision,
-            Token
-        );
+        foreach (var (file, manifest) in OtherManifestsByFile)
+        {
+            await File.WriteAllTextAsync(Path.Combine(run.Sandbox.Clone.Folder, "clusters", file), manifest + comment, Token);
+        }
+
+        var revision = (await run.CommitAsync(valkeyManifest + comment)).Revision;
+        foreach (var file in OtherManifestsByFile.Keys)
+        {
+            await run.Sandbox.UntilFileAsync(
+                $"status/default/{file}",
+                $"convergence of {file}",
+                text => text is not null && StatusFile.Parse(text) is { Phase: "Converged" } status && status.Revision == revision,
+                Token
+            );
+        }
     }
 
     private static async Task<string[]> ReadPodsAndRecordsAsync(ValkeyRun run) =>
@@ -92,6 +119,14 @@ public sealed partial class OperatorUpgradeTests
                     await run.KubectlAsync("get", "configmap", "valkey-carts-record", "orders-record", "-o", "jsonpath={.items[*].data}"),
                     ""
                 ),
+            await run.KubectlAsync(
+                "get",
+                "statefulsets",
+                "-l",
+                "app.kubernetes.io/name notin (etcd, valkey)",
+                "-o",
+                "jsonpath={.items[*].metadata.annotations}"
+            ),
         ];
 
     /// <summary>A record names the commit and the blob of its manifest, which the comment changes.</summary>
