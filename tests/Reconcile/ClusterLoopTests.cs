@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
+using System.Net;
 using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Loop;
@@ -289,6 +290,27 @@ public sealed class ClusterLoopTests
         Assert.Equal("its window is closed. In addition, something else is missing", last!.Blocker!.Reason);
         Assert.Equal("It resumes automatically then. Provide it", last.Blocker.Remediation);
         Assert.Equal(["restart at 1"], last.Remaining);
+    }
+
+    [Fact]
+    public async Task Held_restart_stays_in_the_plan_if_Kubernetes_refuses_a_backup()
+    {
+        _admission.Held = new(new("window"), "its window is closed", "It resumes automatically then");
+        _admission.HoldsDisruptiveAlone = true;
+        _meanwhile = _ => new Act(new("back up") { IsDisruptive = false });
+        using var response = new HttpResponseMessage(HttpStatusCode.Forbidden);
+        var refusal = new KubernetesCallException("create a pod", new() { Response = new(response, "exceeded quota") });
+        await using var loop = Start(
+            (_, _) => Task.FromResult(0),
+            (_, _) => new Act(new("restart")),
+            _ => Task.FromException<StepOutcome>(refusal)
+        );
+
+        loop.Desire("1");
+
+        await ExpectAsync(ReconcileBlockers.WriteForbidden.Id);
+        var plan = loop.Plan()!;
+        Assert.Equal((PlanVerdict.Changes, "restart"), (plan.Verdict, Assert.Single(plan.Steps).Sentence));
     }
 
     [Fact]

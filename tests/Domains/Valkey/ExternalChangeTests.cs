@@ -37,6 +37,18 @@ public sealed class ExternalChangeTests
     }
 
     [Fact]
+    public void Memory_error_of_the_old_primary_does_not_mark_an_unresponsive_new_primary()
+    {
+        var timers = new ValkeyTimers(new ManualClock(), settlePeriod: TimeSpan.Zero, gracePeriod: TimeSpan.FromMinutes(1));
+        var live = Crash(Healthy, 1);
+        timers.AddTimedFacts(live);
+        live = live.WithServer(0, server => server with { MemoryErrors = 1 });
+
+        Assert.True(timers.AddTimedFacts(live).Primary.Server!.IsFull);
+        Assert.Null(timers.AddTimedFacts(live with { Record = live.Record! with { Primary = 1 } }).Primary.Server);
+    }
+
+    [Fact]
     public void Server_that_has_just_started_gets_its_own_grace_period()
     {
         var time = new ManualClock();
