@@ -2,6 +2,7 @@ using GitOpsOperator.Operator.Outputs.Reports;
 using GitOpsOperator.Reconcile.Commands;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Plans;
+using GitOpsOperator.Reconcile.Reporting;
 
 namespace GitOpsOperator.Cli;
 
@@ -21,6 +22,28 @@ internal sealed record Problem(Verdict Verdict, string Text)
         return needsCommit
             ? new(Verdict.Blocked, $"{cluster}: the latest change was refused{detail}")
             : new(Verdict.Waiting, $"{cluster}: not yet in sync with Git{detail}");
+    }
+
+    /// <summary>
+    /// Describes a failed backup, and the health checks that have failed or have no result. The cluster still matches Git, so these
+    /// warnings do not change the verdict.
+    /// </summary>
+    public static IEnumerable<Problem> FromHealth(ClusterReport report)
+    {
+        var failures = report.FailedChecks.Select(outcome => outcome.Condition).Append(report.BackupFailure).OfType<Condition>();
+        foreach (var failure in failures)
+        {
+            yield return new(Verdict.Done, $"{report.Cluster}: warning: {failure.Message}");
+        }
+
+        var unknownLabels = report
+            .Checks.Where(outcome => outcome.Condition.Status is null)
+            .Select(outcome => outcome.Check.Label)
+            .ToList();
+        if (unknownLabels.Count > 0)
+        {
+            yield return new(Verdict.Done, $"Not checked: the health of {report.Cluster} ({string.Join(", ", unknownLabels)}).");
+        }
     }
 
     /// <summary>Describes an incomplete rollout. The result is empty if every cluster has started to apply the newest commit.</summary>

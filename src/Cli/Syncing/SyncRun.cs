@@ -100,6 +100,7 @@ internal sealed class SyncRun(
             var remediationLine = report.Blocker is { } blocker ? $"  {blocker.Remediation}" : null;
             terminal.Print(StatusText.Summarize(report), remediationLine);
             problems.AddRange(report.Skipped.Select(Problem.FromSkipped));
+            problems.AddRange(Problem.FromHealth(report));
             verdicts.Add(GetVerdict(report));
         }
 
