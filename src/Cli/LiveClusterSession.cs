@@ -53,6 +53,7 @@ internal sealed class LiveClusterSession : IAsyncDisposable
             configuration.Namespaces,
             cancellationToken
         );
+        await configuration.LoadToolsFromPathAsync(cancellationToken);
         var session = new LiveClusterSession(configuration, proposedObjects);
         try
         {

@@ -45,6 +45,7 @@ internal sealed class SyncCommand(OperatorConfiguration configuration, Terminal 
         }
 
         await installation.LoadStatusOrRefuseSyncAsync(cancellationToken);
+        await configuration.LoadToolsFromPathAsync(cancellationToken);
         using var loggers = OperatorLogging.Create((LogLevel)configuration.Logging.Level);
         await using var services = OperatorServices.Build(configuration, loggers, TimeProvider.System);
         await services.GetRequiredService<BackgroundWork>().StartWatchesAsync(KubernetesAccess.Timeout, cancellationToken);

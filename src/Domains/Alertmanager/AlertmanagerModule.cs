@@ -1,6 +1,7 @@
 using GitOpsOperator.Domains.Alertmanager.Cli;
 using GitOpsOperator.Domains.Alertmanager.Preview;
 using GitOpsOperator.Domains.Alertmanager.Spec;
+using GitOpsOperator.Monitoring.Checking;
 using GitOpsOperator.Preview;
 using GitOpsOperator.Reconcile.Checking;
 using GitOpsOperator.Reconcile.Modules;
@@ -27,6 +28,9 @@ public sealed class AlertmanagerModule : IDomainModule
     public IManifestCheck Check { get; } = new NotificationCheck(new AlertmanagerOptions().Amtool);
 
     public IManifestExplainer Explainer { get; } = new RouteExplainer(new AlertmanagerOptions().Amtool);
+
+    public async Task LoadToolsFromPathAsync(CancellationToken cancellationToken) =>
+        _options.AmtoolOnPath = await StandaloneTool.FindAsync("amtool", location: null, _options.Amtool, cancellationToken);
 
     public IClusterDomain CreateDomain(ManifestKind clusterKind, DomainServices services) => new AlertmanagerDomain(services, _options);
 

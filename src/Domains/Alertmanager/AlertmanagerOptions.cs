@@ -1,3 +1,5 @@
+using GitOpsOperator.Monitoring.Checking;
+
 namespace GitOpsOperator.Domains.Alertmanager;
 
 /// <summary>The operator's settings for managing Alertmanager.</summary>
@@ -16,6 +18,9 @@ public sealed class AlertmanagerOptions
     /// The directory that contains <c>VERSION/amtool</c>. The operator uses amtool to validate a configuration before publishing it.
     /// </summary>
     public string Amtool { get; set; } = "/usr/local/lib/amtool";
+
+    /// <summary>The program that a command uses instead of <see cref="Amtool"/>. Always null in a running operator.</summary>
+    internal StandaloneTool? AmtoolOnPath { get; set; }
 
     /// <summary>
     /// Whether an Alertmanager can also select AlertmanagerConfigs that exist only in the Kubernetes cluster and not in Git, such as

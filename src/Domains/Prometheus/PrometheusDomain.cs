@@ -58,7 +58,7 @@ public sealed class PrometheusDomain : ServerDomain<PrometheusDesired, Prometheu
         _mode = clusterKind == MonitoringKind.PrometheusAgent ? PrometheusMode.Agent : PrometheusMode.Server;
         _endpoints = new(services.Time, _mode.IsAgent, services.Connections);
         _health = new(_endpoints, _mode.IsAgent, services.Time);
-        _promtool = new(options.Promtool);
+        _promtool = new(options.Promtool, options.PromtoolOnPath);
         _liveRules = new(services.Time, services.Connections);
         _assembly = new(_promtool, Referenced, Selectable, services.Time);
         var replicas = new ReplicaObserver(View, _endpoints, ServerCertificates.FromReferences(Referenced), services.Time);

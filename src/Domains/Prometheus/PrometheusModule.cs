@@ -1,5 +1,6 @@
 using GitOpsOperator.Domains.Prometheus.Cli;
 using GitOpsOperator.Domains.Prometheus.Spec;
+using GitOpsOperator.Monitoring.Checking;
 using GitOpsOperator.Preview;
 using GitOpsOperator.Reconcile.Checking;
 using GitOpsOperator.Reconcile.Modules;
@@ -30,6 +31,9 @@ public sealed class PrometheusModule : IDomainModule
 
     public ManifestTemplate Template =>
         new("prometheus", "main", () => ManifestTemplate.ReadResource(typeof(PrometheusModule), "prometheus-example.yaml"), Schema: null);
+
+    public async Task LoadToolsFromPathAsync(CancellationToken cancellationToken) =>
+        _options.PromtoolOnPath = await StandaloneTool.FindAsync("promtool", location: null, _options.Promtool, cancellationToken);
 
     public IClusterDomain CreateDomain(ManifestKind clusterKind, DomainServices services) =>
         new PrometheusDomain(services, _options, clusterKind);

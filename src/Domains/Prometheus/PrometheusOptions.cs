@@ -1,4 +1,5 @@
 using GitOpsOperator.Drift.Cache;
+using GitOpsOperator.Monitoring.Checking;
 
 namespace GitOpsOperator.Domains.Prometheus;
 
@@ -19,6 +20,9 @@ public sealed class PrometheusOptions
     /// them.
     /// </summary>
     public string Promtool { get; set; } = "/usr/local/lib/promtool";
+
+    /// <summary>The program that a command uses instead of <see cref="Promtool"/>. Always null in a running operator.</summary>
+    internal StandaloneTool? PromtoolOnPath { get; set; }
 
     /// <summary>
     /// Whether a Prometheus also selects monitors and rules from the Kubernetes cluster, such as those that Helm charts install. To

@@ -107,6 +107,10 @@ public sealed class OperatorConfiguration
     internal bool IsExplicitlyDisabled(IDomainModule module) =>
         !module.IsEnabled && SettingsTree.HasOption(FileContent, $"{module.Options?.Section}", "enabled");
 
+    /// <summary>A command usually runs outside the operator's image, so it lacks the image's folders of validation tools.</summary>
+    internal Task LoadToolsFromPathAsync(CancellationToken cancellationToken) =>
+        Task.WhenAll(Modules.Where(module => module.IsEnabled).Select(module => module.LoadToolsFromPathAsync(cancellationToken)));
+
     internal ImmutableArray<ManifestKind> GetKinds(RepositoryConfiguration repository) =>
         [.. Kinds, .. Operator.Modules.ListForeignKinds(Modules.Where(module => module.IsEnabled), repository.AlsoRead)];
 

@@ -36,6 +36,9 @@ public interface IDomainModule
     /// <summary>The programs that validate a rendered configuration before a server loads it.</summary>
     ImmutableArray<DomainTool> Tools => [];
 
+    /// <summary>Makes the domain use a program from the PATH if the folder of one of its <see cref="Tools"/> is empty or missing.</summary>
+    Task LoadToolsFromPathAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
     /// <summary>The names of the meters through which this module publishes metrics.</summary>
     ImmutableArray<string> Meters => [];
 

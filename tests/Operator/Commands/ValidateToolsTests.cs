@@ -1,9 +1,10 @@
+using GitOpsOperator.Operator.Tests.Running;
 using GitOpsOperator.TestKit;
 using GitOpsOperator.TestKit.Git;
 
 namespace GitOpsOperator.Operator.Tests.Commands;
 
-/// <summary>Runs <c>validate</c> as a process, with promtool, amtool and Kustomize on its PATH.</summary>
+/// <summary>Runs commands as processes, with promtool, amtool and Kustomize on the PATH.</summary>
 [Tier(Tier.Test)]
 public sealed class ValidateToolsTests : IDisposable
 {
@@ -36,6 +37,25 @@ public sealed class ValidateToolsTests : IDisposable
         Assert.DoesNotContain("Not checked", output, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("plan")]
+    [InlineData("sync")]
+    public async Task Commands_that_observe_clusters_validate_with_the_tools_on_the_PATH(string command)
+    {
+        await using var world = await OperatorWorld.StartAsync();
+        world.Commit("orders.yaml", _ => Header + "kind: Prometheus\nspec: {ruleSelector: {}}");
+        world.Commit("rule.yaml", _ => Header + "kind: PrometheusRule\nspec: {groups: [{name: a, rules: [{alert: A, expr: 'up = 0'}]}]}");
+        world.Commit("server.yaml", _ => Header + "kind: Alertmanager\nspec: {}");
+        var configuration = new ToyCommands(world).Configure(settings: "prometheus: {enabled: true}\nalertmanager: {enabled: true}");
+        string[] arguments = command == "plan" ? [world.Repository] : ["--timeout", "10"];
+
+        var (code, output) = await RunAsync(Binaries.Newest, [command, "--config", configuration, .. arguments]);
+
+        Assert.Contains("promtool validation failed", output, StringComparison.Ordinal);
+        Assert.DoesNotContain("is not installed", output, StringComparison.Ordinal);
+        Assert.Equal(4, code);
+    }
+
     [Fact]
     public async Task Warning_about_a_shared_component_is_printed_once_with_a_count()
     {
@@ -59,16 +79,14 @@ public sealed class ValidateToolsTests : IDisposable
         Assert.EndsWith("0 errors, 3 warnings\n", verboseOutput, StringComparison.Ordinal);
     }
 
-    private Task<(int Code, string Text)> ValidateAsync(string role, params string[] flags)
+    private Task<(int Code, string Text)> ValidateAsync(string role, params string[] flags) =>
+        RunAsync(role, ["validate", _git.Work, .. flags]);
+
+    private static Task<(int Code, string Text)> RunAsync(string role, string[] arguments)
     {
         var promtool = Path.Combine(Binaries.Folder, "prometheus", Binaries.Prometheus(role));
         var amtool = Path.Combine(Binaries.Folder, "alertmanager", Binaries.Alertmanager(role));
         var path = $"PATH={AppContext.BaseDirectory}:{promtool}:{amtool}:{Environment.GetEnvironmentVariable("PATH")}";
-        return Programs.RunAsync(
-            "env",
-            [path, "gitops-operator", "validate", _git.Work, .. flags],
-            "",
-            TestContext.Current.CancellationToken
-        );
+        return Programs.RunAsync("env", [path, "gitops-operator", .. arguments], "", TestContext.Current.CancellationToken);
     }
 }
