@@ -29,6 +29,14 @@ public sealed class AlertmanagerModule : IDomainModule
 
     public IManifestExplainer Explainer { get; } = new RouteExplainer(new AlertmanagerOptions().Amtool);
 
+    public ManifestTemplate Template =>
+        new(
+            "alertmanager",
+            "main",
+            () => ManifestTemplate.ReadResource(typeof(AlertmanagerModule), "alertmanager-template.yaml"),
+            Schema: null
+        );
+
     public async Task LoadToolsFromPathAsync(CancellationToken cancellationToken) =>
         _options.AmtoolOnPath = await StandaloneTool.FindAsync("amtool", location: null, _options.Amtool, cancellationToken);
 

@@ -9,6 +9,7 @@ public sealed class InitCommandTests
     [InlineData("etcd/locks", "  name: locks\n")]
     [InlineData("etcd/shop/locks", "  namespace: shop\n")]
     [InlineData("prometheus/shop/metrics", "  name: metrics\n")]
+    [InlineData("alertmanager/shop/pager", "  name: pager\n")]
     public async Task Generated_manifest_validates_without_errors_or_warnings(string cluster, string expected)
     {
         var (code, text) = await RunAsync("init", cluster);
