@@ -45,7 +45,7 @@ public sealed record HealthCheck(string Type, string Label, string Failure, stri
         "TargetsDiscovered",
         "targets",
         "monitors have no targets",
-        "Every monitor has targets"
+        "Every monitor has targets or is labeled as optional"
     )
     {
         RecoveryReason = "TargetsRecovered",

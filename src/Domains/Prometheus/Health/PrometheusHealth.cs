@@ -39,7 +39,7 @@ public sealed class PrometheusHealth(PrometheusEndpoints endpoints, bool isAgent
     public async Task<PrometheusLive> ObserveAsync(PrometheusDesired desired, PrometheusLive live, CancellationToken cancellationToken)
     {
         live = await _observer.ObserveAsync(live, cancellationToken);
-        var causesByMonitor = await _diagnoses.RefreshCausesByMonitorAsync(desired, live, cancellationToken);
+        var diagnosesByMonitor = await _diagnoses.RefreshAsync(desired, live, cancellationToken);
         var optionalMonitors = live
             .Rendered.Selection.Where(resource => resource.HasOptionalTargets)
             .Select(monitor => monitor.Name)
@@ -49,7 +49,7 @@ public sealed class PrometheusHealth(PrometheusEndpoints endpoints, bool isAgent
         HealthResult AnnotateResult(HealthResult healthResult) =>
             healthResult.Check == HealthCheck.Rules
                 ? AnnotateRuleProblems(healthResult, resourcesByFileName)
-                : AnnotateMonitorProblems(healthResult, causesByMonitor, optionalMonitors);
+                : AnnotateMonitorProblems(healthResult, diagnosesByMonitor, optionalMonitors);
 
         ReplicaLive AnnotateReplica(ReplicaLive replica) => UpdateHealthResults(replica, AnnotateResult);
 
@@ -73,17 +73,16 @@ public sealed class PrometheusHealth(PrometheusEndpoints endpoints, bool isAgent
     /// <summary>Only a problem of missing targets has a monitor as its key.</summary>
     private static HealthResult AnnotateMonitorProblems(
         HealthResult healthResult,
-        Dictionary<string, string> causesByMonitor,
+        Dictionary<string, TargetDiagnoses.Diagnosis> diagnosesByMonitor,
         HashSet<string> optionalMonitors
     )
     {
         var annotatedProblems = healthResult.Problems.Select(problem =>
-            problem with
-            {
-                Cause = causesByMonitor.GetValueOrDefault(problem.Key),
-                IsExpected = optionalMonitors.Contains(problem.Key),
-            }
-        );
+        {
+            var diagnosis = diagnosesByMonitor.GetValueOrDefault(problem.Key);
+            var isExpected = optionalMonitors.Contains(problem.Key) && diagnosis is not { IsDiscoveryFailing: true };
+            return problem with { Cause = diagnosis?.Cause, IsExpected = isExpected };
+        });
         return healthResult with { Problems = [.. annotatedProblems] };
     }
 

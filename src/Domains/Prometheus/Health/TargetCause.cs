@@ -22,6 +22,12 @@ public static partial class TargetCause
             return "service discovery returns no targets. Check the log of Prometheus for discovery errors";
         }
 
+        if (DiscoversAllPods(job))
+        {
+            return "Prometheus discovers no pod in any namespace, not even its own. Create a ClusterRoleBinding that lets its "
+                + "ServiceAccount list and watch pods";
+        }
+
         var objectNoun = GetText(discovery["role"]) switch
         {
             "pod" => "pod",
@@ -31,6 +37,14 @@ public static partial class TargetCause
         return $"Prometheus discovers no {objectNoun}{DescribeScope(job)}. Check the monitor's selector and namespaceSelector, and that "
             + "the ServiceAccount of Prometheus may list and watch those objects";
     }
+
+    /// <summary>Such a job discovers at least the pod of Prometheus, unless its discovery fails.</summary>
+    public static bool DiscoversAllPods(ConfigMapping job) =>
+        FindDiscovery(job) is { } discovery
+        && GetText(discovery["role"]) == "pod"
+        && discovery["namespaces"] is null
+        && discovery["selectors"] is null
+        && discovery["api_server"] is null;
 
     /// <param name="droppedTargets">The discovered labels of every target of the job.</param>
     public static string ExplainDroppedTargets(ConfigMapping job, IReadOnlyCollection<ILookup<string, string>> droppedTargets)
@@ -116,7 +130,8 @@ public static partial class TargetCause
             _ => "pod",
         };
         var key = HealthText.Quote(selectorLabel.Groups["key"].Value);
-        return $"the selector matches no {objectNoun}{DescribeScope(job)}. Check its label {key}";
+        var spellingNote = key.Contains('_', StringComparison.Ordinal) ? " (Prometheus writes punctuation as underscores)" : "";
+        return $"the selector matches no {objectNoun}{DescribeScope(job)}. Check its label {key}{spellingNote}";
     }
 
     private static string ExplainUnmatchedPort(ConfigMapping rule, string portLabel, IEnumerable<ILookup<string, string>> targets)

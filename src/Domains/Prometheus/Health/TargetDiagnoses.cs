@@ -26,8 +26,8 @@ internal sealed class TargetDiagnoses(PrometheusEndpoints endpoints, TimeProvide
 
     private readonly ConcurrentDictionary<ClusterKey, Round> _lastRoundsByCluster = [];
 
-    /// <summary>Returns the likely causes that are known, by monitor.</summary>
-    public async Task<Dictionary<string, string>> RefreshCausesByMonitorAsync(
+    /// <summary>Returns the known diagnoses by monitor.</summary>
+    public async Task<Dictionary<string, Diagnosis>> RefreshAsync(
         PrometheusDesired desired,
         PrometheusLive live,
         CancellationToken cancellationToken
@@ -46,8 +46,7 @@ internal sealed class TargetDiagnoses(PrometheusEndpoints endpoints, TimeProvide
             await RefreshOldestDiagnosesAsync(live.Cluster, replica, files, monitorsWithoutTargets, diagnosesByMonitor, cancellationToken);
         }
 
-        var diagnosesWithCause = diagnosesByMonitor.Values.Where(diagnosis => diagnosis.Cause is not null);
-        return diagnosesWithCause.ToDictionary(diagnosis => diagnosis.Monitor, diagnosis => diagnosis.Cause!);
+        return diagnosesByMonitor;
     }
 
     private static List<string> ListMonitorsWithoutTargets(PrometheusDesired desired, PrometheusLive live)
@@ -78,14 +77,17 @@ internal sealed class TargetDiagnoses(PrometheusEndpoints endpoints, TimeProvide
         StoreRoundAndEvictStaleRounds(cluster, diagnosesByMonitor.Values);
         foreach (var diagnosis in await DiagnoseAsync(replica, files, monitorsToDiagnose, cancellationToken))
         {
-            diagnosesByMonitor[diagnosis.Monitor] = diagnosis;
+            // Discovery is briefly empty after a reload, so only a settled replica can show a new failure.
+            var isSettled = diagnosis.ConfigurationDigest is not null;
+            var wasFailing = diagnosesByMonitor.GetValueOrDefault(diagnosis.Monitor) is { IsDiscoveryFailing: true };
+            diagnosesByMonitor[diagnosis.Monitor] = isSettled || wasFailing ? diagnosis : diagnosis with { IsDiscoveryFailing = false };
         }
 
         StoreRoundAndEvictStaleRounds(cluster, diagnosesByMonitor.Values);
     }
 
     private bool IsMissingOrOutdated(Diagnosis? diagnosis, PrometheusFiles files) =>
-        diagnosis is null || diagnosis.ConfigurationDigest != files.Digest || IsStale(diagnosis.Timestamp);
+        diagnosis is null || diagnosis.IsDiscoveryFailing || diagnosis.ConfigurationDigest != files.Digest || IsStale(diagnosis.Timestamp);
 
     private bool IsStale(long timestamp) => time.GetElapsedTime(timestamp) >= Freshness;
 
@@ -132,12 +134,16 @@ internal sealed class TargetDiagnoses(PrometheusEndpoints endpoints, TimeProvide
 
             // The jobs of a monitor share its selector. No job has targets, so the first job's cause is representative.
             var jobName = jobNamesByMonitor[monitor].FirstOrDefault();
-            var cause =
-                jobName is not null && FindJob(files, jobName) is { } job
-                    ? await FindCauseAsync(replica.Address!, jobName, job, targetCountsByJob[jobName].Sum(), cancellationToken)
-                    : null;
+            if (jobName is null || FindJob(files, jobName) is not { } job)
+            {
+                diagnoses.Add(new(monitor, diagnosedDigest, time.GetTimestamp(), Cause: null, IsDiscoveryFailing: false));
+                continue;
+            }
 
-            diagnoses.Add(new(monitor, diagnosedDigest, time.GetTimestamp(), cause));
+            var targetCount = targetCountsByJob[jobName].Sum();
+            var cause = await FindCauseAsync(replica.Address!, jobName, job, targetCount, cancellationToken);
+            var isDiscoveryFailing = targetCount == 0 && TargetCause.DiscoversAllPods(job);
+            diagnoses.Add(new(monitor, diagnosedDigest, time.GetTimestamp(), cause, isDiscoveryFailing));
         }
 
         return diagnoses;
@@ -197,5 +203,6 @@ internal sealed class TargetDiagnoses(PrometheusEndpoints endpoints, TimeProvide
     /// <param name="ConfigurationDigest">
     /// The digest of the configuration that was diagnosed, or null if the next round must repeat the diagnosis.
     /// </param>
-    private sealed record Diagnosis(string Monitor, string? ConfigurationDigest, long Timestamp, string? Cause);
+    /// <param name="IsDiscoveryFailing">True if Prometheus cannot list the monitor's pods, so it is unknown whether targets exist.</param>
+    public sealed record Diagnosis(string Monitor, string? ConfigurationDigest, long Timestamp, string? Cause, bool IsDiscoveryFailing);
 }

@@ -39,7 +39,20 @@ public sealed class TargetCauseTests
             StringComparison.Ordinal
         );
 
-    private static async Task<ConfigMapping> RenderAsync(string kind, string app, string endpoint)
+    [Theory]
+    [InlineData("Pod", "{any: true}", true)]
+    [InlineData("Pod", "{matchNames: [b]}", false)]
+    [InlineData("Pod", "{}", false)]
+    [InlineData("Service", "{any: true}", false)]
+    public async Task Only_a_PodMonitor_for_all_namespaces_must_discover_something(string kind, string namespaces, bool expected)
+    {
+        var job = await RenderAsync(kind, "shop", "port: http", namespaces);
+
+        Assert.Equal(expected, TargetCause.DiscoversAllPods(job));
+        Assert.Equal(expected, TargetCause.ExplainEmptyDiscovery(job).Contains("ClusterRoleBinding", StringComparison.Ordinal));
+    }
+
+    private static async Task<ConfigMapping> RenderAsync(string kind, string app, string endpoint, string namespaces = "{}")
     {
         var text = $$"""
             apiVersion: monitoring.coreos.com/v1
@@ -51,6 +64,7 @@ public sealed class TargetCauseTests
             kind: {{kind}}Monitor
             metadata: {name: shop, namespace: a}
             spec:
+              namespaceSelector: {{namespaces}}
               selector: {matchLabels: {app: {{app}} } }
               {{(kind == "Pod" ? "podMetricsEndpoints" : "endpoints")}}: [{ {{endpoint}} }]
             """;
