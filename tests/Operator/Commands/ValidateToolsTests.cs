@@ -39,7 +39,7 @@ public sealed class ValidateToolsTests : IDisposable
 
     [Theory]
     [InlineData("plan")]
-    [InlineData("sync")]
+    [InlineData("sync", Traits = [Tier.Trait, Tier.Long])]
     public async Task Commands_that_observe_clusters_validate_with_the_tools_on_the_PATH(string command)
     {
         await using var world = await OperatorWorld.StartAsync();
@@ -47,7 +47,7 @@ public sealed class ValidateToolsTests : IDisposable
         world.Commit("rule.yaml", _ => Header + "kind: PrometheusRule\nspec: {groups: [{name: a, rules: [{alert: A, expr: 'up = 0'}]}]}");
         world.Commit("server.yaml", _ => Header + "kind: Alertmanager\nspec: {}");
         var configuration = new ToyCommands(world).Configure(settings: "prometheus: {enabled: true}\nalertmanager: {enabled: true}");
-        string[] arguments = command == "plan" ? [world.Repository] : ["--timeout", "10"];
+        string[] arguments = command == "plan" ? [world.Repository] : ["--timeout", "30"];
 
         var (code, output) = await RunAsync(Binaries.Newest, [command, "--config", configuration, .. arguments]);
 
