@@ -74,7 +74,7 @@ public sealed class OutsideTests
         await scene.KubectlAsync("-n", OperatorAccess.Namespace, "delete", "deployment", "gitops-operator", "--wait");
         Write(scene, members: 3, replicas: 1);
         await scene.PushAsync("Three members");
-        const string Settings = "etcd: {tls: true, networkPolicies: true}";
+        const string Settings = "etcd: {tls: true, networkPolicies: true}\nprometheus: {enabled: false}";
 
         // Only a user can grant a missing permission, so the cluster is blocked after a few failed reconcile passes.
         string[] sync = ["sync", "--timeout", "20"];
