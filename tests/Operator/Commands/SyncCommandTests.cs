@@ -65,7 +65,7 @@ public sealed class SyncCommandTests
         var (_, manifest, _) = await toys.RunAsync("init", "prometheus/main");
         world.Commit("main.yaml", _ => manifest);
         Task<(ExitCode Code, string Output, string Error)> SyncWithAsync(string settings) =>
-            toys.RunAsync("sync", "--config", toys.Configure(settings: settings, writeBack: true), "--timeout", "3");
+            toys.RunAsync("sync", "--config", toys.Configure(settings: settings, writeBack: true));
 
         var beforeManagement = await SyncWithAsync(settings: "");
         Assert.Equal(ExitCode.Success, beforeManagement.Code);
