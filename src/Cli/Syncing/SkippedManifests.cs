@@ -24,7 +24,13 @@ internal sealed class SkippedManifests(
         }
 
         var manifests = manifestsByRepository[repository.Name];
-        var files = manifests.ReadFiles(revision);
+        if (manifests.ReadFiles(revision) is not { } files)
+        {
+            // If the sync could not use the revision either, its error already fails the command and belongs on the status branch.
+            var message = $"repository {repository.Name}: cannot read the manifests again to find skipped clusters. Run sync again";
+            return repository.Report.Error is null ? [new(Verdict.Unknown, message)] : [];
+        }
+
         List<Problem> problems = [];
         foreach (var module in omittedModules)
         {

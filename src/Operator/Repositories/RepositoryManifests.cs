@@ -125,8 +125,8 @@ internal sealed class RepositoryManifests(
 
     public bool WasOrphaned(ClusterKey cluster) => _statuses.FindReport(cluster) is { Phase: ClusterPhase.Orphaned };
 
-    /// <summary>Returns the files of a revision. The result is empty if the revision is unusable, which the sync reports.</summary>
-    public ImmutableArray<SourceFile> ReadFiles(string revision) => mirror.ReadFiles(revision) is RevisionFiles.Read read ? read.Files : [];
+    /// <summary>Returns the files of a revision, or null if the revision is unusable.</summary>
+    public ImmutableArray<SourceFile>? ReadFiles(string revision) => (mirror.ReadFiles(revision) as RevisionFiles.Read)?.Files;
 
     /// <summary>Returns the manifests of an earlier revision. The result is empty if the revision is missing or unreadable.</summary>
     public IReadOnlyDictionary<ClusterKey, SourcedManifest> ReadManifests(string revision, RenderMode? renderMode = null)
