@@ -25,14 +25,14 @@ install_tools() {
   mv "$work/tools" "$folder"
 }
 
-# Locked mode verifies the hash of each package. A warning from a newer SDK or a new advisory must not fail the jobs of all users.
+# Locked mode verifies the hash of each package.
 install_cli() {
   command -v dotnet >/dev/null || fail "cannot build gitops-operator, because dotnet is not on the PATH. Install the .NET 10 SDK"
   mkdir "$work/source"
   archive_sources | tar -x --touch --no-same-owner -C "$work/source"
   env -C "$work/source" DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1 DOTNET_SYSTEM_GLOBALIZATION_INVARIANT=1 \
     dotnet publish src/Cli/Cli.csproj -c Release -v quiet --disable-build-servers -o "$work/cli" \
-    -p:RestoreLockedMode=true -p:RunAnalyzers=false -p:TreatWarningsAsErrors=false -p:DebugType=none
+    -p:RestoreLockedMode=true -p:RunAnalyzers=false -p:DebugType=none
   mv "$work/cli" "$folder"
 }
 

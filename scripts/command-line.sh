@@ -39,7 +39,7 @@ tar -cf - --exclude=bin --exclude=obj src deploy examples LICENSE global.json Ba
   | tar -xf - -C "$work"
 project=$work/src/Cli/Cli.csproj
 options=(-c Release --nologo -v quiet -p:RunAnalyzers=false -p:DebugType=none -p:PublishDocumentationFile=false -p:PublishReferencesDocumentationFiles=false)
-dotnet restore "$project" --locked-mode -v quiet
+dotnet restore "$project" --locked-mode -p:RejectAdvisories=true -v quiet
 
 dotnet pack "$project" "${options[@]}" --no-restore -p:PackAsTool=true -p:ToolCommandName=gitops-operator -p:PackageId=gitops-operator \
   -p:PackageLicenseExpression=Apache-2.0 -p:Authors=GitOpsOperator -o "$folder"

@@ -76,7 +76,7 @@ else
 fi
 
 dotnet tool restore --verbosity quiet >/dev/null
-dotnet restore src/Cli/Cli.csproj --locked-mode --verbosity quiet
+dotnet restore src/Cli/Cli.csproj --locked-mode -p:RejectAdvisories=true --verbosity quiet
 dotnet dotnet-CycloneDX src/Cli/Cli.csproj --disable-package-restore --set-name gitops-operator --set-version "$version" \
   --output "$folder" --filename gitops-operator.cdx.json --output-format Json >"$work/sbom.log" || fail "CycloneDX failed: $(tail -n 20 "$work/sbom.log")"
 

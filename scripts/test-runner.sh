@@ -53,8 +53,8 @@ prepare() {
   fi
   for project in "${@:-GitOpsOperator.sln}"; do
     # Profile-guided optimization of the compiler costs more CPU time than it saves in one build.
-    DOTNET_TieredPGO=0 dotnet build "$project" -c Release --nologo -v quiet -p:RunAnalyzers="$run_analyzers" >"$results/build.log" 2>&1 \
-      || abort "The build failed." "$results/build.log"
+    DOTNET_TieredPGO=0 dotnet build "$project" -c Release --nologo -v quiet -p:RunAnalyzers="$run_analyzers" \
+      -p:TreatWarningsAsErrors="$run_analyzers" >"$results/build.log" 2>&1 || abort "The build failed." "$results/build.log"
   done
   [ -n "$fetching" ] || return 0
   # The downloads are unpacked one at a time, so they finish last unless they have priority.
