@@ -42,6 +42,13 @@ public sealed record Blocker(BlockerRule Kind, string Reason, string Remediation
     [JsonIgnore]
     public bool SupersedesManifest { get; init; }
 
+    /// <summary>
+    /// Identifies the only part of the manifest that this blocker holds, such as a volume size. All other changes are applied. Null if the
+    /// blocker may hold other changes too.
+    /// </summary>
+    [JsonIgnore]
+    public string? HeldPart { get; init; }
+
     /// <summary>The stable ID of the rule, in kebab-case.</summary>
     public string Rule => Kind.Id;
 

@@ -1,6 +1,7 @@
 using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Plans;
+using GitOpsOperator.Reconcile.References;
 using GitOpsOperator.Reconcile.Reporting;
 using GitOpsOperator.Reconcile.Reviews;
 
@@ -141,6 +142,9 @@ public sealed record ManifestRevision(string Repository, string Commit, DriftMod
     /// the operator's configuration.
     /// </summary>
     public bool IsProposal { get; init; }
+
+    /// <summary>The objects that the same change adds or edits for another tool to apply. Only plans assume that they exist.</summary>
+    public ProposedObjects ProposedObjects { get; init; } = ProposedObjects.None;
 
     /// <summary>
     /// The policy that restricts the repository's manifests. The policy also applies when the operator reads the last accepted manifest

@@ -31,6 +31,9 @@ public sealed record PlanForecast(
     /// <summary>The warnings that a reviewer should read first, as sentences without periods.</summary>
     public ImmutableArray<string> Warnings { get; init; } = [];
 
+    /// <summary>The checks that did not run, each as <c>subject: reason</c> without a period.</summary>
+    public ImmutableArray<string> NotChecked { get; init; } = [];
+
     /// <summary>
     /// The selected resources, such as monitors, that the operator skips because they are invalid. Each entry contains the resource's
     /// location, name and error, with no trailing period. The entries also appear in <see cref="Warnings"/>.

@@ -1,4 +1,6 @@
 using GitOpsOperator.Drift.Cache;
+using k8s;
+using k8s.Models;
 
 namespace GitOpsOperator.Reconcile.References;
 
@@ -14,6 +16,16 @@ public sealed record ProposedObjects(
 
     /// <summary>The ServiceAccounts, as <c>NAMESPACE/NAME</c>.</summary>
     public ImmutableArray<string> ServiceAccounts { get; init; } = [];
+
+    /// <summary>
+    /// The objects that pods and volumes depend on, such as Namespaces and quotas. A ResourceQuota, LimitRange or StorageClass has its
+    /// typed model. For other kinds, only the kind, the namespace and the name are needed.
+    /// </summary>
+    public ImmutableArray<IKubernetesObject<V1ObjectMeta>> Prerequisites { get; init; } = [];
+
+    /// <param name="namespaceName">Null for a cluster-scoped kind.</param>
+    public bool Contains(string kind, string? namespaceName, string name) =>
+        Prerequisites.Any(item => item.Kind == kind && item.Name() == name && (namespaceName is null || item.Namespace() == namespaceName));
 }
 
 /// <summary>The objects that a Helm chart has rendered for an upgrade.</summary>
