@@ -1,6 +1,6 @@
 # Generated from chart/templates/rbac.yaml by "make manifests".
 # The operator's base permissions. Access to Secrets is granted separately, for example in etcd-tls/rbac.yaml. The operator cannot modify
-# roles. A test runs the operator with exactly these permissions.
+# roles. A test runs the operator with exactly these permissions. Plans also use the create and patch permissions for dry runs.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -34,6 +34,11 @@ rules:
     verbs: [get]
   - apiGroups: [storage.k8s.io]
     resources: [storageclasses]
+    verbs: [list]
+
+  # Plans check that a change fits the quotas, nodes and volumes. Without this rule, a plan names each check that did not run.
+  - apiGroups: [""]
+    resources: [limitranges, nodes, persistentvolumes, resourcequotas]
     verbs: [list]
 
   # This namespace identifies the Kubernetes cluster, which prevents operators in two clusters from writing to the same status branch.

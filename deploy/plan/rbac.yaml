@@ -38,6 +38,15 @@ rules:
     resources: [nodes]
     verbs: [get]
 
+  # Plans check that a change fits the quotas, nodes and volumes. A dry run needs write permissions, so this account's plans report
+  # admission as not checked.
+  - apiGroups: [""]
+    resources: [limitranges, nodes, persistentvolumes, resourcequotas]
+    verbs: [list]
+  - apiGroups: [storage.k8s.io]
+    resources: [storageclasses]
+    verbs: [list]
+
   # The commands use the Lease to find the running operator, and query the operator first. Only the operator knows which clusters it manages
   # and how their state has changed over time.
   - apiGroups: [coordination.k8s.io]
