@@ -1,4 +1,7 @@
+using System.Text.Json;
 using GitOpsOperator.Drift.Cache;
+using GitOpsOperator.Specs.Kubernetes;
+using GitOpsOperator.Specs.Reading;
 using k8s;
 using k8s.Models;
 
@@ -22,6 +25,52 @@ public sealed record ProposedObjects(
     /// typed model. For other kinds, only the kind, the namespace and the name are needed.
     /// </summary>
     public ImmutableArray<IKubernetesObject<V1ObjectMeta>> Prerequisites { get; init; } = [];
+
+    /// <summary>The <see cref="Prerequisite.Data"/> of the Secrets and ConfigMaps among the prerequisites.</summary>
+    public ImmutableDictionary<ReferencedObject, IReadOnlyDictionary<string, string?>?> DeclaredData { get; private init; } =
+        ImmutableDictionary<ReferencedObject, IReadOnlyDictionary<string, string?>?>.Empty;
+
+    /// <summary>The prerequisites that plans ignore because they are invalid, each as <c>subject: reason</c>.</summary>
+    public ImmutableArray<string> NotChecked { get; private init; } = [];
+
+    /// <summary>Adds prerequisites. If an object occurs more than once, its first definition is used.</summary>
+    public ProposedObjects With(IEnumerable<Prerequisite> prerequisites) =>
+        prerequisites
+            .Select(item => item.WithDefaultNamespace("default"))
+            .Where(item => MetadataStyle.Object.IsValidName(item.Name) && !Contains(item.Kind, item.Namespace, item.Name))
+            .DistinctBy(item => item.Key)
+            .Aggregate(this, (objects, item) => objects.Add(item));
+
+    private ProposedObjects Add(Prerequisite item)
+    {
+        try
+        {
+            IKubernetesObject<V1ObjectMeta> model = item.Kind switch
+            {
+                V1ResourceQuota.KubeKind => KubernetesJson.Deserialize<V1ResourceQuota>(item.Json),
+                V1LimitRange.KubeKind => KubernetesJson.Deserialize<V1LimitRange>(item.Json),
+                V1StorageClass.KubeKind => KubernetesJson.Deserialize<V1StorageClass>(item.Json),
+                _ => new CustomObject
+                {
+                    Kind = item.Kind,
+                    Metadata = new() { Name = item.Name },
+                },
+            };
+            model.Metadata.NamespaceProperty = item.Namespace;
+            var reference = new ReferencedObject(item.Kind == V1Secret.KubeKind, item.Namespace ?? "", item.Name);
+            var hasData = item.Kind is V1Secret.KubeKind or V1ConfigMap.KubeKind;
+            return this with
+            {
+                Prerequisites = Prerequisites.Add(model),
+                DeclaredData = hasData ? DeclaredData.SetItem(reference, item.Data) : DeclaredData,
+            };
+        }
+        catch (Exception error)
+            when (error is JsonException or FormatException or ArgumentException or ArithmeticException or InvalidOperationException)
+        {
+            return this with { NotChecked = NotChecked.Add($"{item.Kind} {item.Name} in Git: the manifest has an invalid value") };
+        }
+    }
 
     /// <param name="namespaceName">Null for a cluster-scoped kind.</param>
     public bool Contains(string kind, string? namespaceName, string name) =>

@@ -1,3 +1,6 @@
+using System.Text;
+using GitOpsOperator.Specs.Kubernetes;
+
 namespace GitOpsOperator.Sync.Files;
 
 /// <summary>Only a <see cref="Read"/> result describes the desired state.</summary>
@@ -39,6 +42,15 @@ public abstract record RevisionFiles
         /// Kustomization.
         /// </summary>
         public ImmutableHashSet<string> Entries { get; init; } = [];
+
+        /// <summary>Parses the objects for other tools on demand, because only plans need them.</summary>
+        public IEnumerable<Prerequisite> ListPrerequisites() =>
+            Files.Where(file => file.Rendering is null).SelectMany(ReadPrerequisites).Concat(RenderedPrerequisites);
+
+        internal IEnumerable<Prerequisite> RenderedPrerequisites { get; init; } = [];
+
+        internal static IEnumerable<Prerequisite> ReadPrerequisites(SourceFile file) =>
+            Prerequisite.Read(Encoding.UTF8.GetString(file.Content.Span));
 
         public static bool IsSkipped(Finding finding) =>
             finding is { Severity: FindingSeverity.Warning, Rule: LinkRule or "entry-submodule" };

@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using GitOpsOperator.Specs.Kubernetes;
 using GitOpsOperator.Specs.Yaml;
 using GitOpsOperator.Sync.Rendering.Inputs;
 using GitOpsOperator.Sync.Rendering.Kustomize;
@@ -20,6 +21,8 @@ internal sealed partial class BuildRelevance(SourceTree tree)
     public bool IsRelevant(Kustomization root) => root.All.Any(HasRelevantInput);
 
     public bool MentionsOwnKind(string file) => Summarize(file).MentionsOwnKind;
+
+    public IEnumerable<Prerequisite> ReadPrerequisites(string file) => Summarize(file).Prerequisites;
 
     private bool HasRelevantInput(Kustomization kustomization)
     {
@@ -58,7 +61,10 @@ internal sealed partial class BuildRelevance(SourceTree tree)
         string[] configMapOrSecretNames = DefinesDataPattern().IsMatch(text)
             ? [.. NamePattern().Matches(text).Select(match => match.Groups["name"].Value).Distinct().Take(MaxNames)]
             : [];
-        return new(tree.Filter.MentionsOwnKind(text), DeliveryManifests.MayContain(text, tree.Filter), isDamaged, configMapOrSecretNames);
+        return new(tree.Filter.MentionsOwnKind(text), DeliveryManifests.MayContain(text, tree.Filter), isDamaged, configMapOrSecretNames)
+        {
+            Prerequisites = Prerequisite.MayBeIn(text) ? Prerequisite.Read(text) : [],
+        };
     }
 
     [GeneratedRegex("""kind["']?: *["']?(?:ConfigMap|Secret)|(?:configMap|secret)Generator""", RegexOptions.CultureInvariant)]
@@ -74,5 +80,8 @@ internal sealed partial class BuildRelevance(SourceTree tree)
     /// <param name="ConfigMapOrSecretNames">
     /// The values of all <c>name</c> fields in the file. The array is empty unless the file may define ConfigMaps or Secrets.
     /// </param>
-    private sealed record FileSummary(bool MentionsOwnKind, bool MayContainDelivery, bool IsDamaged, string[] ConfigMapOrSecretNames);
+    private sealed record FileSummary(bool MentionsOwnKind, bool MayContainDelivery, bool IsDamaged, string[] ConfigMapOrSecretNames)
+    {
+        public required IEnumerable<Prerequisite> Prerequisites { get; init; }
+    }
 }

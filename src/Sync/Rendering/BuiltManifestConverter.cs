@@ -1,4 +1,5 @@
 using System.Text;
+using GitOpsOperator.Specs.Kubernetes;
 using GitOpsOperator.Specs.Yaml;
 using GitOpsOperator.Sync.Git;
 using GitOpsOperator.Sync.Rendering.Flux;
@@ -13,6 +14,12 @@ internal sealed class BuiltManifestConverter(SourceTree tree, BuildSources sourc
 
     public void Add(BuiltManifest manifest)
     {
+        if (manifest.Prerequisite is { } prerequisite)
+        {
+            renderedSource.PrerequisiteReaders.Add(() => manifest.ContainsSecret ? [] : [ApplySourceSettings(prerequisite)]);
+            return;
+        }
+
         var trace = sources.Trace(manifest);
         if (manifest.ContainsSecret)
         {
@@ -41,6 +48,15 @@ internal sealed class BuiltManifestConverter(SourceTree tree, BuildSources sourc
             var trustedSubstitution = variables is null ? substitution : WithoutUntrustedDefaults(manifest.Text, substitution, variables);
             AddDeliveryManifest(trace, trustedSubstitution, variables);
         }
+    }
+
+    private Prerequisite ApplySourceSettings(Prerequisite item)
+    {
+        string Substitute(string text) =>
+            source.Variables is { } variables ? VariableSubstitution.Apply(text, variables.Values.GetValueOrDefault).Text : text;
+
+        var substitutedItem = item with { Name = Substitute(item.Name), Json = Substitute(item.Json) };
+        return substitutedItem.WithNamespace(Substitute(item.Namespace ?? "")).WithDefaultNamespace(source.DefaultNamespace?.Text);
     }
 
     private void AddOwnManifest(string builtText, ManifestSources trace, SubstitutionResult substitution, VariableSet? variables)

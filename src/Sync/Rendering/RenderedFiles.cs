@@ -49,6 +49,7 @@ internal sealed class RenderedFiles(SourceTree tree)
         {
             Inputs = [.. inputs.Select(tree.ToDisplay)],
             Entries = [.. entryPaths],
+            RenderedPrerequisites = sources.SelectMany(source => source.Rendered.PrerequisiteReaders).ToList().SelectMany(read => read()),
             Sources = SummarizeSources(sources, plainFiles, warnings, skippedSources),
         };
     }

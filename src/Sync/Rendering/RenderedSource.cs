@@ -1,3 +1,4 @@
+using GitOpsOperator.Specs.Kubernetes;
 using GitOpsOperator.Specs.Yaml;
 using GitOpsOperator.Sync.Files;
 using GitOpsOperator.Sync.Rendering.Inputs;
@@ -18,6 +19,8 @@ internal sealed class RenderedSource
     public List<RenderedFile> Files { get; } = [];
 
     public List<DeliveryManifest> DeliveryManifests { get; } = [];
+
+    public List<Func<IEnumerable<Prerequisite>>> PrerequisiteReaders { get; } = [];
 
     public List<Finding> Findings { get; } = [];
 

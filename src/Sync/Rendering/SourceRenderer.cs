@@ -185,12 +185,31 @@ internal sealed class SourceRenderer(SourceTree tree, FolderScanner scanner, Bui
     private void AddFile(SourceFile file, YamlScalar? defaultNamespace, RenderedSource renderedSource)
     {
         renderedSource.DeliveryManifests.AddRange(FindDeliveryManifests(file, defaultNamespace));
+        renderedSource.PrerequisiteReaders.Add(() =>
+            RevisionFiles.Read.ReadPrerequisites(file).Select(item => item.WithDefaultNamespace(defaultNamespace?.Text))
+        );
         renderedSource.Files.Add(
             new(file.Path, file.Content, $"{file.BlobId} {defaultNamespace?.Text}", [])
             {
                 Complete = manifest => DefaultNamespace.Apply(manifest, defaultNamespace),
             }
         );
+    }
+
+    /// <summary>Reads the resources of a build that the operator does not run. Only the outermost namespace setting is applied.</summary>
+    private void AddUnbuiltPrerequisites(Kustomization root, ManifestSource source, RenderedSource renderedSource)
+    {
+        foreach (var file in root.All.SelectMany(kustomization => kustomization.Resources).Distinct())
+        {
+            var prerequisites = relevance.ReadPrerequisites(file);
+            var namespaces = root.All.Where(layer => layer.Includes(file)).Select(layer => layer.Fields.GetText("namespace"));
+            renderedSource.PrerequisiteReaders.Add(() =>
+                prerequisites.Select(item =>
+                    item.WithNamespace(namespaces.FirstOrDefault(name => name.Length > 0))
+                        .WithDefaultNamespace(source.DefaultNamespace?.Text)
+                )
+            );
+        }
     }
 
     private void AddBuild(Kustomization root, ManifestSource source, RenderedSource renderedSource)
@@ -201,6 +220,7 @@ internal sealed class SourceRenderer(SourceTree tree, FolderScanner scanner, Bui
         renderedSource.Files.AddRange(resources.Where(file => !relevance.MentionsOwnKind(file)).Select(RenderedFile.WithoutManifests));
         if (!relevance.IsRelevant(root))
         {
+            AddUnbuiltPrerequisites(root, source, renderedSource);
             return;
         }
 

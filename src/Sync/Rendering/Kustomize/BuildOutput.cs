@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.RegularExpressions;
+using GitOpsOperator.Specs.Kubernetes;
 using GitOpsOperator.Specs.Reading;
 using GitOpsOperator.Specs.Yaml;
 using GitOpsOperator.Sync.Rendering.Inputs;
@@ -20,6 +21,9 @@ internal sealed record BuiltManifest(string Text, string Kind, string Namespace,
 
     /// <summary>True if the build copied a Secret's value into the manifest.</summary>
     public bool ContainsSecret { get; init; }
+
+    /// <summary>The object that this entry stands for, if only plans need the entry. Otherwise, null.</summary>
+    public Prerequisite? Prerequisite { get; init; }
 }
 
 /// <summary>Filters Kustomize's output down to the manifests that the operator needs, and discards the values of Secrets.</summary>
@@ -39,6 +43,16 @@ internal static partial class BuildOutput
             checkBudget();
             var isOwn = filter.ContainsOwnManifest(text);
             var kind = TopLevelKindPattern().Match(text).Groups["kind"].Value;
+            if (Prerequisite.MayBeIn($"kind: {kind}") && Prerequisite.Read(text).FirstOrDefault() is { } item)
+            {
+                manifests.Add(
+                    new(item.Json, kind, item.Namespace ?? "", item.Name, SourceFile: "", IsOwn: false)
+                    {
+                        Prerequisite = item.WithoutValues(),
+                    }
+                );
+            }
+
             var mayDefineVariables = kind is "ConfigMap" or "Secret";
             var mayBeNeeded = isOwn || mayDefineVariables || DeliveryManifests.MayContain(text, filter);
             if (!mayBeNeeded)

@@ -1,0 +1,109 @@
+using System.Buffers.Text;
+using System.Security.Cryptography;
+using System.Text;
+using System.Text.RegularExpressions;
+using GitOpsOperator.Specs.Yaml;
+
+namespace GitOpsOperator.Specs.Kubernetes;
+
+/// <summary>An object in Git that clusters may depend on, such as a Namespace or a Secret. Another tool applies it.</summary>
+/// <param name="Namespace">Null for a cluster-scoped kind, and empty if the manifest does not set the namespace.</param>
+/// <param name="Digest">A digest of the manifest, for detecting edits.</param>
+public sealed partial record Prerequisite(string Kind, string? Namespace, string Name, string Digest)
+{
+    public (string Kind, string? Namespace, string Name) Key => (Kind, Namespace, Name);
+
+    /// <summary>The manifest of a ResourceQuota, LimitRange or StorageClass. Empty for other kinds.</summary>
+    public string Json { get; init; } = "";
+
+    /// <summary>The data of a Secret or ConfigMap, with null for an unknown value. Null if the keys are unknown too.</summary>
+    public IReadOnlyDictionary<string, string?>? Data { get; init; }
+
+    public static bool MayBeIn(string text) => KindPattern().IsMatch(text);
+
+    /// <summary>Parses the text on enumeration. Malformed manifests are omitted, because no tool can apply them.</summary>
+    public static IEnumerable<Prerequisite> Read(string text)
+    {
+        foreach (var part in DocumentSplitter.Split(text.TrimStart('\uFEFF')).Where(part => MayBeIn(part.Text)))
+        {
+            var document = YamlDocument.Read(path: "", part, new(), isForeign: _ => false);
+            if (document is { IsComplete: true, Findings.HasErrors: false, Root: YamlMapping root })
+            {
+                var manifests = root["items"] is YamlSequence list ? list.Items : [root];
+                foreach (var prerequisite in manifests.Select(ReadManifest).OfType<Prerequisite>())
+                {
+                    yield return prerequisite;
+                }
+            }
+        }
+    }
+
+    public Prerequisite WithDefaultNamespace(string? name) => Namespace is "" ? WithNamespace(name) : this;
+
+    public Prerequisite WithNamespace(string? name) =>
+        Namespace is null || string.IsNullOrEmpty(name) ? this : this with { Namespace = name };
+
+    public Prerequisite WithoutValues() => this with { Data = Data?.ToDictionary(entry => entry.Key, string? (_) => null) };
+
+    private static Prerequisite? ReadManifest(YamlNode root)
+    {
+        var kind = GetText(root, "kind");
+        var json = UntypedValue.ToJson(root);
+        var digest = Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes(json)));
+        var item = new Prerequisite(kind, GetText(root, "metadata", "namespace"), GetText(root, "metadata", "name"), digest);
+        Prerequisite ProduceSecret(string name) => item with { Kind = "Secret", Name = name.Length > 0 ? name : item.Name };
+
+        return (GetText(root, "apiVersion").Split('/')[0], kind) switch
+        {
+            ("v1", "Namespace") or ("scheduling.k8s.io", "PriorityClass") => item with { Namespace = null },
+            ("storage.k8s.io", "StorageClass") => item with { Namespace = null, Json = json },
+            ("v1", "ResourceQuota" or "LimitRange") => item with { Json = json },
+            ("v1", "ServiceAccount" or "PersistentVolumeClaim") => item,
+            ("v1", "Secret" or "ConfigMap") => item with { Data = ReadData(root, isSecret: kind == "Secret") },
+            ("bitnami.com", "SealedSecret") => ProduceSecret(item.Name) with { Data = ReadSealedKeys(root) },
+            ("external-secrets.io", "ExternalSecret") => ProduceSecret(GetText(root, "spec", "target", "name")),
+            ("cert-manager.io", "Certificate") => ProduceSecret(GetText(root, "spec", "secretName")),
+            _ => null,
+        };
+    }
+
+    private static Dictionary<string, string?> ReadSealedKeys(YamlNode root) =>
+        GetEntries(root, "spec", "encryptedData")
+            .UnionBy(GetEntries(root, "spec", "template", "data"), entry => entry.Key.Text)
+            .ToDictionary(entry => entry.Key.Text, string? (_) => null);
+
+    private static Dictionary<string, string?> ReadData(YamlNode root, bool isSecret)
+    {
+        var data = new Dictionary<string, string?>();
+        foreach (var section in (string[])["data", "stringData"])
+        {
+            foreach (var (key, node) in GetEntries(root, section))
+            {
+                var text = GetText(node);
+                var value = isSecret && section == "data" ? DecodeBase64(text) : text;
+
+                // Flux decrypts SOPS values and substitutes variables when it applies the manifest.
+                var isUnknown = text.StartsWith("ENC[", StringComparison.Ordinal) || text.Contains("${", StringComparison.Ordinal);
+                data[key.Text] = isUnknown ? null : value;
+            }
+        }
+
+        return data;
+    }
+
+    private static string? DecodeBase64(string text) =>
+        Base64.IsValid(text) ? Encoding.UTF8.GetString(Convert.FromBase64String(text)) : null;
+
+    private static YamlNode? Find(YamlNode? node, string[] path) => path.Aggregate(node, (parent, key) => (parent as YamlMapping)?[key]);
+
+    private static string GetText(YamlNode node, params string[] path) => (Find(node, path) as YamlScalar)?.Text ?? "";
+
+    private static List<YamlEntry> GetEntries(YamlNode node, params string[] path) => (Find(node, path) as YamlMapping)?.Entries ?? [];
+
+    [GeneratedRegex(
+        """kind["']?: *["']?(?:Namespace|(?:Sealed|External)?Secret|Certificate|ConfigMap|PersistentVolumeClaim|ServiceAccount"""
+            + @"|(?:Priority|Storage)Class|ResourceQuota|LimitRange)\b",
+        RegexOptions.CultureInvariant
+    )]
+    private static partial Regex KindPattern();
+}
