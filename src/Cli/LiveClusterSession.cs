@@ -1,7 +1,9 @@
 using System.Collections.Frozen;
 using GitOpsOperator.Cli.Checking;
+using GitOpsOperator.Operator.ChangeControl;
 using GitOpsOperator.Operator.Configuration;
 using GitOpsOperator.Operator.Hosting;
+using GitOpsOperator.Operator.Planning;
 using GitOpsOperator.Operator.PullRequests;
 using GitOpsOperator.Operator.Repositories;
 using GitOpsOperator.Reconcile.Commands;
@@ -32,6 +34,11 @@ internal sealed class LiveClusterSession : IAsyncDisposable
 
     /// <summary>The commits that were read, with one line for each repository.</summary>
     public ImmutableArray<string> CommitDescriptions { get; private set; } = [];
+
+    /// <summary>A request for each manifest that <see cref="ReadRepositoriesAsync"/> has read.</summary>
+    public List<PlanRequest> PlanRequests { get; } = [];
+
+    public string? StopReason => _services.GetRequiredService<StopSwitch>().StopDenial?.Reason;
 
     public FrozenDictionary<string, IClusterDomain> DomainsByName =>
         field ??= _services.GetServices<IClusterDomain>().ToFrozenDictionary(domain => domain.Domain);
@@ -79,6 +86,10 @@ internal sealed class LiveClusterSession : IAsyncDisposable
                     $"repository {repository.Name}: at {PlanText.ShortenCommit(newestRevision.Revision!)}, the newest commit"
                 );
                 revisions.Add(newestRevision);
+                var inputs = CreatePlanInputs(repository.Name, newestRevision);
+                PlanRequests.AddRange(
+                    newestRevision.Manifests.Select(item => new PlanRequest(item.Manifest, item.ManifestRevision, inputs))
+                );
             }
             catch (IOException exception)
             {
@@ -87,6 +98,20 @@ internal sealed class LiveClusterSession : IAsyncDisposable
         }
 
         return new([.. revisions.SelectMany(revision => revision.Manifests)], [.. revisions.SelectMany(revision => revision.Findings)]);
+    }
+
+    /// <summary>The revision is the tip of the tracked branch. It has no baseline, and a rejected branch cannot be read at all.</summary>
+    private PlanInputs CreatePlanInputs(string repository, RevisionManifests revision)
+    {
+        var services = _services.GetRequiredService<RepositoryServiceScopes>()[repository];
+        return new()
+        {
+            Baselines = new([]),
+            Statuses = services.GetRequiredService<RepositoryManifests>().Statuses,
+            Objects = new(ProposedObjects.None.With(revision.Prerequisites)),
+            Windows = new(services.GetRequiredService<MaintenanceWindows>()),
+            Halts = new(PlanInputs.ListHalts(StopReason, branchError: null)),
+        };
     }
 
     public async ValueTask DisposeAsync()

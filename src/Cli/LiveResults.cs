@@ -2,10 +2,11 @@ using GitOpsOperator.Cli.Running;
 using GitOpsOperator.Drift.Comparison;
 using GitOpsOperator.Drift.Ledger;
 using GitOpsOperator.Operator.ChangeControl;
-using GitOpsOperator.Operator.Clusters;
 using GitOpsOperator.Operator.Outputs.Answers;
+using GitOpsOperator.Operator.Planning;
 using GitOpsOperator.Preview;
 using GitOpsOperator.Reconcile.Commands;
+using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Modules;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Reporting;
@@ -27,52 +28,66 @@ internal sealed class LiveResults(LiveClusterSession session, CommandResult resu
         }
 
         var status = result.IsDiff ? null : await shards.ReadStatusAsync(cancellationToken).ReturnNullOnFailureAsync();
-        await AddClusterResultsAsync(manifests, status?.Reports ?? [], cancellationToken);
+        await AddClusterResultsAsync(session.PlanRequests, status?.Reports ?? [], cancellationToken);
     }
 
     /// <param name="reports">The running operator's cluster reports. Empty if the operator does not respond.</param>
     public async Task AddClusterResultsAsync(
-        IEnumerable<SourcedManifest> manifests,
+        IEnumerable<PlanRequest> requests,
         IEnumerable<ClusterReport> reports,
         CancellationToken cancellationToken
     )
     {
-        var reportsByCluster = reports.DistinctBy(report => report.Cluster).ToDictionary(report => report.Cluster);
-        var sortedManifests = manifests.OrderBy(manifest => manifest.Cluster).ToList();
-        foreach (var (manifest, manifestRevision) in sortedManifests)
+        var sortedRequests = requests.OrderBy(request => request.Manifest.Key).ToList();
+        if (result.IsDiff || loss is not null)
         {
-            await AddDriftOrPlansAsync(manifest, manifestRevision, reportsByCluster.GetValueOrDefault(manifest.Key), cancellationToken);
+            foreach (var request in sortedRequests)
+            {
+                await AddDriftOrLossPlansAsync(request, cancellationToken);
+            }
+
+            return;
         }
 
-        var shouldPreviewAlerts = !result.IsDiff && loss is null;
-        if (shouldPreviewAlerts)
-        {
-            await AddAlertPreviewAsync(sortedManifests, cancellationToken);
-        }
-    }
-
-    private async Task AddAlertPreviewAsync(List<SourcedManifest> manifests, CancellationToken cancellationToken)
-    {
-        var clusters = manifests.Select(sourcedManifest => new PreviewedCluster(sourcedManifest.Manifest, PreviousManifest: null));
+        await AddPlansAsync(sortedRequests, reports, cancellationToken);
+        var clusters = sortedRequests.Select(request => new PreviewedCluster(request.Manifest, PreviousManifest: null));
         result.Alerts = result.Alerts.Concat(await session.Previewer.PreviewAsync(() => clusters, cancellationToken));
     }
 
-    private async Task AddDriftOrPlansAsync(
-        ClusterManifest manifest,
-        ManifestRevision manifestRevision,
-        ClusterReport? report,
-        CancellationToken cancellationToken
-    )
+    private async Task AddPlansAsync(List<PlanRequest> requests, IEnumerable<ClusterReport> reports, CancellationToken cancellationToken)
     {
-        try
+        var reportsByCluster = reports.DistinctBy(report => report.Cluster).ToDictionary(report => report.Cluster);
+        var planner = new ChangePlanner(
+            (manifest, revision, token) => session.DomainsByName[manifest.Key.Domain].PlanAsync(manifest, revision, token),
+            (_, error) => (error as SecretsDeniedException)?.Message
+        );
+        foreach (var (request, review) in requests.Zip(await planner.PlanAsync(requests, cancellationToken)))
         {
-            if (result.IsDiff)
+            if (review.Plan is { } plan)
             {
-                await AddDriftAsync(manifest, manifestRevision, cancellationToken);
+                AddPlan(WithBlockerSeenOverTime(plan, request.Source, reportsByCluster.GetValueOrDefault(review.Cluster)), request);
             }
             else
             {
-                await AddPlansAsync(manifest, manifestRevision, report, cancellationToken);
+                result.Problems.Add(new(Verdict.Unknown, review.Error!));
+            }
+        }
+    }
+
+    private async Task AddDriftOrLossPlansAsync(PlanRequest request, CancellationToken cancellationToken)
+    {
+        try
+        {
+            if (loss is not { } simulatedLoss)
+            {
+                await AddDriftAsync(request.Manifest, request.Source, cancellationToken);
+                return;
+            }
+
+            var domain = session.DomainsByName[request.Manifest.Key.Domain];
+            foreach (var plan in await domain.PlanAfterLossAsync(simulatedLoss, request.Manifest, request.Revision, cancellationToken))
+            {
+                AddPlan(plan, request);
             }
         }
         catch (SecretsDeniedException exception)
@@ -81,30 +96,8 @@ internal sealed class LiveResults(LiveClusterSession session, CommandResult resu
         }
     }
 
-    private async Task AddPlansAsync(
-        ClusterManifest manifest,
-        ManifestRevision manifestRevision,
-        ClusterReport? report,
-        CancellationToken cancellationToken
-    )
-    {
-        var domain = session.DomainsByName[manifest.Key.Domain];
-        IEnumerable<PlanForecast> plans;
-        if (loss is { } simulatedLoss)
-        {
-            plans = await domain.PlanAfterLossAsync(simulatedLoss, manifest, manifestRevision, cancellationToken);
-        }
-        else
-        {
-            var planAndDrift = await domain.PlanAsync(manifest, manifestRevision, cancellationToken);
-            plans = [WithReportedBlocker(planAndDrift.Plan, manifestRevision, report)];
-        }
-
-        foreach (var forecast in plans)
-        {
-            result.Add(manifestRevision.IsDraft ? WithLocalPath(forecast, manifest, manifestRevision) : forecast);
-        }
-    }
+    private void AddPlan(PlanForecast plan, PlanRequest request) =>
+        result.Add(request.Source.IsDraft ? WithLocalPath(plan, request.Manifest, request.Source) : plan);
 
     /// <summary>
     /// Returns true if the manifest in Git has been fully applied. The result can be true even if the plan has steps, because steps also
@@ -165,9 +158,10 @@ internal sealed class LiveResults(LiveClusterSession session, CommandResult resu
 
     /// <summary>
     /// Stops the plan if the running operator reports the same commit as blocked or refused. The operator observes clusters continuously,
-    /// so it detects blockers that this command would miss. Temporary blockers, such as a maintenance window, do not change the plan.
+    /// so only it knows how long a member has been failing. Plans predict refused writes and failed restart checks themselves.
+    /// Temporary blockers, such as a maintenance window, do not change the plan.
     /// </summary>
-    private static PlanForecast WithReportedBlocker(PlanForecast forecast, ManifestRevision manifestRevision, ClusterReport? report)
+    private static PlanForecast WithBlockerSeenOverTime(PlanForecast forecast, ManifestRevision manifestRevision, ClusterReport? report)
     {
         if (report is not { Phase: ClusterPhase.Blocked or ClusterPhase.Refused, Blocker: { } blocker })
         {
@@ -175,7 +169,18 @@ internal sealed class LiveResults(LiveClusterSession session, CommandResult resu
         }
 
         var isForOtherCommit = report.Revision != manifestRevision.Commit;
-        if (isForOtherCommit || forecast.Verdict == PlanVerdict.Unknown || ChangeControlBlockers.Contains(blocker.Rule))
+        BlockerRule[] predictedRules =
+        [
+            ReconcileBlockers.WriteForbidden,
+            ReconcileBlockers.WriteRefused,
+            ReconcileBlockers.ReplacementCannotStart,
+        ];
+        if (
+            isForOtherCommit
+            || predictedRules.Contains(blocker.Kind)
+            || forecast.Verdict == PlanVerdict.Unknown
+            || ChangeControlBlockers.Contains(blocker.Rule)
+        )
         {
             return forecast;
         }

@@ -1,6 +1,8 @@
+using GitOpsOperator.Operator.ChangeControl;
 using GitOpsOperator.Operator.Clusters;
 using GitOpsOperator.Operator.Configuration;
 using GitOpsOperator.Operator.Hosting;
+using GitOpsOperator.Operator.Planning;
 using GitOpsOperator.Operator.PullRequests;
 using GitOpsOperator.Operator.Repositories;
 using GitOpsOperator.Operator.Rollouts;
@@ -23,6 +25,8 @@ internal sealed class RevisionPlan(OperatorConfiguration configuration, string? 
     /// <summary>The rollout derives failures and skipped resources from cluster reports, which only the running operator has.</summary>
     private const string UncheckedWaveHoldsNote =
         "whether a cluster in an earlier wave holds the rollout. The operator's comment on the pull request includes this check";
+
+    private const string OfflineReason = "--documents-only was specified";
 
     private readonly RepositoryConfiguration _repository = SelectRepository(configuration, repository);
 
@@ -81,7 +85,7 @@ internal sealed class RevisionPlan(OperatorConfiguration configuration, string? 
             clusters,
             loggers.CreateLogger<Reviewer>()
         );
-        var offlineReason = isLive ? null : "--documents-only was specified";
+        var offlineReason = isLive ? null : OfflineReason;
         var review = await reviewer.ReviewAsync(proposal, offlineReason, cancellationToken);
         if (session is not null)
         {
@@ -118,14 +122,48 @@ internal sealed class RevisionPlan(OperatorConfiguration configuration, string? 
         var services = session.Services.GetRequiredService<RepositoryServiceScopes>()[repositoryName];
         var supervisor = services.GetRequiredService<ClusterSupervisor>();
         await services.Create<RenderChoice>(mirror).SelectModeAsync(mirror.Revision!, cancellationToken);
+        var manifests = services.GetRequiredService<RepositoryManifests>();
+        await manifests.ReadStatusesAsync(cancellationToken);
         var clusters = new LiveClusters(
             session.DomainsByName.Values,
             supervisor,
             services.GetRequiredService<OperatorState>(),
-            repositoryName
-        );
+            repositoryName,
+            manifests: manifests
+        )
+        {
+            Halts = await ReadHaltsAsync(services, mirror, cancellationToken),
+        };
         var rollout = new LiveRollout(services.GetRequiredService<RepositoryRollout>().CreateInputAsync, supervisor.WouldChangeCluster);
         return new(clusters, rollout);
+    }
+
+    /// <summary>Polls from the operator's last accepted commit, because a new mirror cannot detect a force push.</summary>
+    private async Task<PlanInput<string[]>> ReadHaltsAsync(IServiceProvider services, GitMirror mirror, CancellationToken cancellationToken)
+    {
+        var stopReason = services.GetRequiredService<StopSwitch>().StopDenial?.Reason;
+        var target = mirror.Revision!;
+        try
+        {
+            var urlAndRef = $"{mirror.Options.Url} {mirror.Options.Ref}";
+            var accepted = await services.GetRequiredService<AcceptedRevisions>().ReadAsync(_repository.Name, urlAndRef, cancellationToken);
+            if (accepted is null || mirror.RevisionContainsCommit(target, accepted))
+            {
+                return new(PlanInputs.ListHalts(stopReason, branchError: null));
+            }
+
+            mirror.SetAcceptedRevisionIfValid(accepted);
+            var failure = await mirror.PollAsync(cancellationToken) as PollResult.Failed;
+            return new(PlanInputs.ListHalts(stopReason, failure?.Error.ToString()));
+        }
+        catch (IOException error)
+        {
+            return new(PlanInputs.ListHalts(stopReason, branchError: null), error.Message.TrimEnd('.'));
+        }
+        finally
+        {
+            mirror.SetAcceptedRevisionIfValid(target);
+        }
     }
 
     private ImmutableArray<Finding> ListIgnoredManifestWarnings(GitMirror mirror, Proposal proposal)
@@ -147,6 +185,10 @@ internal sealed class RevisionPlan(OperatorConfiguration configuration, string? 
     private sealed class NoClusters : ILiveClusters
     {
         public string? AppliedRevision => null;
+
+        public PlanInput<RecordedClusterStatuses> Statuses => new(null, OfflineReason);
+
+        public PlanInput<string[]> Halts => new(null, OfflineReason);
 
         public IReadOnlyDictionary<ClusterKey, string> FindOwnedByOthers(IEnumerable<ClusterKey> clusters) =>
             throw new InvalidOperationException("Cannot read the live state with --documents-only");

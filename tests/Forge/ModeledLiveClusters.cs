@@ -8,7 +8,9 @@ using GitOpsOperator.Domains.Etcd.Tests.Planning;
 using GitOpsOperator.Drift.Comparison;
 using GitOpsOperator.Drift.Ledger;
 using GitOpsOperator.Drift.Owners;
+using GitOpsOperator.Operator.Planning;
 using GitOpsOperator.Operator.PullRequests;
+using GitOpsOperator.Operator.State;
 using GitOpsOperator.Reconcile.Modules;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Reporting;
@@ -29,6 +31,13 @@ internal sealed class ModeledLiveClusters : ILiveClusters
     public Dictionary<ClusterKey, ClusterReport> Reports { get; } = [];
 
     public string? AppliedRevision { get; set; }
+
+    public PlanInput<RecordedClusterStatuses> Statuses { get; set; } = new(RecordedClusterStatuses.None);
+
+    public PlanInput<string[]> Halts { get; set; } = new([]);
+
+    /// <summary>Simulates the engine's checks against Kubernetes.</summary>
+    public Func<ClusterManifest, PlanForecast, PlanForecast> Amend { get; set; } = (_, plan) => plan;
 
     public string? HeldAt { get; set; }
 
@@ -62,7 +71,7 @@ internal sealed class ModeledLiveClusters : ILiveClusters
         );
         VerdictAgreement.Check(plan);
         var drifts = Drift.Select(fact => new DriftEntry(fact, DateTimeOffset.UnixEpoch, ResolvedAt: null, fact.Action, When: null));
-        return Task.FromResult(new PlanAndDrift(plan with { Skipped = Skipped(manifest) }, [.. drifts]));
+        return Task.FromResult(new PlanAndDrift(Amend(manifest, plan) with { Skipped = Skipped(manifest) }, [.. drifts]));
     }
 
     /// <summary>The clusters that belong to another repository, each with the message that explains the conflict.</summary>

@@ -1,10 +1,10 @@
-using GitOpsOperator.Operator.ChangeControl;
 using GitOpsOperator.Operator.Clusters;
 using GitOpsOperator.Operator.Configuration;
 using GitOpsOperator.Operator.Outputs.Reports;
 using GitOpsOperator.Operator.Repositories;
 using GitOpsOperator.Reconcile.Modules;
 using GitOpsOperator.Reconcile.Reporting;
+using GitOpsOperator.Specs.Kubernetes;
 using GitOpsOperator.Sync.Rendering;
 
 namespace GitOpsOperator.Cli;
@@ -19,6 +19,8 @@ internal sealed record FolderManifests(ImmutableArray<SourcedManifest> Manifests
 
     /// <summary>The files that the operator would read.</summary>
     public ImmutableArray<SourceFile> Files { get; init; } = [];
+
+    public IEnumerable<Prerequisite> Prerequisites { get; init; } = [];
 
     /// <param name="reports">The running operator's cluster reports. Empty if the operator does not respond.</param>
     public static FolderManifests ReadFromFolder(
@@ -46,19 +48,18 @@ internal sealed record FolderManifests(ImmutableArray<SourcedManifest> Manifests
         {
             ManagedPaths = GetManagedPathsByCluster(location, reports),
         };
-        return new(manifests, findings, revision) { Location = location, Files = trackedFiles.Files };
+        return new(manifests, findings, revision)
+        {
+            Location = location,
+            Files = trackedFiles.Files,
+            Prerequisites = trackedFiles.Prerequisites,
+        };
     }
 
     private static SourcedManifest AttachSource(ClusterManifest manifest, ManifestRevision manifestRevision, FolderLocation? location)
     {
         var repository = location?.FindRepository(manifest.Entry.Path);
-        if (repository is null)
-        {
-            return new(manifest, manifestRevision);
-        }
-
-        var windowDenial = new MaintenanceWindows(repository.Windows, TimeProvider.System).FindDenial(manifest.Key);
-        return new(manifest, manifestRevision with { Mode = repository.Mode, Note = windowDenial?.Reason });
+        return new(manifest, manifestRevision with { Mode = repository?.Mode ?? manifestRevision.Mode });
     }
 
     /// <summary>Filters out the files that the operator would not read, and returns a warning for each manifest in those files.</summary>

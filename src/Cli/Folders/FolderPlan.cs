@@ -1,13 +1,17 @@
 using System.CommandLine;
 using GitOpsOperator.Cli.Running;
+using GitOpsOperator.Operator.ChangeControl;
 using GitOpsOperator.Operator.Clusters;
 using GitOpsOperator.Operator.Configuration;
 using GitOpsOperator.Operator.Outputs.Reports;
+using GitOpsOperator.Operator.Planning;
 using GitOpsOperator.Operator.Repositories;
+using GitOpsOperator.Operator.State;
 using GitOpsOperator.Reconcile.Commands;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.References;
 using GitOpsOperator.Reconcile.Reporting;
+using GitOpsOperator.Sync.Git;
 using GitOpsOperator.Sync.Rendering;
 
 namespace GitOpsOperator.Cli;
@@ -16,6 +20,8 @@ namespace GitOpsOperator.Cli;
 /// <param name="simulatedLoss">The failure to simulate before planning, or null to plan without a simulated failure.</param>
 internal sealed class FolderPlan(LocalFolder localFolder, CommandResult result, Loss? simulatedLoss, Terminal terminal, IChartOutput? chart)
 {
+    private const string FolderOnlyReason = "this plan reads only the folder. Use plan --revision";
+
     /// <summary>Plans each manifest in the folder, using the settings of the operator that manages its cluster.</summary>
     public async Task AddPlansToResultAsync(PlanningOptions options, ParseResult parsed, CancellationToken cancellationToken)
     {
@@ -93,10 +99,8 @@ internal sealed class FolderPlan(LocalFolder localFolder, CommandResult result, 
         CancellationToken cancellationToken
     )
     {
-        if (folder.Location is null && configuration.Repositories.Any(repository => repository.MaintenanceWindows.Count > 0))
-        {
-            result.SkippedCheckNotes.Add("Not checked: maintenance windows. The folder is not in a clone of a configured repository.");
-        }
+        var hasRepositories = configuration.Repositories.Count > 0;
+        var hasWindows = configuration.Repositories.Any(repository => repository.MaintenanceWindows.Count > 0);
 
         // Plan only the local folder, without the configured repositories.
         var scopes = new RepositoryScopes(configuration.Repositories.Select(repository => repository.Scope));
@@ -117,7 +121,35 @@ internal sealed class FolderPlan(LocalFolder localFolder, CommandResult result, 
         var folderToPlan = folder with { Manifests = outcome.SelectManifestsForPlans(folder.Manifests) };
         result.Findings.AddRange(outcome.ConflictErrors);
         result.SkippedCheckNotes.AddRange(syncCheck.DescribeSkippedChecks(folderToPlan, configuration.Limits.ClustersChangedAtOnce));
-        await new LiveResults(session, result, simulatedLoss).AddClusterResultsAsync(folderToPlan.Manifests, reports, cancellationToken);
+        var objects = (chart?.Objects ?? ProposedObjects.None).With(folder.Prerequisites);
+        PlanRequest CreateRequest(SourcedManifest item)
+        {
+            var repository = folder.Location?.FindRepository(item.Manifest.Entry.Path);
+            var mayBeLost = hasRepositories && !originsByCluster.ContainsKey(item.Cluster);
+            var inputs = new PlanInputs
+            {
+                Baselines = new(null, FolderOnlyReason),
+                Statuses = new(RecordedClusterStatuses.None, mayBeLost ? FolderOnlyReason : null),
+                Objects = new(objects, FolderOnlyReason),
+                Windows =
+                    repository is null && hasWindows
+                        ? new(null, "the folder is not in a clone of a configured repository")
+                        : new(new MaintenanceWindows(repository?.Windows ?? [], TimeProvider.System)),
+                Halts = FindHalts(repository, status, session.StopReason),
+            };
+            return new(item.Manifest, item.ManifestRevision, inputs);
+        }
+
+        var requests = folderToPlan.Manifests.Select(CreateRequest);
+        await new LiveResults(session, result, simulatedLoss).AddClusterResultsAsync(requests, reports, cancellationToken);
+    }
+
+    private static PlanInput<string[]> FindHalts(RepositoryConfiguration? repository, OperatorStatusDto? status, string? stopReason)
+    {
+        var report = status?.Repositories?.FirstOrDefault(candidate => candidate.Name == repository?.Name);
+        var isRejected = report is { IsRewritten: true } or { ErrorKind: nameof(SyncErrorKind.Distrusted) };
+        var absenceReason = repository is not null && status is null ? "the operator does not respond" : null;
+        return new(PlanInputs.ListHalts(stopReason, isRejected ? report!.Error : null), absenceReason);
     }
 
     private void AddRemovedAndReplacedClusters(RevisionOutcome outcome, IEnumerable<ClusterReport> reports)

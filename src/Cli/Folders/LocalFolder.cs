@@ -3,6 +3,7 @@ using GitOpsOperator.Operator;
 using GitOpsOperator.Operator.Configuration;
 using GitOpsOperator.Preview;
 using GitOpsOperator.Reconcile.Modules;
+using GitOpsOperator.Specs.Kubernetes;
 using GitOpsOperator.Specs.Reading;
 using GitOpsOperator.Sync.Files;
 using GitOpsOperator.Sync.Rendering;
@@ -68,7 +69,10 @@ internal sealed class LocalFolder(string path, ImmutableArray<IDomainModule> mod
         var untrackedFiles = plainManifests.Files.Where(file => IsUntracked(file.Path));
         var trackedFindings = trackedFolders.SelectMany(folder => folder.Manifests.Findings);
         var untrackedFindings = plainManifests.Findings.Where(finding => IsUntracked(finding.Location.Path));
-        return new([.. trackedFiles, .. untrackedFiles], [.. trackedFindings.Union(untrackedFindings)]);
+        return new([.. trackedFiles, .. untrackedFiles], [.. trackedFindings.Union(untrackedFindings)])
+        {
+            Prerequisites = trackedFolders.SelectMany(folder => folder.Manifests.Prerequisites),
+        };
     }
 
     /// <summary>Reads the path at the base commit and on disk. Paths in the result start at the root of the checkout.</summary>
@@ -155,7 +159,7 @@ internal sealed class LocalFolder(string path, ImmutableArray<IDomainModule> mod
         var kustomization = canBePatch ? Folder.FindKustomizationOfPatch() : null;
         if (kustomization is null)
         {
-            return new([file], Findings: []);
+            return new([file], Findings: []) { Prerequisites = Prerequisite.Read(Encoding.UTF8.GetString(file.Content.Span)) };
         }
 
         var message = $"cannot check this file on its own, because it is a patch in {kustomization}. Specify that kustomization's folder";
@@ -213,7 +217,10 @@ internal sealed class LocalFolder(string path, ImmutableArray<IDomainModule> mod
         return new(
             manifests.Files.RemoveAll(file => !affectedEntryPaths.Contains(file.EntryPath)),
             manifests.Findings.RemoveAll(finding => finding.Severity == FindingSeverity.Warning && !IsInFolder(finding.Location.Path))
-        );
+        )
+        {
+            Prerequisites = manifests.Prerequisites,
+        };
     }
 
     private static bool IsBuiltFromLocalFolder(SourceFile file) =>
@@ -235,7 +242,7 @@ internal sealed class LocalFolder(string path, ImmutableArray<IDomainModule> mod
     private static LocalManifests ToManifests(RevisionFiles files) =>
         files switch
         {
-            RevisionFiles.Read revision => new(revision.Files, revision.Findings),
+            RevisionFiles.Read revision => new(revision.Files, revision.Findings) { Prerequisites = revision.ListPrerequisites() },
             RevisionFiles.Empty empty => new([], empty.Findings),
             RevisionFiles.BuildFailed failed => new([], [failed.Error]),
             RevisionFiles.Unusable unusable => throw new IOException(unusable.Message),

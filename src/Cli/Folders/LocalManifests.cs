@@ -1,4 +1,5 @@
 using GitOpsOperator.Operator.Configuration;
+using GitOpsOperator.Specs.Kubernetes;
 using GitOpsOperator.Sync.Git;
 
 namespace GitOpsOperator.Cli;
@@ -10,6 +11,8 @@ namespace GitOpsOperator.Cli;
 /// <param name="Findings">Errors and warnings for entries that are not manifest files, such as symbolic links.</param>
 internal sealed record LocalManifests(ImmutableArray<SourceFile> Files, ImmutableArray<Finding> Findings)
 {
+    public IEnumerable<Prerequisite> Prerequisites { get; init; } = [];
+
     public DesiredState ParseDesiredState(ManifestReader reader)
     {
         var state = reader.Read(Files);

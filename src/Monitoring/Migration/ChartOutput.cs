@@ -37,6 +37,7 @@ public sealed class ChartOutput : IChartOutput
             .Objects.Where(resource => resource["kind"].Text == ServiceAccount)
             .Select(account => $"{GetNamespace(account)}/{account["metadata"]["name"].Text}");
         Objects = new(dataByReference, [.. selectableResources]) { ServiceAccounts = [.. serviceAccountNames] };
+        Objects = Objects.With(Prerequisite.Read(text).Select(item => item.WithDefaultNamespace(_servers.FirstOrDefault()?.Namespace)));
     }
 
     public ProposedObjects Objects { get; }

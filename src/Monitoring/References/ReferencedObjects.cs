@@ -43,6 +43,15 @@ public sealed class ReferencedObjects(IKubernetes client, TimeProvider time) : I
 
     public async Task<IReadOnlyDictionary<string, string>?> ReadAsync(ReferencedObject reference, CancellationToken cancellationToken)
     {
+        var entries = await ReadCachedAsync(reference, cancellationToken);
+        return AssumedReferences.Current?.Apply(reference, entries) ?? entries;
+    }
+
+    private async Task<IReadOnlyDictionary<string, string>?> ReadCachedAsync(
+        ReferencedObject reference,
+        CancellationToken cancellationToken
+    )
+    {
         if (Proposed.Contents.TryGetValue(reference, out var proposedEntries))
         {
             return proposedEntries;
@@ -72,7 +81,8 @@ public sealed class ReferencedObjects(IKubernetes client, TimeProvider time) : I
     {
         try
         {
-            return (await ReadAsync(reference, cancellationToken))?.GetValueOrDefault(key);
+            // This value is used to connect to running servers, so a plan must not assume it.
+            return (await ReadCachedAsync(reference, cancellationToken))?.GetValueOrDefault(key);
         }
         catch (KubernetesCallException exception) when (exception.StatusCode == HttpStatusCode.Forbidden)
         {

@@ -96,7 +96,8 @@ internal static class RepositoryServices
             provider.GetRequiredService<OperatorState>(),
             repository.Name,
             repository.Scope.ServiceAccount,
-            provider.GetRequiredService<RepositoryRecords>()
+            provider.GetRequiredService<RepositoryRecords>(),
+            provider.GetRequiredService<RepositoryManifests>()
         );
 
     private static WaveReviewer CreateWaveReviewer(IServiceProvider provider, RepositoryConfiguration repository) =>

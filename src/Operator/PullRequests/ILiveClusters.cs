@@ -1,3 +1,5 @@
+using GitOpsOperator.Operator.Planning;
+using GitOpsOperator.Operator.State;
 using GitOpsOperator.Reconcile.Modules;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Reporting;
@@ -6,6 +8,11 @@ namespace GitOpsOperator.Operator.PullRequests;
 
 internal interface ILiveClusters
 {
+    PlanInput<RecordedClusterStatuses> Statuses { get; }
+
+    /// <inheritdoc cref="PlanInputs.Halts"/>
+    PlanInput<string[]> Halts { get; }
+
     Task<PlanAndDrift> PlanAsync(ClusterManifest manifest, ManifestRevision manifestRevision, CancellationToken cancellationToken);
 
     /// <summary>

@@ -1,5 +1,6 @@
 using GitOpsOperator.Operator.ChangeControl;
 using GitOpsOperator.Operator.Clusters;
+using GitOpsOperator.Operator.Planning;
 using GitOpsOperator.Operator.Records;
 using GitOpsOperator.Operator.Repositories;
 using GitOpsOperator.Operator.State;
@@ -7,6 +8,7 @@ using GitOpsOperator.Reconcile.Modules;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Reporting;
 using GitOpsOperator.Reconcile.Writing;
+using GitOpsOperator.Sync.Git;
 
 namespace GitOpsOperator.Operator.PullRequests;
 
@@ -19,9 +21,24 @@ internal sealed class LiveClusters(
     OperatorState state,
     string repository,
     string? account = null,
-    RepositoryRecords? records = null
+    RepositoryRecords? records = null,
+    RepositoryManifests? manifests = null
 ) : ILiveClusters
 {
+    public PlanInput<RecordedClusterStatuses> Statuses => manifests?.Statuses ?? new(null, "the status branch was not read");
+
+    /// <summary>A command sets this property, because it does not sync the repository.</summary>
+    public PlanInput<string[]> Halts
+    {
+        get => field ?? new(PlanInputs.ListHalts(state.StopReason, BranchError));
+        init;
+    }
+
+    private string? BranchError =>
+        state.Repositories[repository].Report is { ErrorKind: SyncErrorKind.Rewritten or SyncErrorKind.Distrusted } report
+            ? report.Error
+            : null;
+
     public IReadOnlyDictionary<ClusterKey, string> FindOwnedByOthers(IEnumerable<ClusterKey> clusters) =>
         supervisor.Owners.FindClustersOwnedByOthers(clusters, repository);
 

@@ -165,9 +165,11 @@ internal sealed class Progress(GitMirror mirror, Proposals proposals, ILiveClust
 
     private ClusterProgress EvaluateUnfinishedCluster(ProposedChange change, ClusterReport report, string? stopReason)
     {
-        var reviewVerdict = review?.Clusters.FirstOrDefault(cluster => cluster.Cluster == change.Cluster)?.Verdict;
+        var clusterReview = review?.Clusters.FirstOrDefault(cluster => cluster.Cluster == change.Cluster);
         var stage = report.Phase == ClusterPhase.Progressing ? ProgressStage.Underway : ProgressStage.Stopped;
-        var isUnexpected = stage == ProgressStage.Stopped && reviewVerdict is { } verdict && verdict.AllowsMerge();
+        var isPredicted = clusterReview?.Plan is { StopsAtExistingBlocker: true, Stop: { } stop } && stop.Kind == report.Blocker?.Kind;
+        var mayStop = isPredicted || review is { HasPrerequisites: true };
+        var isUnexpected = stage == ProgressStage.Stopped && !mayStop && clusterReview is not null && clusterReview.Verdict.AllowsMerge();
         return new(
             change.Cluster,
             stage,

@@ -1,4 +1,5 @@
 using GitOpsOperator.Reconcile.Reviews;
+using GitOpsOperator.Specs.Kubernetes;
 
 namespace GitOpsOperator.Operator.PullRequests;
 
@@ -22,6 +23,12 @@ internal sealed record Proposal(
 
     /// <summary>The clusters that keep their previous manifest after the merge, because the new manifest is invalid.</summary>
     public ImmutableArray<ClusterKey> InvalidClusters { get; init; } = [];
+
+    /// <summary>The objects for other tools that the merge adds or edits.</summary>
+    public ImmutableArray<Prerequisite> Prerequisites { get; init; } = [];
+
+    /// <summary>Why <see cref="Prerequisites"/> is incomplete, or null if it is complete.</summary>
+    public string? UnreadPrerequisitesReason { get; init; }
 
     /// <summary>The estimated memory use of the proposal, in bytes.</summary>
     public long Bytes { get; init; }

@@ -1,4 +1,5 @@
 using GitOpsOperator.Operator.Repositories;
+using GitOpsOperator.Specs.Kubernetes;
 using GitOpsOperator.Specs.Reading;
 using GitOpsOperator.Sync.Budgets;
 
@@ -53,6 +54,7 @@ internal sealed class ProposalMemory(BudgetAccount account, TimeSpan maxReadTime
     public Proposal MeasureAndEnforceBudget(Proposal proposal, bool isTrusted)
     {
         var bytes = proposal.Bytes + proposal.Changes.Sum(EstimateBytes) + proposal.Findings.Sum(MemoryEstimate.MeasureFinding);
+        bytes += proposal.Prerequisites.Sum(EstimatePrerequisiteBytes);
         var remainingBytes = _proposalsClaim.Bytes + account.AvailableBytes;
         var allowedBytes = isTrusted ? remainingBytes / 2 : remainingBytes / 4;
         var freeBytes = Math.Max(0, allowedBytes - _proposalsClaim.Bytes);
@@ -65,6 +67,13 @@ internal sealed class ProposalMemory(BudgetAccount account, TimeSpan maxReadTime
         {
             Bytes = bytes,
         };
+    }
+
+    private static long EstimatePrerequisiteBytes(Prerequisite item)
+    {
+        const long BytesPerObject = 512;
+        var dataLength = item.Data?.Sum(entry => entry.Key.Length + (entry.Value?.Length ?? 0L)) ?? 0;
+        return BytesPerObject + (sizeof(char) * (item.Json.Length + dataLength));
     }
 
     /// <summary>

@@ -110,11 +110,27 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<ManifestKind> k
         var clusterCount = pathsByCluster.Keys.Union(mergedState.Manifests.Select(manifest => manifest.Key)).Count();
         var changes = ProposedChanges.Compute(targetState, reviewedState, pathsByCluster);
         var existingErrorCount = findings.Except(newFindings).Count(IsError);
-        return new(target, head, clusterCount, changes, newFindings, existingErrorCount, Blocker: null)
+        var proposal = new Proposal(target, head, clusterCount, changes, newFindings, existingErrorCount, Blocker: null)
         {
             Approvals = mergedState.Approvals,
             InvalidClusters = ProposedChanges.FindInvalidClusters(targetState, reviewedState, pathsByCluster),
             Bytes = mergedState.Bytes,
+        };
+        return changes.IsEmpty ? proposal : AddPrerequisites(proposal, tree, content);
+    }
+
+    private Proposal AddPrerequisites(Proposal proposal, string mergedTree, RevisionFiles.Read mergedFiles)
+    {
+        var existingItems = Targets.Read(proposal.Target).PrerequisitesWithoutData;
+        var renderedItems = mergedFiles.ListPrerequisites().ToList();
+        var outsideItems = mirror.ReadOutsidePrerequisites(proposal.Target, mergedTree, mergedFiles.Inputs);
+
+        // If the configured path defines an object, an outside object with the same name belongs to another environment.
+        var items = renderedItems.UnionBy(outsideItems ?? [], item => item.Key);
+        return proposal with
+        {
+            Prerequisites = [.. items.Where(item => !existingItems.Contains(item with { Data = null }))],
+            UnreadPrerequisitesReason = outsideItems is null ? "the changes outside the configured path are too large" : null,
         };
     }
 

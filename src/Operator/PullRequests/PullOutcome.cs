@@ -40,6 +40,8 @@ internal static class PullOutcome
             var reviewedPlan = clusterReview switch
             {
                 { Verdict: ReviewVerdict.Unknown } or { Plan.Verdict: PlanVerdict.Unknown } => findEarlierPlan(manifest),
+                // This plan omits the steps of the blocked change, so it would hold that change after the blocker clears.
+                { Plan: { StopsAtExistingBlocker: true, Stop.HeldPart: null } } => null,
                 { Plan: { } plan } => PlanReview.Summarize(plan, $"pull request {number}"),
                 _ => null,
             };

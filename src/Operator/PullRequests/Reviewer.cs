@@ -1,9 +1,10 @@
 using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Operator.ChangeControl;
+using GitOpsOperator.Operator.Planning;
 using GitOpsOperator.Operator.Repositories;
 using GitOpsOperator.Reconcile.Commands;
 using GitOpsOperator.Reconcile.Modules;
-using GitOpsOperator.Reconcile.Plans;
+using GitOpsOperator.Reconcile.References;
 using GitOpsOperator.Reconcile.Reviews;
 using GitOpsOperator.Reconcile.Writing;
 
@@ -27,19 +28,16 @@ internal sealed partial class Reviewer(
         var canUseLiveState = offlineReason is null;
         var definedClusters = proposal.Changes.Where(change => change.Manifest is not null).Select(change => change.Cluster);
         var conflicts = canUseLiveState ? clusters.FindOwnedByOthers(definedClusters) : ImmutableDictionary<ClusterKey, string>.Empty;
-        var reviews = ImmutableArray.CreateBuilder<ClusterReview>();
-        foreach (var change in proposal.Changes.Where(change => !conflicts.ContainsKey(change.Cluster)))
-        {
-            reviews.Add(await ReviewClusterAsync(proposal, change, canUseLiveState, cancellationToken));
-        }
-
+        var changes = proposal.Changes.RemoveAll(change => conflicts.ContainsKey(change.Cluster));
+        var plannedClusters = canUseLiveState ? await PlanClustersAsync(proposal, changes, cancellationToken) : [];
         var outcome = RevisionEvaluation.Evaluate(CreateInput(proposal) with { Conflicts = conflicts });
         var rolloutForecast = await waveReviewer.ForecastRolloutAsync(proposal, canUseLiveState, cancellationToken);
         return new()
         {
             Head = proposal.Head,
             TotalClusterCount = proposal.TotalClusters,
-            Clusters = reviews.ToImmutable(),
+            Clusters = [.. changes.Select(change => DescribeChange(change, plannedClusters.GetValueOrDefault(change.Cluster)))],
+            HasPrerequisites = !proposal.Prerequisites.IsEmpty,
             Findings = ListFindings(proposal, outcome),
             HoldReason = outcome.BulkRefusal?.Reason ?? rolloutForecast.BlockedReason,
             Waves = rolloutForecast.Lines,
@@ -106,110 +104,56 @@ internal sealed partial class Reviewer(
         };
     }
 
-    private async Task<ClusterReview> ReviewClusterAsync(
+    private static ClusterReview DescribeChange(ProposedChange change, ClusterReview? plannedCluster) =>
+        (plannedCluster ?? new(change.Cluster, change.Change, change.Fields)) with
+        {
+            Change = change.Change,
+            Fields = change.Fields,
+            Location = change.Manifest?.Location,
+        };
+
+    private async Task<Dictionary<ClusterKey, ClusterReview>> PlanClustersAsync(
         Proposal proposal,
-        ProposedChange change,
-        bool canUseLiveState,
+        ImmutableArray<ProposedChange> changes,
         CancellationToken cancellationToken
     )
     {
-        var review = new ClusterReview(change.Cluster, change.Change, change.Fields);
-        if (change.Manifest is not { } manifest)
+        var edits = changes.Where(change => change.PreviousManifest is not null);
+        var inputs = new PlanInputs
         {
-            return review;
-        }
-
-        review = review with { Location = manifest.Location };
-        if (!canUseLiveState)
-        {
-            return review;
-        }
-
-        try
-        {
-            return await AddLivePlanAsync(review, proposal, change, manifest, cancellationToken);
-        }
-        catch (Exception error) when (AffectsOnlyOneCluster(error) && !cancellationToken.IsCancellationRequested)
-        {
-            // A failure for one cluster must not prevent planning the other clusters. For an unexpected error, the comment shows only the
-            // exception type, because the message could contain sensitive data.
-            LogNotPlanned(change.Cluster, error);
-            return review with
-            {
-                Error = error is StaleViewException or KubernetesCallException or SecretsDeniedException
-                    ? error.Message
-                    : $"internal error ({error.GetType().Name}). See the operator's log for details",
-            };
-        }
+            Baselines = new(edits.ToDictionary(change => change.Cluster, change => new Baseline(change.PreviousManifest!, change.Fields))),
+            Statuses = clusters.Statuses,
+            Objects = new(ProposedObjects.None.With(proposal.Prerequisites), proposal.UnreadPrerequisitesReason),
+            Windows = new(windows),
+            Halts = clusters.Halts,
+        };
+        var source = new ManifestRevision(repositoryUrl, proposal.Head, mode) { Approvals = proposal.Approvals, IsProposal = true };
+        var manifests = changes.Select(change => change.Manifest).OfType<ClusterManifest>();
+        var planner = new ChangePlanner(
+            clusters.PlanAsync,
+            (cluster, error) => cancellationToken.IsCancellationRequested ? null : ReportClusterError(cluster, error)
+        );
+        var reviews = await planner.PlanAsync(
+            [.. manifests.Select(manifest => new PlanRequest(manifest, source, inputs))],
+            cancellationToken
+        );
+        return reviews.ToDictionary(review => review.Cluster);
     }
 
-    private static bool AffectsOnlyOneCluster(Exception error) => error is SecretsDeniedException or not CommandException;
-
-    private async Task<ClusterReview> AddLivePlanAsync(
-        ClusterReview review,
-        Proposal proposal,
-        ProposedChange change,
-        ClusterManifest manifest,
-        CancellationToken cancellationToken
-    )
+    /// <returns>The message for the comment, or null if the error affects all clusters.</returns>
+    private string? ReportClusterError(ClusterKey cluster, Exception error)
     {
-        var manifestRevision = new ManifestRevision(repositoryUrl, proposal.Head, mode)
+        if (error is CommandException and not SecretsDeniedException)
         {
-            Approvals = proposal.Approvals,
-            IsProposal = true,
-            Note = windows.FindDenial(change.Cluster)?.Reason,
-        };
-        var (forecast, drifts) = await clusters.PlanAsync(manifest, manifestRevision, cancellationToken);
-        var reviewWithSkippedResources = await AddSkippedResourcesAsync(review, change, forecast, manifestRevision, cancellationToken);
-        PlanForecast? forecastAfterApproval = null;
-        if (forecast.Stop?.Approval is { } approval)
-        {
-            (forecastAfterApproval, _) = await clusters.PlanAsync(WithApproval(manifest, approval), manifestRevision, cancellationToken);
+            return null;
         }
 
-        // The differences that the pull request itself introduces are not drift.
-        var driftFacts = drifts.Select(drift => drift.Fact).Where(fact => fact.IsDrift);
-        return reviewWithSkippedResources with { Plan = forecast, PlanAfterApproval = forecastAfterApproval, Drift = [.. driftFacts] };
+        // For an unexpected error, the comment shows only the exception type, because the message could contain sensitive data.
+        LogNotPlanned(cluster, error);
+        return error is StaleViewException or KubernetesCallException or SecretsDeniedException
+            ? error.Message
+            : $"internal error ({error.GetType().Name}). See the operator's log for details";
     }
-
-    /// <summary>
-    /// Adds the monitors, rules and other selected resources that the cluster would skip as a result of the change. The method compares
-    /// the plans with and without the change. The cluster's current report is not a reliable baseline, because the cluster may be on an
-    /// older commit or belong to another shard.
-    /// </summary>
-    private async Task<ClusterReview> AddSkippedResourcesAsync(
-        ClusterReview review,
-        ProposedChange change,
-        PlanForecast forecast,
-        ManifestRevision manifestRevision,
-        CancellationToken cancellationToken
-    )
-    {
-        if (forecast.Skipped.IsEmpty || change.PreviousManifest is null)
-        {
-            return review with { Skipped = forecast.Skipped };
-        }
-
-        var (baselineForecast, _) = await clusters.PlanAsync(change.PreviousManifest, manifestRevision, cancellationToken);
-        if (baselineForecast is { Verdict: PlanVerdict.Unknown, Stop: { } failure })
-        {
-            return review with { Error = failure.Reason };
-        }
-
-        return review with
-        {
-            Skipped = SkippedByChange.FindNewlySkippedResources(change.Fields, baselineForecast.Skipped, forecast.Skipped),
-        };
-    }
-
-    private static ClusterManifest WithApproval(ClusterManifest manifest, string approval) =>
-        manifest with
-        {
-            Annotations = manifest.Annotations.SetItem(
-                ClusterManifest.ApprovalAnnotation,
-                string.Join(' ', manifest.Approvals.Append(approval))
-            ),
-        };
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "{Cluster}: cannot compute the plan for a pull request review")]
     private partial void LogNotPlanned(ClusterKey cluster, Exception error);

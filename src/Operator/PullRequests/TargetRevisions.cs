@@ -1,4 +1,5 @@
 using GitOpsOperator.Operator.Repositories;
+using GitOpsOperator.Specs.Kubernetes;
 using GitOpsOperator.Sync.Files;
 using GitOpsOperator.Sync.Git.Mirror;
 
@@ -9,7 +10,8 @@ internal sealed record TargetRevision(
     DesiredState State,
     ExistingFindings ExistingFindings,
     RevisionPaths Paths,
-    SourceSummary Sources
+    SourceSummary Sources,
+    HashSet<Prerequisite> PrerequisitesWithoutData
 );
 
 /// <summary>Reads revisions of the target branch, and caches the last revision for the next pull request.</summary>
@@ -40,7 +42,8 @@ internal sealed class TargetRevisions(GitMirror mirror, ManifestReader reader, P
             desiredState,
             new ExistingFindings(desiredState.Findings, files.Files),
             new RevisionPaths(files),
-            files.Sources
+            files.Sources,
+            [.. files.ListPrerequisites().Select(item => item with { Data = null })]
         );
         return _lastRevision;
     }

@@ -182,7 +182,11 @@ internal sealed partial class RepositoryFollower(
         var findings = manifests
             .Findings.AddRange(outcome.ConflictErrors)
             .AddRange(renderChoice.GetEarlierModeWarnings(revision, meter: null));
-        return new(outcome.SelectManifestsForPlans(manifests.Manifests), findings) { Revision = revision };
+        return new(outcome.SelectManifestsForPlans(manifests.Manifests), findings)
+        {
+            Revision = revision,
+            Prerequisites = content.ListPrerequisites(),
+        };
     }
 
     /// <returns>The sync error, or null if the poll succeeded.</returns>

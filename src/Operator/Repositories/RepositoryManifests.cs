@@ -1,8 +1,10 @@
 using GitOpsOperator.Operator.ChangeControl;
 using GitOpsOperator.Operator.Clusters;
+using GitOpsOperator.Operator.Planning;
 using GitOpsOperator.Operator.State;
 using GitOpsOperator.Reconcile.Modules;
 using GitOpsOperator.Reconcile.Reporting;
+using GitOpsOperator.Specs.Kubernetes;
 using GitOpsOperator.Sync.Files;
 using GitOpsOperator.Sync.Git.Mirror;
 using GitOpsOperator.Sync.Git.Status;
@@ -14,6 +16,9 @@ internal sealed record RevisionManifests(ImmutableArray<SourcedManifest> Manifes
 {
     /// <summary>The revision that was read, or null if the caller does not need it.</summary>
     public string? Revision { get; init; }
+
+    /// <summary>The objects for other tools in the revision. Empty unless the revision was read for a plan.</summary>
+    public IEnumerable<Prerequisite> Prerequisites { get; init; } = [];
 
     /// <param name="runningClusters">The existing clusters of the repository.</param>
     public RevisionInput CreateInput(IEnumerable<KeyValuePair<ClusterKey, ClusterOrigin>> runningClusters) =>
@@ -53,6 +58,9 @@ internal sealed class RepositoryManifests(
 
     /// <summary>The repository URL and settings that clusters use while the operator cannot read any revision of the repository.</summary>
     public ManifestRevision FallbackSource => new(mirror.Options.Url, "", mode) { Policy = reader.Policy };
+
+    public PlanInput<RecordedClusterStatuses> Statuses =>
+        new(_statuses, AwaitsStatuses || StatusReadError is not null ? "the status branch has not been read successfully" : null);
 
     public async Task ReadStatusesAsync(CancellationToken cancellationToken)
     {

@@ -40,6 +40,13 @@ public sealed record PlanForecast(
     /// </summary>
     public ImmutableArray<SkippedResource> Skipped { get; init; } = [];
 
+    [JsonIgnore]
+    public bool IsStopped => Verdict is PlanVerdict.Waits or PlanVerdict.Refused;
+
+    /// <summary>True if the target branch already has <see cref="Stop"/>, and the reviewed change completes despite it.</summary>
+    [JsonIgnore]
+    public bool StopsAtExistingBlocker { get; init; }
+
     /// <summary>True if the user must commit a fix, because a manifest is rejected or an approval is missing.</summary>
     public bool NeedsCommit => Verdict == PlanVerdict.Refused || Stop?.Approval is not null || !Skipped.IsEmpty;
 
@@ -87,8 +94,7 @@ public sealed record PlanForecast(
     /// </summary>
     public PlanForecast WithBlocker(Blocker blocker, PlanVerdict verdict)
     {
-        var isStopped = Verdict is PlanVerdict.Waits or PlanVerdict.Refused;
-        var onlyReportsDrift = blocker.Kind == ReconcileBlockers.ReportOnly && !isStopped;
+        var onlyReportsDrift = blocker.Kind == ReconcileBlockers.ReportOnly && !IsStopped;
         return this with
         {
             Steps = [],

@@ -32,6 +32,7 @@ public static class PlanJson
             plan.Summary,
             steps = plan.Steps.Select(ToJsonModel),
             plan.Warnings,
+            plan.NotChecked,
             plan.Diffs,
             plan.Outline,
             plan.Assumptions,

@@ -14,6 +14,7 @@ public static class PlanMarkdown
         text.Append($"### {Escape(plan.Cluster.ToString())}\n\n{Escape(PlanText.FormatOrigin(plan))}\n\n");
         WriteList(text, heading: "", plan.Change);
         WriteList(text, "\nWarnings:\n", plan.Warnings);
+        WriteList(text, "\nNot checked:\n", plan.NotChecked);
         StepTable.Write(text, [.. plan.MajorSteps]);
         DiffText.WriteMarkdown(text, plan.Diffs);
         if (plan.Steps.Length > 0)

@@ -13,6 +13,7 @@ public static class PlanText
         text.Append($"{plan.Cluster}  ({ToPrintable(FormatOrigin(plan))})\n");
         WriteList(text, "  ", plan.Change);
         WriteList(text, "  ! ", plan.Warnings);
+        WriteList(text, "  Not checked: ", plan.NotChecked);
         WriteSteps(text, plan);
         DiffText.WriteText(text, plan.Diffs);
         WriteAssumptions(text, plan);
@@ -58,6 +59,7 @@ public static class PlanText
         plan switch
         {
             { Steps.Length: 0, Verdict: PlanVerdict.NothingToDo } => "No changes. The cluster matches the desired state.",
+            { Steps.Length: 0, StopsAtExistingBlocker: true } => "No changes. An existing blocker remains.",
             { Steps.Length: 0, Verdict: PlanVerdict.Refused } => "Plan: refused. No changes will be made.",
             { Steps.Length: 0, Verdict: PlanVerdict.Suspended } => "Plan: suspended. No changes will be made until the cluster resumes.",
             { Steps.Length: 0, Verdict: PlanVerdict.ReportOnly } => "Plan: report only. The cluster has drift that will not be corrected.",
@@ -88,6 +90,7 @@ public static class PlanText
     private static string DescribeRemainder(PlanForecast plan) =>
         plan.Verdict switch
         {
+            _ when plan.StopsAtExistingBlocker => ". An existing blocker remains",
             PlanVerdict.Refused => ". The rest of the change is refused",
             PlanVerdict.Waits => ". The rest of the change must wait",
             PlanVerdict.Suspended => ". All other changes are suspended",

@@ -26,7 +26,9 @@ internal static class ClusterReviewMarkdown
         var review = group.First;
         var othersSuffix = group.Others.Length == 0 ? "" : $" and {Plural.Format(group.Others.Length, "other")}";
         var title = $"{review.Cluster}{othersSuffix}: {Summarize(review)}";
-        var text = new StringBuilder($"\n<details><summary>{EscapeHtml(title)}</summary>\n");
+        var text = new StringBuilder();
+        WriteWarnings(text, review.Plan, $"{review.Cluster}{othersSuffix}");
+        text.Append($"\n<details><summary>{EscapeHtml(title)}</summary>\n");
         WriteOtherClusterNames(text, group);
         WriteChangedFields(text, review);
         if (review.Plan is { } plan)
@@ -49,7 +51,6 @@ internal static class ClusterReviewMarkdown
 
     private static void WritePlanSections(StringBuilder text, ClusterReview review, PlanForecast plan)
     {
-        WriteWarnings(text, plan);
         WriteResultingChanges(text, plan);
         WriteSteps(text, plan);
         if (plan.Faults is { } faults)
@@ -138,14 +139,14 @@ internal static class ClusterReviewMarkdown
 
     private static bool IsShortValue(string? fieldValue) => fieldValue is null || fieldValue.Length <= MaxValueLengthInRow;
 
-    private static void WriteWarnings(StringBuilder text, PlanForecast plan)
+    private static void WriteWarnings(StringBuilder text, PlanForecast? plan, string clusters)
     {
-        if (plan.Warnings.IsEmpty)
+        if (plan is null || plan.Warnings.IsEmpty)
         {
             return;
         }
 
-        text.Append("\n**Warnings**\n\n");
+        text.Append($"\n**Warnings** for {Escape(clusters)}\n\n");
         foreach (var warning in plan.Warnings.Take(MaxItemsInSection))
         {
             text.Append($"- {Escape(warning, MaxWarningLength)}\n");

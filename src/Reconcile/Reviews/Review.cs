@@ -43,6 +43,12 @@ public sealed record Review
     /// <summary>The checks that the review could not perform, as sentences without periods.</summary>
     public ImmutableArray<string> SkippedChecks { get; init; } = [];
 
+    /// <summary>The skipped checks of the review and of its plans.</summary>
+    public ImmutableArray<string> NotChecked => [.. SkippedChecks.Union(Clusters.SelectMany(cluster => cluster.Plan?.NotChecked ?? []))];
+
+    /// <summary>True if the plans may rely on objects of the pull request that another tool applies.</summary>
+    public bool HasPrerequisites { get; init; }
+
     /// <summary>The effect of the merge on alerts. It has no influence on the verdict.</summary>
     public AlertPreview Alerts { get; init; } = AlertPreview.Empty;
 
@@ -117,19 +123,20 @@ public sealed record ClusterReview(
             { Error: not null } or { Plan.Verdict: PlanVerdict.Unknown } => ReviewVerdict.Unknown,
             { Plan: null } => ReviewVerdict.Unplanned,
             { NeedsApproval: true } => ReviewVerdict.NeedsApproval,
-            { Plan.Verdict: PlanVerdict.Waits } => ReviewVerdict.Waits,
+            { Plan: { Verdict: PlanVerdict.Waits, StopsAtExistingBlocker: false } } => ReviewVerdict.Waits,
             _ when Plan.Steps.Any(step => step.IsPermanent) => ReviewVerdict.Irreversible,
             _ when Plan.Steps.Any(step => step.Risk == RiskClass.Outage) => ReviewVerdict.Outage,
             { Plan.Verdict: PlanVerdict.Suspended } => ReviewVerdict.Suspended,
             { Plan: { Verdict: PlanVerdict.ReportOnly, Steps.IsEmpty: true } } => ReviewVerdict.ReportOnly,
-            { Plan.Verdict: PlanVerdict.NothingToDo } => ReviewVerdict.NothingToDo,
+            { Plan.Verdict: PlanVerdict.NothingToDo } or { Plan: { StopsAtExistingBlocker: true, Steps.IsEmpty: true } } =>
+                ReviewVerdict.NothingToDo,
             _ => ReviewVerdict.Safe,
         };
 
     /// <summary>True if a rule forbids the change, and an approval cannot override that rule.</summary>
-    public bool IsForbidden => Plan?.Verdict == PlanVerdict.Refused && !NeedsApproval;
+    public bool IsForbidden => Plan is { Verdict: PlanVerdict.Refused, StopsAtExistingBlocker: false } && !NeedsApproval;
 
-    public bool NeedsApproval => Plan?.Stop?.Approval is not null;
+    public bool NeedsApproval => Plan is { Stop.Approval: not null, StopsAtExistingBlocker: false };
 }
 
 public enum ManifestChangeKind

@@ -28,7 +28,7 @@ public static class ReviewMarkdown
         links ??= ReviewLinks.None;
         var text = new StringBuilder();
         text.Append($"**{Escape(ReviewMessages.DescribeVerdict(review))}** (at {PlanText.ShortenCommit(review.Head)})\n");
-        WriteLimitations(text, review);
+        WriteLimitations(text, review, maxLength / 4);
         if (review.Blocker is { } blocker)
         {
             WriteBlocker(text, blocker);
@@ -46,16 +46,18 @@ public static class ReviewMarkdown
         return text.ToString();
     }
 
-    private static void WriteLimitations(StringBuilder text, Review review)
+    private static void WriteLimitations(StringBuilder text, Review review, int maxLength)
     {
         if (review.MissingLiveStateReason is { } reason && review.Blocker is null)
         {
             text.Append($"\nLive state is not shown: {Escape(reason)}.\n");
         }
 
-        foreach (var skippedCheck in review.SkippedChecks)
+        var lines = review.NotChecked.Select(check => $"\nNot checked: {Escape(check, MaxMessageLength)}.\n").ToList();
+        var omittedCount = lines.Count - text.AppendWhileFits(maxLength, lines);
+        if (omittedCount > 0)
         {
-            text.Append($"\nNot checked: {Escape(skippedCheck, MaxMessageLength)}.\n");
+            text.Append($"\nNot checked: {Plural.Format(omittedCount, "more item")}.\n");
         }
     }
 

@@ -12,6 +12,13 @@ public static class ReviewMessages
     /// </summary>
     public static string DescribeVerdict(Review review)
     {
+        var outcome = DescribeOutcome(review);
+        var isPartlyChecked = review.Verdict.AllowsMerge() && !review.NotChecked.IsEmpty;
+        return isPartlyChecked ? $"Partly checked. {outcome}" : outcome;
+    }
+
+    private static string DescribeOutcome(Review review)
+    {
         var verdict = review.Verdict;
         var changedCount = review.Clusters.Length;
         var changedClustersText = Plural.Format(changedCount, "changed cluster");
@@ -42,6 +49,8 @@ public static class ReviewMessages
             ReviewVerdict.Irreversible => $"Cannot be undone: {SummarizeSteps(review.Steps.Where(step => step.IsPermanent))}",
             ReviewVerdict.Outage => $"Outage: {SummarizeSteps(review.Steps.Where(step => step.Risk == RiskClass.Outage))}",
             ReviewVerdict.Unplanned => $"Valid: {FormatClusterCount(review)} changed, but not checked against the live state",
+            ReviewVerdict.Safe when !review.NotChecked.IsEmpty =>
+                $"No risk found: {Plural.Format(CountMajorSteps(review.Clusters), "step")} for {FormatClusterCount(review)}",
             ReviewVerdict.Safe => $"Safe: {Plural.Format(CountMajorSteps(review.Clusters), "step")} for {FormatClusterCount(review)}",
             _ => throw new ArgumentOutOfRangeException(nameof(review), verdict, "Unknown review verdict"),
         };

@@ -10,23 +10,6 @@ namespace GitOpsOperator.Domains.Alertmanager.Cli;
 /// <param name="baseText">The base configuration, or null if Git does not have it.</param>
 internal sealed class AssumedObjects(AlertmanagerManifest server, string? baseText) : IReferencedObjects
 {
-    /// <summary>A value that is valid as a URL and as a password.</summary>
-    private const string Placeholder = "https://placeholder.invalid/";
-
-    /// <summary>A base configuration with the global settings that receivers may rely on.</summary>
-    private const string AssumedBase = $$"""
-        route: {receiver: base}
-        receivers: [{name: base}]
-        global:
-          smtp_smarthost: placeholder.invalid:25
-          smtp_from: alerts@placeholder.invalid
-          slack_api_url: {{Placeholder}}
-          opsgenie_api_key: {{Placeholder}}
-          victorops_api_key: {{Placeholder}}
-          wechat_api_secret: {{Placeholder}}
-          wechat_api_corp_id: {{Placeholder}}
-        """;
-
     private readonly ILookup<string?, string> _keysByName = server
         .Configs.Select(config => config.Spec)
         .Append(server.Spec)
@@ -35,10 +18,10 @@ internal sealed class AssumedObjects(AlertmanagerManifest server, string? baseTe
 
     public Task<IReadOnlyDictionary<string, string>?> ReadAsync(ReferencedObject reference, CancellationToken cancellationToken)
     {
-        var entries = _keysByName[reference.Name].Distinct().ToDictionary(key => key, _ => Placeholder);
+        var entries = _keysByName[reference.Name].Distinct().ToDictionary(key => key, _ => AssumedReferences.Placeholder);
         if (reference == new ReferencedObject(IsSecret: true, server.Key.Namespace, server.BaseSecretName))
         {
-            entries[ConfigurationFiles.ConfigurationKey] = baseText ?? AssumedBase;
+            entries[ConfigurationFiles.ConfigurationKey] = baseText ?? AssumedReferences.BaseConfiguration;
         }
 
         return Task.FromResult<IReadOnlyDictionary<string, string>?>(entries);

@@ -115,6 +115,28 @@ public sealed class PrometheusReviewedTests
         Assert.IsType<PrometheusStep.ApplyShard>(Assert.IsType<Decision<ServerStep>.Act>(PrometheusPlanner.DecideNext(worse, live)).Step);
     }
 
+    [Fact]
+    public async Task Monitor_change_completes_despite_a_refused_pod_change_only_if_it_is_reloaded()
+    {
+        var refused = Desired(
+            "serviceMonitorSelector: {}\nstorage: {volumeClaimTemplate: {spec: {resources: {requests: {storage: 1Gi}}}}}"
+        );
+        var running = Desired(
+            "serviceMonitorSelector: {}\nstorage: {volumeClaimTemplate: {spec: {resources: {requests: {storage: 2Gi}}}}}"
+        );
+        var live = await RunningAsync(running);
+        var withoutMonitor = refused with { Manifest = refused.Manifest with { Objects = [] } };
+        var baseline = PrometheusForecast.ComputeForecast(refused, await live.SeenByAsync(refused));
+        var plan = PrometheusForecast.ComputeForecast(withoutMonitor, await live.SeenByAsync(withoutMonitor));
+        var monitorChange = new FieldChange("ServiceMonitor default/shop spec.jobLabel", "app", null);
+
+        Assert.True(ExistingBlocker.MarkIfUnrelated(plan, baseline, [monitorChange]).StopsAtExistingBlocker);
+        Assert.False(ExistingBlocker.MarkIfUnrelated(baseline, baseline, [monitorChange]).StopsAtExistingBlocker);
+        Assert.False(
+            ExistingBlocker.MarkIfUnrelated(plan, baseline, [monitorChange, new("spec.replicas", "2", "3")]).StopsAtExistingBlocker
+        );
+    }
+
     private static PrometheusDesired ReviewedOn(PrometheusLive live) =>
         Desired with
         {

@@ -1,0 +1,38 @@
+using GitOpsOperator.Reconcile.Plans;
+
+namespace GitOpsOperator.Reconcile.Reviews;
+
+/// <summary>Recognizes a change that completes although its cluster is already blocked. An uncertain case counts as held.</summary>
+public static class ExistingBlocker
+{
+    /// <param name="baseline">The plan for the target branch's manifest.</param>
+    public static PlanForecast MarkIfUnrelated(PlanForecast plan, PlanForecast baseline, ImmutableArray<FieldChange> changes)
+    {
+        if (!plan.IsStopped || plan.Stop is not { } stop || baseline.Stop is not { } previousStop)
+        {
+            return plan;
+        }
+
+        var isSameBlocker = (stop.Kind, stop.HeldPart, stop.Approval) == (previousStop.Kind, previousStop.HeldPart, previousStop.Approval);
+        if (!isSameBlocker || (stop.HeldPart is null && !changes.All(change => IsApplied(change, plan))))
+        {
+            return plan;
+        }
+
+        var warning = $"this change completes, but the target branch is already blocked by {stop.Rule}: {stop.Reason}";
+        return plan with { StopsAtExistingBlocker = true, Warnings = plan.Warnings.Insert(0, warning) };
+    }
+
+    private static bool IsApplied(FieldChange change, PlanForecast plan)
+    {
+        // Among the metadata, only the operator's own annotations request an action.
+        if (change.Path.StartsWith("metadata", StringComparison.Ordinal))
+        {
+            return !change.Path.Contains($"{ManifestKind.Group}/", StringComparison.Ordinal);
+        }
+
+        // A selected resource, such as a rule, takes effect when the running servers reload their files.
+        var isSelectedResource = !change.Path.StartsWith("spec", StringComparison.Ordinal);
+        return isSelectedResource && plan.Steps.SkipWhile(step => step.Kind != "Publish").Any(step => step.Kind == "Reload");
+    }
+}

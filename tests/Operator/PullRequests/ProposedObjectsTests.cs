@@ -1,0 +1,98 @@
+using GitOpsOperator.Operator.PullRequests;
+using GitOpsOperator.Reconcile.References;
+using GitOpsOperator.Specs;
+using GitOpsOperator.Specs.Kubernetes;
+using GitOpsOperator.Sync.Git.Mirror;
+using GitOpsOperator.Sync.Git.Network;
+using GitOpsOperator.Sync.Rendering;
+using GitOpsOperator.TestKit.Git;
+using k8s.Models;
+
+namespace GitOpsOperator.Operator.Tests.PullRequests;
+
+[Tier(Tier.Test)]
+public sealed class ProposedObjectsTests
+{
+    [Theory]
+    [InlineData("v1", "Secret", "data: {a: 'ENC[AES256_GCM,data:x]'}\nsops: {}", "own")]
+    [InlineData("bitnami.com/v1alpha1", "SealedSecret", "spec: {encryptedData: {a: x}}", "own")]
+    [InlineData("external-secrets.io/v1", "ExternalSecret", "spec: {}", "own")]
+    [InlineData("external-secrets.io/v1", "ExternalSecret", "spec: {target: {name: other}}", "other")]
+    [InlineData("cert-manager.io/v1", "Certificate", "spec: {secretName: other}", "other")]
+    public void Produced_Secret_is_a_prerequisite(string apiVersion, string kind, string body, string name) =>
+        Assert.True(Read(Manifest(kind, "own", body, apiVersion)).Contains("Secret", "default", name));
+
+    [Fact]
+    public void Quota_accepts_unquoted_numbers()
+    {
+        var objects = Read(Manifest("ResourceQuota", "team", "spec: {hard: {pods: 10, cpu: 1.5, memory: 1Ki}}"));
+
+        var quota = Assert.IsType<V1ResourceQuota>(Assert.Single(objects.Prerequisites));
+        Assert.Equal([10m, 1.5m, 1024m], quota.Spec.Hard.Values.Select(value => value.ToDecimal()));
+    }
+
+    [Theory]
+    [InlineData("spec: {hard: {pods: many}}", 1)]
+    [InlineData("spec: {hard: {pods: [1]}}", 1)]
+    [InlineData("spec: 7", 1)]
+    [InlineData("spec: {hard: [", 0)]
+    public void Invalid_quota_is_not_assumed(string body, int noteCount)
+    {
+        var objects = Read(Manifest("ResourceQuota", "team", body));
+
+        Assert.Equal((0, noteCount), (objects.Prerequisites.Length, objects.NotChecked.Length));
+    }
+
+    [Fact]
+    public async Task Proposal_has_the_added_and_edited_objects_with_their_final_names()
+    {
+        using var git = new TestRepository();
+        var unchanged = Manifest("ServiceAccount", "unchanged");
+        var target = git.Commit(
+            "Start",
+            ("prod/plain.yaml", unchanged + Manifest("ResourceQuota", "team")),
+            ("infra/old.yaml", Manifest("Namespace", "old"))
+        );
+        var cluster = Manifest(
+            "EtcdCluster",
+            "orders",
+            "spec: {size: 3, version: 3.5.16, storage: {size: 1Gi}}",
+            "gitops-operator.dev/v1alpha1"
+        );
+        var head = git.Commit(
+            "Add a cluster",
+            ("prod/plain.yaml", unchanged + Manifest("ResourceQuota", "team", "spec: {hard: {pods: 9}}")),
+            ("prod/app/kustomization.yaml", "namespace: shop\nnamePrefix: eu-\nresources: [all.yaml]\n"),
+            ("prod/app/all.yaml", cluster + Manifest("Secret", "tls", "stringData: {tls.key: private}")),
+            ("prod/app/unlisted.yaml", Manifest("Secret", "unlisted")),
+            ("prod/secrets/kustomization.yaml", "namespace: shop\nresources: [all.yaml]\n"),
+            ("prod/secrets/all.yaml", Manifest("Secret", "backup")),
+            ("infra/new.yaml", Manifest("Namespace", "shop") + "kind: Secret\n{{ broken"),
+            ("infra/shop/kustomization.yaml", "namespace: shop\nresources: [all.yaml]\n"),
+            ("infra/shop/all.yaml", Manifest("ConfigMap", "ca")),
+            ("staging/plain.yaml", Manifest("ServiceAccount", "unchanged", "secrets: []"))
+        );
+        using var network = new GitNetwork(TimeProvider.System);
+        using var mirror = GitMirror.Open(
+            git.Folder("mirror"),
+            new() { Url = git.FileUrl, Path = "prod" },
+            network,
+            new(Modules.AllKinds, TimeProvider.System),
+            RenderMode.Kustomize
+        );
+        await mirror.PollAsync(TestContext.Current.CancellationToken);
+
+        var proposal = new Proposals(mirror, Modules.AllKinds, ManifestPolicy.Everything).CompareWithTarget(target, head);
+
+        Assert.Null(proposal.Blocker);
+        Assert.Equal(
+            ["ConfigMap shop/ca", "Namespace /shop", "ResourceQuota /team", "Secret shop/backup", "Secret shop/eu-tls"],
+            proposal.Prerequisites.Select(item => $"{item.Kind} {item.Namespace}/{item.Name}").Order(StringComparer.Ordinal)
+        );
+    }
+
+    internal static string Manifest(string kind, string name, string body = "", string apiVersion = "v1") =>
+        $"apiVersion: {apiVersion}\nkind: {kind}\nmetadata: {{name: {name}}}\n{body}\n---\n";
+
+    private static ProposedObjects Read(string text) => ProposedObjects.None.With(Prerequisite.Read(text));
+}
