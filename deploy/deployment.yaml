@@ -12,6 +12,7 @@ spec:
   template:
     metadata:
       annotations:
+        cluster-autoscaler.kubernetes.io/safe-to-evict: "true"
         kubectl.kubernetes.io/default-container: operator
     spec:
       serviceAccountName: gitops-operator

@@ -28,7 +28,7 @@ spec:
       annotations:
         # Restarts the pods when the configuration changes.
         checksum/config: {{ toYaml $.Values.config | sha256sum }}
-        {{- include "gitops-operator.overlay" (list (dict "kubectl.kubernetes.io/default-container" "operator") $.Values.podAnnotations) | nindent 8 }}
+        {{- include "gitops-operator.overlay" (list (dict "kubectl.kubernetes.io/default-container" "operator" "cluster-autoscaler.kubernetes.io/safe-to-evict" "true") $.Values.podAnnotations) | nindent 8 }}
     spec:
       serviceAccountName: {{ $.Values.fullnameOverride }}
       # Only the operator container receives the token, through the volume named "kubernetes".

@@ -40,7 +40,13 @@ public sealed class ChartOverridesTests
 
         var container = pod["spec"]!["containers"]![0]!;
         AssertKeys(pod["metadata"]!["labels"]!, "team", "app.kubernetes.io/name");
-        AssertKeys(pod["metadata"]!["annotations"]!, "team", "checksum/config", "kubectl.kubernetes.io/default-container");
+        AssertKeys(
+            pod["metadata"]!["annotations"]!,
+            "team",
+            "checksum/config",
+            "cluster-autoscaler.kubernetes.io/safe-to-evict",
+            "kubectl.kubernetes.io/default-container"
+        );
         AssertNames(container["env"]!, "NO_PROXY", "GITOPS_OPERATOR_ADDRESS");
         AssertNames(container["volumeMounts"]!, "ca", "state");
         AssertNames(pod["spec"]!["volumes"]!, "ca", "state");
