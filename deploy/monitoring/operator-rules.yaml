@@ -116,6 +116,13 @@ spec:
           annotations:
             summary: Cluster {{ $labels.cluster_namespace }}/{{ $labels.cluster }} has {{ $value }} failing remote write queue(s).
             description: Check the log of Prometheus, and the URL and credentials in spec.remoteWrite.
+        - alert: GitOpsOperatorDataNotSaved
+          expr: max by (domain, cluster_namespace, cluster) (gitops_operator_cluster_health_problems{check=~"SilencesSaved|BlocksUploaded"}) > 0
+          for: 15m
+          labels: {severity: warning}
+          annotations:
+            summary: Cluster {{ $labels.cluster_namespace }}/{{ $labels.cluster }} cannot save its silences or upload its blocks.
+            description: Run "gitops-operator status {{ $labels.domain }}/{{ $labels.cluster_namespace }}/{{ $labels.cluster }}" to see the fix.
         - alert: GitOpsOperatorResourcesRejected
           expr: max by (domain, cluster_namespace, cluster, kind) (gitops_operator_cluster_rejected_resources) > 0
           for: 5m

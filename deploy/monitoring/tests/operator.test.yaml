@@ -224,6 +224,7 @@ tests:
       - {series: 'gitops_operator_cluster_health_problems{domain="prometheus", cluster_namespace="monitoring", cluster="partial", check="RulesEvaluated"}', values: "0x70"}
       - {series: 'gitops_operator_cluster_health_problems{domain="prometheus", cluster_namespace="monitoring", cluster="main", check="TargetsDiscovered"}', values: "2x70"}
       - {series: 'gitops_operator_cluster_health_problems{domain="prometheus", cluster_namespace="monitoring", cluster="main", check="SamplesDelivered"}', values: "1x70"}
+      - {series: 'gitops_operator_cluster_health_problems{domain="prometheus", cluster_namespace="monitoring", cluster="main", check="BlocksUploaded"}', values: "1x70"}
       - {series: 'gitops_operator_cluster_rejected_resources{domain="prometheus", cluster_namespace="monitoring", cluster="main", kind="PrometheusRule"}', values: "2x70"}
     alert_rule_test:
       - {eval_time: 14m, alertname: GitOpsOperatorRemoteWriteFailing, exp_alerts: []}
@@ -234,6 +235,14 @@ tests:
             exp_annotations:
               summary: Cluster monitoring/main has 1 failing remote write queue(s).
               description: Check the log of Prometheus, and the URL and credentials in spec.remoteWrite.
+      - {eval_time: 14m, alertname: GitOpsOperatorDataNotSaved, exp_alerts: []}
+      - eval_time: 16m
+        alertname: GitOpsOperatorDataNotSaved
+        exp_alerts:
+          - exp_labels: {severity: warning, domain: prometheus, cluster_namespace: monitoring, cluster: main}
+            exp_annotations:
+              summary: Cluster monitoring/main cannot save its silences or upload its blocks.
+              description: Run "gitops-operator status prometheus/monitoring/main" to see the fix.
       - {eval_time: 4m, alertname: GitOpsOperatorResourcesRejected, exp_alerts: []}
       - eval_time: 6m
         alertname: GitOpsOperatorResourcesRejected

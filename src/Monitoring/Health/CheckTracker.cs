@@ -113,7 +113,7 @@ internal sealed class CheckTracker(HealthCheck check)
             }
             else
             {
-                tracker = new(check.Grace);
+                tracker = new(check);
                 tracker.Initialize(counters, now);
             }
 

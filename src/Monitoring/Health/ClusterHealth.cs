@@ -156,9 +156,10 @@ public sealed class ClusterHealth
         if (!healthResult.IsObserved)
         {
             var targetLimitHint = check == HealthCheck.Scrapes ? " or has too many targets" : "";
+            var sidecarHint = check == HealthCheck.Uploads ? " on the Thanos sidecar's port 10902" : "";
             var cause = _desired.ListensLocally
                 ? "the replicas listen only on localhost (spec.listenLocal)"
-                : $"a replica does not respond{targetLimitHint}, or a shard has no serving replica";
+                : $"a replica does not respond{targetLimitHint}{sidecarHint}, or a shard has no serving replica";
             return new(check.Type, null, "NotObserved", $"The operator cannot run this check, because {cause}");
         }
 

@@ -6,7 +6,7 @@ namespace GitOpsOperator.Monitoring.Health;
 /// Decides from the increases of a destination's counters whether deliveries to the destination fail. Only a success ends a failure. Time
 /// only stops it from being reported. Times are monotonic.
 /// </summary>
-internal sealed class DeliveryTracker(TimeSpan grace)
+internal sealed class DeliveryTracker(HealthCheck check)
 {
     /// <summary>Prometheus resends firing alerts within two minutes, and Alertmanager retries a request sooner than that.</summary>
     private static readonly TimeSpan RetryWindow = TimeSpan.FromSeconds(150);
@@ -90,9 +90,9 @@ internal sealed class DeliveryTracker(TimeSpan grace)
             _suspectedSince = now;
         }
 
-        var isConfirmed = isCertain || State == ProblemState.Confirmed || now - _suspectedSince >= grace;
+        var isConfirmed = isCertain || State == ProblemState.Confirmed || now - _suspectedSince >= check.Grace;
         State = isConfirmed ? ProblemState.Confirmed : ProblemState.Suspected;
-        _expiresAt = now + (isConfirmed ? Expiry : RetryWindow);
+        _expiresAt = now + (isConfirmed ? Expiry + check.AttemptInterval : RetryWindow);
         _hasSucceededSinceFailure = false;
         _isSuccessAmbiguous = isConfirmed && counters.IsShared;
     }

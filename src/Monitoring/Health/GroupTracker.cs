@@ -80,7 +80,7 @@ internal sealed class GroupTracker(IHealthProbe probe, TimeProvider time)
     )
     {
         var samples = await Task.WhenAll(
-            servingReplicas.Select(replica => probe.SampleAsync(replica.Address!, replica.Server!, cancellationToken))
+            servingReplicas.Select(replica => probe.SampleAsync(replica.Address!, replica, cancellationToken))
         );
         Dictionary<string, HealthSample> samplesByPodUid = [];
         foreach (var (replica, sample) in servingReplicas.Zip(samples))

@@ -22,7 +22,7 @@ public interface IHealthProbe
     string IdentifyConfiguration(ServerLive server);
 
     /// <summary>Returns the current observations, or null if the server does not respond.</summary>
-    Task<HealthSample?> SampleAsync(ServerAddress address, ServerLive server, CancellationToken cancellationToken);
+    Task<HealthSample?> SampleAsync(ServerAddress address, ReplicaLive replica, CancellationToken cancellationToken);
 }
 
 /// <summary>The unfiltered observations of one server at one time.</summary>

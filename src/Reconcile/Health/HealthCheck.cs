@@ -80,7 +80,42 @@ public sealed record HealthCheck(string Type, string Label, string Failure, stri
         Grace = TimeSpan.FromSeconds(60),
     };
 
-    public static readonly ImmutableArray<HealthCheck> All = [Alerts, Notifications, Rules, Targets, Scrapes, RemoteWrite];
+    public static readonly HealthCheck Silences = new(
+        "SilencesSaved",
+        "silences",
+        "silences are not saved",
+        "The operator has observed no recent failure to save the silences"
+    )
+    {
+        RecoveryReason = "SilencesRecovered",
+        Remedy = "Export the silences with amtool before a restart. Then check spec.securityContext.fsGroup and the volume's free space",
+        RecoveryHint = "The failure ends only when the replica saves its silences, which it does every 15 minutes",
+        AttemptInterval = TimeSpan.FromMinutes(15),
+    };
+
+    public static readonly HealthCheck Uploads = new(
+        "BlocksUploaded",
+        "uploads",
+        "Thanos uploads fail",
+        "The operator has observed no persistent upload errors"
+    )
+    {
+        RecoveryReason = "UploadsRecovered",
+        Remedy = "Look up the error in the log of thanos-sidecar, and check the bucket's credentials and spec.securityContext.runAsUser",
+        Grace = TimeSpan.FromSeconds(60),
+    };
+
+    public static readonly ImmutableArray<HealthCheck> All =
+    [
+        Alerts,
+        Notifications,
+        Rules,
+        Targets,
+        Scrapes,
+        RemoteWrite,
+        Silences,
+        Uploads,
+    ];
 
     /// <summary>The reason of the event that reports the end of a failure.</summary>
     public required string RecoveryReason { get; init; }
@@ -93,6 +128,9 @@ public sealed record HealthCheck(string Type, string Label, string Failure, stri
 
     /// <summary>How long a problem must last before it is reported, and how long it must be absent before it is cleared.</summary>
     public TimeSpan Grace { get; init; } = TimeSpan.FromSeconds(30);
+
+    /// <summary>The time between the attempts of a server that does not retry. A failure is reported for that much longer.</summary>
+    public TimeSpan AttemptInterval { get; init; }
 
     /// <summary>
     /// True if a problem can be intentional. Such a problem does not make the cluster degraded, and it stops a rollout only if the same

@@ -71,7 +71,14 @@ internal sealed class CanaryPrometheus : IAsyncDisposable
         };
         var live = new PrometheusLive { Cluster = _desired.Cluster, Shards = [new(0) { Replicas = [replica] }] };
         live = await _health.ObserveAsync(_desired, live, cancellationToken);
-        return [.. new ClusterHealth(_desired, live, HealthCheck.All.Remove(HealthCheck.Notifications)).Results];
+        return
+        [
+            .. new ClusterHealth(
+                _desired,
+                live,
+                HealthCheck.All.Except([HealthCheck.Notifications, HealthCheck.Silences, HealthCheck.Uploads])
+            ).Results,
+        ];
     }
 
     public async ValueTask DisposeAsync()

@@ -21,4 +21,6 @@ spec:
               - {key: app.kubernetes.io/name, operator: In, values: [prometheus, prometheus-agent]}
       ports:
         - {protocol: TCP, port: 9090}
+        # The Thanos sidecar reports failed uploads on this port.
+        - {protocol: TCP, port: 10902}
 {{- end }}

@@ -6,15 +6,17 @@ using GitOpsOperator.Reconcile.Health;
 
 namespace GitOpsOperator.Domains.Alertmanager.Health;
 
-/// <summary>Reads the notification counters of an Alertmanager process. Its error messages contain URLs, so they are never read.</summary>
+/// <summary>Reads the counters of an Alertmanager process. Its error messages contain URLs, so they are never read.</summary>
 public sealed class AlertmanagerProbe(AlertmanagerEndpoints endpoints) : IHealthProbe
 {
     private const string RequestsMetric = "alertmanager_notification_requests_total";
     private const string FailedRequestsMetric = "alertmanager_notification_requests_failed_total";
     private const string FailedNotificationsMetric = "alertmanager_notifications_failed_total";
+    private const string SavesMetric = "alertmanager_silences_maintenance_total";
+    private const string FailedSavesMetric = "alertmanager_silences_maintenance_errors_total";
     private const string LoadedAtMetric = "alertmanager_config_last_reload_success_timestamp_seconds";
 
-    public ImmutableArray<HealthCheck> Checks => [HealthCheck.Notifications];
+    public ImmutableArray<HealthCheck> Checks => [HealthCheck.Notifications, HealthCheck.Silences];
 
     public TimeSpan SettleTime => TimeSpan.Zero;
 
@@ -24,11 +26,11 @@ public sealed class AlertmanagerProbe(AlertmanagerEndpoints endpoints) : IHealth
     public string IdentifyConfiguration(ServerLive server) =>
         ((AlertmanagerProcess)server).LoadedHash.ToString(CultureInfo.InvariantCulture);
 
-    public async Task<HealthSample?> SampleAsync(ServerAddress address, ServerLive server, CancellationToken cancellationToken)
+    public async Task<HealthSample?> SampleAsync(ServerAddress address, ReplicaLive replica, CancellationToken cancellationToken)
     {
         var metrics = await endpoints.GetMetricsAsync(
             address,
-            [RequestsMetric, FailedRequestsMetric, FailedNotificationsMetric, LoadedAtMetric],
+            [RequestsMetric, FailedRequestsMetric, FailedNotificationsMetric, SavesMetric, FailedSavesMetric, LoadedAtMetric],
             cancellationToken
         );
         if (metrics is null)
@@ -59,7 +61,24 @@ public sealed class AlertmanagerProbe(AlertmanagerEndpoints endpoints) : IHealth
             );
         }
 
-        return new([new(HealthCheck.Notifications) { Deliveries = [.. deliveries] }], metrics[LoadedAtMetric]);
+        return new(
+            [new(HealthCheck.Notifications) { Deliveries = [.. deliveries] }, SampleSilences(replica, metrics)],
+            metrics[LoadedAtMetric]
+        );
+    }
+
+    /// <summary>Each pod has its own volume, so the success of a peer must not hide a failure.</summary>
+    private static CheckSample SampleSilences(ReplicaLive replica, ScrapedValues metrics)
+    {
+        var problem = new HealthProblem("silences", "SilencesNotSaved", "a replica cannot save its silences, so a restart can lose them")
+        {
+            DependsOnlyOnServer = true,
+        };
+        var failures = metrics[FailedSavesMetric] ?? 0;
+        return new(HealthCheck.Silences)
+        {
+            Deliveries = [new(replica.PodUid, problem, metrics[SavesMetric] ?? 0, failures, Lost: failures)],
+        };
     }
 
     private static Dictionary<Destination, double> SumByDestination(ScrapedValues metrics, string metricName) =>

@@ -2,6 +2,7 @@ using GitOpsOperator.Domains.Alertmanager.Live;
 using GitOpsOperator.Domains.Alertmanager.Rendering;
 using GitOpsOperator.Domains.Alertmanager.Steps;
 using GitOpsOperator.Monitoring.Access;
+using GitOpsOperator.Monitoring.PodSpecs;
 using GitOpsOperator.Monitoring.Reporting;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Health;
@@ -28,7 +29,13 @@ public static class AlertmanagerReport
                 ServerConditions.CreateDegradedCondition(context),
                 ServerConditions.CreateConfirmedCondition(context),
             ],
-            Health = new(desired, live, [HealthCheck.Notifications]),
+            Health = new(
+                desired,
+                live,
+                StorageFields.HasClaim(desired.Spec["storage"])
+                    ? [HealthCheck.Notifications, HealthCheck.Silences]
+                    : [HealthCheck.Notifications]
+            ),
             GetRole = _ => "notifying",
             DescribeProcess = (_, replica) =>
                 context.Processes.IsOperational(replica)

@@ -1,5 +1,7 @@
+using GitOpsOperator.Domains.Prometheus.Configuration;
 using GitOpsOperator.Domains.Prometheus.Live;
 using GitOpsOperator.Domains.Prometheus.Live.Access;
+using GitOpsOperator.Domains.Prometheus.Rendering;
 using GitOpsOperator.Domains.Prometheus.Spec;
 using GitOpsOperator.Monitoring.Health;
 using GitOpsOperator.Reconcile.Health;
@@ -31,6 +33,11 @@ public sealed class PrometheusHealth(PrometheusEndpoints endpoints, bool isAgent
         if (desired.Spec["remoteWrite"].Count > 0)
         {
             checks.Add(HealthCheck.RemoteWrite);
+        }
+
+        if (ThanosBlocks.AreUploaded(desired.Spec) && ThanosSidecar.CanProbe(desired.Spec["thanos"]))
+        {
+            checks.Add(HealthCheck.Uploads);
         }
 
         return [.. checks];

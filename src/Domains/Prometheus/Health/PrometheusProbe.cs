@@ -49,7 +49,7 @@ public sealed class PrometheusProbe(PrometheusEndpoints endpoints, bool isAgent)
 
     public ImmutableArray<HealthCheck> Checks =>
         [
-            .. isAgent ? [] : new[] { HealthCheck.Alerts, HealthCheck.Rules },
+            .. isAgent ? [] : new[] { HealthCheck.Alerts, HealthCheck.Rules, HealthCheck.Uploads },
             HealthCheck.Targets,
             HealthCheck.Scrapes,
             HealthCheck.RemoteWrite,
@@ -66,9 +66,9 @@ public sealed class PrometheusProbe(PrometheusEndpoints endpoints, bool isAgent)
         return string.Join(' ', process.RuleMarks.Concat(process.JobMarks).Prepend(process.ConfigurationMark));
     }
 
-    public async Task<HealthSample?> SampleAsync(ServerAddress address, ServerLive server, CancellationToken cancellationToken)
+    public async Task<HealthSample?> SampleAsync(ServerAddress address, ReplicaLive replica, CancellationToken cancellationToken)
     {
-        var process = (PrometheusProcess)server;
+        var process = (PrometheusProcess)replica.Server!;
         var loadedWork = process.Work;
 
         // The errors count requests before Prometheus 3.1, and alerts since then. The attempts must have the same unit.
@@ -90,6 +90,7 @@ public sealed class PrometheusProbe(PrometheusEndpoints endpoints, bool isAgent)
             SampleTargets(loadedWork, targetCounts),
             ScrapeSampler.Sample(loadedWork.Jobs, scrapes, metrics[ReloadTimeMetric]),
             RemoteWriteSampler.Sample(metrics),
+            await UploadSampler.SampleAsync(endpoints, address, replica.Arguments, cancellationToken),
         ];
         ImmutableArray<CheckSample> checks = [.. samples.OfType<CheckSample>()];
         if (!loadedWork.HasAlertmanagers)

@@ -39,7 +39,6 @@ internal static class ThanosSidecar
             mounts.Add(dataMount);
         }
 
-        var canProbe = !ListensOnLoopback(thanos, "httpListenLocal") && !HasExtraFlag(thanos, "http.config");
         return new()
         {
             Name = ContainerName,
@@ -59,11 +58,13 @@ internal static class ThanosSidecar
                 ReadOnlyRootFilesystem = true,
                 Capabilities = new V1Capabilities { Drop = ["ALL"] },
             },
-            ReadinessProbe = canProbe ? HttpReadinessProbe : null,
+            ReadinessProbe = CanProbe(thanos) ? HttpReadinessProbe : null,
             TerminationMessagePolicy = "FallbackToLogsOnError",
             VolumeMounts = ToNullIfEmpty(mounts),
         };
     }
+
+    public static bool CanProbe(SpecNode thanos) => !ListensOnLoopback(thanos, "httpListenLocal") && !HasExtraFlag(thanos, "http.config");
 
     /// <summary>The readiness probe. The sidecar is ready if Prometheus responds and has external labels.</summary>
     private static V1Probe HttpReadinessProbe =>

@@ -140,6 +140,20 @@ public sealed class NotificationHealthTests : IAsyncDisposable
             decision is Decision<ServerStep>.Act { Step: ServerStep.Restart { Ordinal: 0 } };
     }
 
+    [Fact]
+    public async Task Unsaved_silences_are_reported_until_the_same_peer_saves_them()
+    {
+        Assert.Null((await ObserveAsync(0, HealthCheck.Silences)).Degraded);
+        _standby.Saves = (1, 1);
+        Assert.Equal("SilencesNotSaved", (await ObserveAsync(30, HealthCheck.Silences)).Degraded?.Reason);
+
+        _active.Saves = (1, 0);
+        Assert.NotNull((await ObserveAsync(Quiet, HealthCheck.Silences)).Degraded);
+
+        _standby.Saves = (2, 1);
+        Assert.Null((await ObserveAsync(30, HealthCheck.Silences)).Degraded);
+    }
+
     public async ValueTask DisposeAsync()
     {
         _endpoints.Dispose();
@@ -156,11 +170,11 @@ public sealed class NotificationHealthTests : IAsyncDisposable
 
     private async Task<ProblemState?> StateAsync(int seconds) => (await ObserveAsync(seconds)).Results[0].Problems.SingleOrDefault()?.State;
 
-    private async Task<ClusterHealth> ObserveAsync(int seconds)
+    private async Task<ClusterHealth> ObserveAsync(int seconds, HealthCheck? check = null)
     {
         _time.Advance(TimeSpan.FromSeconds(seconds));
         var live = new AlertmanagerLive { Cluster = Two.Cluster, Shards = [new(0) { Replicas = [_active.Replica, _standby.Replica] }] };
-        return new(Two, await _observer.ObserveAsync(live, TestContext.Current.CancellationToken), [HealthCheck.Notifications]);
+        return new(Two, await _observer.ObserveAsync(live, TestContext.Current.CancellationToken), [check ?? HealthCheck.Notifications]);
     }
 
     private sealed class Peer : IAsyncDisposable
@@ -184,6 +198,8 @@ public sealed class NotificationHealthTests : IAsyncDisposable
 
         public (int Requests, int Failed, int Lost) Counters { get; set; }
 
+        public (int Total, int Failed) Saves { get; set; }
+
         public int LoadedAt { get; set; } = 1;
 
         public bool Responds { get; set; } = true;
@@ -204,6 +220,8 @@ public sealed class NotificationHealthTests : IAsyncDisposable
                 alertmanager_notification_requests_total{labels} {Counters.Requests}
                 alertmanager_notification_requests_failed_total{labels} {Counters.Failed}
                 alertmanager_notifications_failed_total{labels} {Counters.Lost}
+                alertmanager_silences_maintenance_total {Saves.Total}
+                alertmanager_silences_maintenance_errors_total {Saves.Failed}
 
                 """;
         }

@@ -219,7 +219,7 @@ public sealed class HealthObserverTests
 
         public string IdentifyConfiguration(ServerLive server) => Configuration;
 
-        public Task<HealthSample?> SampleAsync(ServerAddress address, ServerLive server, CancellationToken cancellationToken)
+        public Task<HealthSample?> SampleAsync(ServerAddress address, ReplicaLive replica, CancellationToken cancellationToken)
         {
             Samples++;
             return Task.FromResult(Next is null ? null : new HealthSample([Next], LoadedAt));

@@ -9,7 +9,7 @@ using GitOpsOperator.Reconcile.Tests.Serving;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Health;
 
-/// <summary>Tests how the probe reads the alert delivery of a Prometheus process.</summary>
+/// <summary>Tests how the probe reads the deliveries of a Prometheus pod.</summary>
 public sealed class PrometheusProbeTests
 {
     [Theory]
@@ -33,6 +33,34 @@ public sealed class PrometheusProbeTests
         Assert.Equal(10, counters.Attempts / counters.Failures);
     }
 
+    [Theory]
+    [InlineData("", "thanos_shipper_dir_syncs_total 3", 0)]
+    [InlineData("", "thanos_shipper_dir_sync_failures_total 3", 3)]
+    [InlineData("", "thanos_shipper_upload_failures_total 3", 3)]
+    [InlineData("", "thanos_objstore_bucket_operation_failures_total{operation=\"exists\"} 3", 3)]
+    [InlineData("127.0.0.1", "", null)]
+    public async Task Uploads_are_read_from_a_reachable_Thanos_sidecar(string host, string series, int? failures)
+    {
+        await using var server = new StubHttpServer(_ => Task.CompletedTask);
+        await using var sidecar = new StubHttpServer(async response =>
+            await response.OutputStream.WriteAsync(Encoding.UTF8.GetBytes($"thanos_shipper_uploads_total 2\n{series}\n"))
+        );
+        using var endpoints = new PrometheusEndpoints(TimeProvider.System);
+        var replica = CreateReplica(new("3.5.3", true, null, [], true, 1)) with
+        {
+            Arguments = ["sidecar", $"--http-address={host}:{sidecar.Root.Port}", "--objstore.config=$(OBJSTORE_CONFIG)"],
+        };
+
+        var probe = new PrometheusProbe(endpoints, isAgent: false);
+        var sample = await probe.SampleAsync(new(server.Root, null), replica, TestContext.Current.CancellationToken);
+
+        var counters = sample!.Checks.SingleOrDefault(result => result.Check == HealthCheck.Uploads)?.Deliveries.Single();
+        Assert.Equal((failures + 2, failures), ((int?)counters?.Attempts, (int?)counters?.Failures));
+    }
+
+    private static ReplicaLive CreateReplica(PrometheusProcess process) =>
+        new(0, "uid", "template", Running: true, Ready: true, Terminating: false, Address: null) { Server = process };
+
     private static async Task<CheckSample> SampleAsync(string version, string state, int requests, int errors)
     {
         Queue<string> responses = new([
@@ -55,7 +83,7 @@ public sealed class PrometheusProbeTests
         };
 
         var probe = new PrometheusProbe(endpoints, isAgent: false);
-        var sample = await probe.SampleAsync(new(server.Root, null), process, TestContext.Current.CancellationToken);
+        var sample = await probe.SampleAsync(new(server.Root, null), CreateReplica(process), TestContext.Current.CancellationToken);
 
         return Assert.Single(sample!.Checks, result => result.Check == HealthCheck.Alerts);
     }
