@@ -27,6 +27,7 @@ internal static partial class PrometheusSteps
               # A restarted Alertmanager receives all firing alerts again within this delay.
               rules:
                 alert: {resendDelay: 10s}
+              securityContext: {fsGroup: 65534}
               storage:
                 volumeClaimTemplate:
                   spec:

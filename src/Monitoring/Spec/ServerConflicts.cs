@@ -1,3 +1,4 @@
+using GitOpsOperator.Monitoring.PodSpecs;
 using GitOpsOperator.Specs.Kubernetes;
 using GitOpsOperator.Specs.Reading;
 using GitOpsOperator.Specs.Yaml;
@@ -14,6 +15,29 @@ public static class ServerConflicts
         CheckReplacedArguments(spec, containerName);
         CheckImageHasShell(spec, parsedSpec, containerName);
         CheckNamespaceSelectors(spec, parsedSpec, selectorPrefixes);
+        CheckVolumeGroup(spec, parsedSpec, containerName);
+    }
+
+    /// <summary>Returns the user ID that the manifest sets for a container, or null if the image or the platform chooses it.</summary>
+    public static long? FindUser(SpecNode parsedSpec, string containerName) =>
+        parsedSpec["containers"]
+            .Items.Where(patch => patch["name"].Text == containerName)
+            .Append(parsedSpec)
+            .Select(owner => owner["securityContext"]["runAsUser"].WholeNumber)
+            .FirstOrDefault(user => user is not null);
+
+    private static void CheckVolumeGroup(Fields spec, SpecNode parsedSpec, string containerName)
+    {
+        var hasClaim = StorageFields.HasClaim(parsedSpec["storage"]) || parsedSpec["storage"]["ephemeral"].Exists;
+        if (hasClaim && !parsedSpec["securityContext"]["fsGroup"].Exists && FindUser(parsedSpec, containerName) != 0)
+        {
+            spec.Warn(
+                "storage",
+                "the server cannot write to a volume that belongs to root, as most new cloud volumes do. Set "
+                    + "spec.securityContext.fsGroup to 65534, except on OpenShift",
+                ServerValidationRules.VolumeOwnership
+            );
+        }
     }
 
     private static void CheckNamespaceSelectors(Fields spec, SpecNode parsedSpec, IEnumerable<string> selectorPrefixes)

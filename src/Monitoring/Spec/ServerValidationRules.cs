@@ -18,5 +18,7 @@ public static class ServerValidationRules
         "A variable of the form $(NAME) reaches the server as literal text."
     );
 
-    public static readonly ImmutableArray<Rule> All = [ConflictingSettings, ImageWithoutShell, UnexpandedVariable];
+    public static readonly Rule VolumeOwnership = new("volume-ownership", "A container may be unable to write to the data volume.");
+
+    public static readonly ImmutableArray<Rule> All = [ConflictingSettings, ImageWithoutShell, UnexpandedVariable, VolumeOwnership];
 }

@@ -66,6 +66,7 @@ internal static partial class PrometheusManifests
               scrapeConfigSelector: {}
               ruleSelector: {}
               evaluationInterval: 2s
+              securityContext: {fsGroup: 65534}
               storage:
                 volumeClaimTemplate:
                   spec:

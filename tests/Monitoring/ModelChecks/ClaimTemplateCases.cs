@@ -48,6 +48,7 @@ internal static class ClaimTemplateCases
             {
                 var findings = read(
                         $"apiVersion: {apiVersion}\nkind: {kind}\nmetadata: {{name: m}}\nspec:\n  storage: {{{testCase.Storage}}}"
+                            + "\n  securityContext: {fsGroup: 1}"
                     )
                     .Where(finding => finding.Location.Line == 5 && finding.Field != "spec.remoteWrite")
                     .ToList();

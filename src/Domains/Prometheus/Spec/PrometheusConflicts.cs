@@ -15,6 +15,28 @@ internal static class PrometheusConflicts
         ServerConflicts.Check(spec, parsedSpec, "prometheus", SelectorPrefixes);
         CheckListenAddress(spec, parsedSpec);
         CheckRetentionFitsVolume(spec, parsedSpec);
+        CheckThanosUser(spec, parsedSpec);
+    }
+
+    /// <summary>An upload starts with hard links to the block's files. Linux refuses them to another user, even with fsGroup.</summary>
+    private static void CheckThanosUser(Fields spec, SpecNode parsedSpec)
+    {
+        const long PrometheusImageUser = 65534;
+        const long ThanosImageUser = 1001;
+
+        var thanos = parsedSpec["thanos"];
+        var uploadsBlocks = thanos["objectStorageConfig"].Exists || thanos["objectStorageConfigFile"].NonEmptyText is not null;
+        var serverUser = ServerConflicts.FindUser(parsedSpec, "prometheus") ?? PrometheusImageUser;
+        var sidecarUser = ServerConflicts.FindUser(parsedSpec, "thanos-sidecar") ?? ThanosImageUser;
+        if (uploadsBlocks && serverUser != sidecarUser)
+        {
+            spec.Warn(
+                "thanos",
+                "the sidecar cannot upload blocks, because it runs as a different user than Prometheus. Set runAsUser to "
+                    + $"{serverUser} for both containers in spec.securityContext, except on OpenShift",
+                ServerValidationRules.VolumeOwnership
+            );
+        }
     }
 
     private static void CheckRetentionFitsVolume(Fields spec, SpecNode parsedSpec)

@@ -107,6 +107,7 @@ public sealed class PredictableFailureTests
     [InlineData("additionalArgs: [{name: web.config.file, value: /web.yaml}]", "6 spec.additionalArgs[0].name conflicting-settings")]
     [InlineData("configSecret: base\n  alertmanagerConfiguration: {name: base}", "6 spec.configSecret conflicting-settings")]
     [InlineData("image: registry.example/alertmanager:v0.33.1-distroless\n  listenLocal: true", "6 spec.image image-without-shell")]
+    [InlineData("storage: {volumeClaimTemplate: {spec: {resources: {requests: {storage: 1Gi}}}}}", "6 spec.storage volume-ownership")]
     public void Conflicting_settings_are_reported(string spec, string expected) =>
         Assert.Equal([expected], Describe(Read($"{Server}  {spec}\n").Findings));
 

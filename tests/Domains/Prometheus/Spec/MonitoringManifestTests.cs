@@ -91,7 +91,11 @@ public sealed class MonitoringManifestTests
             apiVersion: monitoring.coreos.com/v1
             kind: Prometheus
             metadata: {name: main}
-            spec: {version: v3.5.0, retention: 15d, storage: {volumeClaimTemplate: {spec: {resources: {requests: {storage: 50Gi}}}}}}
+            spec:
+              version: v3.5.0
+              retention: 15d
+              securityContext: {fsGroup: 1}
+              storage: {volumeClaimTemplate: {spec: {resources: {requests: {storage: 50Gi}}}}}
             """
         ).Spec;
         Assert.Equal(("30s", "30s", 1), (spec["scrapeInterval"].Text, spec["evaluationInterval"].Text, (int)spec["shards"].WholeNumber!));

@@ -51,7 +51,7 @@ public sealed class PodNameTests
     [InlineData("minReadySeconds: 9223372036854775807", "spec.minReadySeconds")]
     [InlineData(
         "storage: {ephemeral: {volumeClaimTemplate: {metadata: text, spec: {accessModes: [ReadWriteOnce], resources: "
-            + "{requests: {storage: 1Gi}}}}}}",
+            + "{requests: {storage: 1Gi}}}}}}\n  securityContext: {fsGroup: 1}",
         "spec.storage.ephemeral.volumeClaimTemplate.metadata"
     )]
     [InlineData("tolerations: [{operator: Exists, effect: NoExecute, tolerationSeconds: 5}]", null)]

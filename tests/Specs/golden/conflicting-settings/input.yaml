@@ -9,6 +9,7 @@ spec:
   ruleNamespaceSelector: {matchLabels: {team: orders}}
   retentionSize: 10GB
   storage: {volumeClaimTemplate: {spec: {resources: {requests: {storage: 10Gi}}}}}
+  securityContext: {fsGroup: 65534}
 ---
 apiVersion: monitoring.coreos.com/v1
 kind: Prometheus
@@ -20,6 +21,7 @@ spec:
   probeNamespaceSelector: {}
   retentionSize: 8192MB
   storage: {volumeClaimTemplate: {spec: {resources: {requests: {storage: 10Gi}}}}}
+  securityContext: {fsGroup: 65534}
 ---
 apiVersion: monitoring.coreos.com/v1
 kind: PodMonitor
