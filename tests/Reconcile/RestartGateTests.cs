@@ -85,6 +85,20 @@ public sealed class RestartGateTests : IAsyncLifetime
         Assert.Null(trial.Spec.Containers[0].Ports);
         Assert.Equal(1 << 30, trial.Spec.Containers[0].Resources.Requests["memory"].ToInt64());
         Assert.Equal(["node-1"], GetNodeTerm(trial).MatchFields[0].Values);
+        Assert.True(Assert.Single(trial.OwnerReferences()).Controller);
+        Assert.Equal("true", trial.GetAnnotation("cluster-autoscaler.kubernetes.io/safe-to-evict"));
+    }
+
+    [Theory]
+    [InlineData("--data=/data --listen=:1")]
+    [InlineData("--data /data --listen=:1")]
+    public void Trial_replaces_the_first_file_with_a_path_that_root_cannot_create(string arguments)
+    {
+        Template.Spec.Containers[0].Args = arguments.Split(' ');
+
+        var trial = TrialPod.Render(_replacement with { FirstFileFlag = "--data" }, currentPod: null);
+
+        Assert.Equal(["--listen=:1", $"--data=/proc{TrialPod.AbsentCommand}"], trial.Spec.Containers[0].Args);
     }
 
     [Theory]
@@ -229,7 +243,29 @@ public sealed class RestartGateTests : IAsyncLifetime
         Assert.Equal("zone", Assert.Single(GetNodeTerm(trial).MatchExpressions).Key);
         Assert.Equal(4L << 30, trial.Spec.Containers[0].Resources.Requests["memory"].ToInt64());
         await SetStatusAsync(Unschedulable);
-        Assert.EndsWith("cannot be scheduled: no room", (await CheckAsync())!.Blocker!.Reason, StringComparison.Ordinal);
+        Assert.EndsWith("cannot be scheduled: no room", (await KeepCheckingAsync(minutes: 15))!.Blocker!.Reason, StringComparison.Ordinal);
+        Assert.NotNull((await KeepCheckingAsync(minutes: 6))!.Blocker);
+        Assert.NotEqual(trial.Uid(), (await FindTrialAsync()).Uid());
+    }
+
+    [Fact]
+    public async Task Trial_that_waits_for_a_new_node_is_progress()
+    {
+        _api.Responses["GET data-db-0"] = (HttpStatusCode.OK, new { spec = new { volumeName = "disk" } });
+        _api.Responses["GET disk"] = (HttpStatusCode.OK, new { spec = new { } });
+        await CheckAsync();
+        await SetStatusAsync(Unschedulable);
+        await CheckAsync();
+        var trial = await SetStatusAsync(Unschedulable);
+
+        var wait = Assert.IsType<Decision<string>.Progress>(await KeepCheckingAsync(minutes: 10));
+        Assert.Contains("no room", $"{wait}", StringComparison.Ordinal);
+        Assert.True(_gate.AppliesTo(_replacement with { IsRepair = true }));
+
+        await SetStatusAsync("conditions: [{type: PodScheduled, status: 'True'}]");
+        Assert.IsType<Decision<string>.Progress>(await KeepCheckingAsync(minutes: 4));
+        Assert.Equal(trial.Uid(), (await SetContainersAsync(Exited, StartError)).Uid());
+        Assert.Null(await CheckAsync());
     }
 
     [Theory]

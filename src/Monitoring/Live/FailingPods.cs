@@ -19,12 +19,6 @@ public static class FailingPods
     /// <summary>The limit for a container that has exited or cannot be started, for example because its image cannot be pulled.</summary>
     private static readonly TimeSpan ErrorLimit = TimeSpan.FromMinutes(1);
 
-    /// <summary>The limit for a pod without a node. A cluster autoscaler needs a few minutes to add a node during a drain.</summary>
-    private static readonly TimeSpan SchedulingLimit = TimeSpan.FromMinutes(5);
-
-    /// <summary>The limit for mounting volumes. Kubernetes waits six minutes before it detaches a volume from a lost node.</summary>
-    private static readonly TimeSpan CreationLimit = TimeSpan.FromMinutes(10);
-
     public static bool IsFailing(V1Pod pod, string containerName, DateTime now)
     {
         var serverStatus = pod.Status?.ContainerStatuses?.FirstOrDefault(status => status.Name == containerName);
@@ -69,15 +63,9 @@ public static class FailingPods
             return ErrorLimit;
         }
 
-        var conditions = pod.Status?.Conditions ?? [];
-        if (conditions.Any(condition => condition is { Type: "PodScheduled", Status: "False" }))
-        {
-            return SchedulingLimit;
-        }
-
         // A running init container is making progress. A native sidecar runs all the time, so it shows nothing about the server.
         var isInitializing = initStatuses.Any(status => status.State?.Running is not null && !PodContainers.IsNativeSidecar(pod, status));
-        return isInitializing ? null : CreationLimit;
+        return isInitializing ? null : PodLimits.Provisioning;
     }
 
     private static V1ContainerStateTerminated? GetLastExit(V1ContainerStatus? status) =>

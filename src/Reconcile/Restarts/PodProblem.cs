@@ -17,6 +17,9 @@ internal sealed partial record PodProblem(PodVerdict Verdict, string Reason, str
 
     public bool IsFromTrial { get; init; }
 
+    /// <summary>True for a pending trial whose node may still be starting. The trial limits this wait itself.</summary>
+    public bool IsProvisioning { get; init; }
+
     public Blocker ToBlocker() => new(Rule, Reason, $"{Fix}. The operator retries automatically");
 
     /// <summary>Describes a check whose request failed. The failure says nothing about the pod.</summary>

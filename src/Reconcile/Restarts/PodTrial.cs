@@ -2,6 +2,7 @@ using System.Net;
 using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Drift.Owners;
 using GitOpsOperator.Reconcile.Approvals;
+using GitOpsOperator.Reconcile.Pods;
 using GitOpsOperator.Reconcile.Writing;
 using k8s;
 using k8s.Autorest;
@@ -22,6 +23,7 @@ internal sealed class PodTrial(IKubernetes client, KubernetesView view, OwnedObj
 
     private readonly PodRefusals _mountErrors = new(client, time, "FailedMount");
     private (string Uid, long FirstSeenAt)? _lastSeenTrialPod;
+    private long _lifetimeStartedAt;
 
     /// <summary>Advances the trial without waiting for the pod. Returns null if the trial has passed.</summary>
     /// <param name="shouldRestartTrial">Whether to discard an existing result.</param>
@@ -48,14 +50,30 @@ internal sealed class PodTrial(IKubernetes client, KubernetesView view, OwnedObj
             return await CreateTrialPodAsync(replacement, currentPod, otherNodes, cancellationToken);
         }
 
-        return await FindTrialProblemAsync(trialPod, replacement, cancellationToken);
+        var problem = await FindTrialProblemAsync(trialPod, replacement, cancellationToken);
+        if (problem is null || !MayAwaitNewNode(trialPod, problem))
+        {
+            return problem;
+        }
+
+        _lifetimeStartedAt = time.GetTimestamp();
+        return problem with { Verdict = PodVerdict.Pending, IsProvisioning = true };
+    }
+
+    /// <summary>An unschedulable pod makes an autoscaler add a node, which then has to start its network and pull every image.</summary>
+    private bool MayAwaitNewNode(V1Pod trialPod, PodProblem problem)
+    {
+        var isWaiting = problem.Verdict == PodVerdict.Pending || TrialResult.FindSchedulingError(trialPod) is not null;
+        var isWithinLimit = _lastSeenTrialPod is { } lastPod && time.GetElapsedTime(lastPod.FirstSeenAt) < PodLimits.Provisioning;
+        return isWaiting && isWithinLimit && trialPod.GetAnnotation(MovedAnnotation) is not null;
     }
 
     private void RecordFirstSeenTime(V1Pod trialPod)
     {
         if (_lastSeenTrialPod?.Uid != trialPod.Uid())
         {
-            _lastSeenTrialPod = (trialPod.Uid(), time.GetTimestamp());
+            _lifetimeStartedAt = time.GetTimestamp();
+            _lastSeenTrialPod = (trialPod.Uid(), _lifetimeStartedAt);
         }
     }
 
@@ -103,8 +121,7 @@ internal sealed class PodTrial(IKubernetes client, KubernetesView view, OwnedObj
     }
 
     /// <summary>The pod's creation time comes from another clock.</summary>
-    private bool HasExpired(V1Pod pod) =>
-        _lastSeenTrialPod is { } lastPod && lastPod.Uid == pod.Uid() && time.GetElapsedTime(lastPod.FirstSeenAt) > Lifetime;
+    private bool HasExpired(V1Pod pod) => _lastSeenTrialPod?.Uid == pod.Uid() && time.GetElapsedTime(_lifetimeStartedAt) > Lifetime;
 
     private async Task<PodProblem?> FindTrialProblemAsync(V1Pod trialPod, PodReplacement replacement, CancellationToken cancellationToken)
     {

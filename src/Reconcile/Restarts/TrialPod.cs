@@ -18,6 +18,9 @@ internal static class TrialPod
 
     public const string TestPrefix = "configuration-check-";
 
+    /// <summary>Even root cannot create a file or folder in /proc.</summary>
+    private const string UnusablePath = "/proc" + AbsentCommand;
+
     private const string LabelValue = "restart-check";
     private const string OperatorKeyPrefix = "gitops-operator.dev/";
 
@@ -79,6 +82,8 @@ internal static class TrialPod
 
         var annotations = CopyUserMetadata(template.Annotations(), isOmitted: key => key.EndsWith("/scrape", StringComparison.Ordinal));
         annotations[ClusterAnnotation] = $"{replacement.Cluster}";
+        annotations["cluster-autoscaler.kubernetes.io/safe-to-evict"] = "true";
+        annotations.Remove("karpenter.sh/do-not-disrupt");
         return new()
         {
             Name = GetName(replacement),
@@ -110,6 +115,9 @@ internal static class TrialPod
             Kind = V1Pod.KubeKind,
             Name = ownerPod.Name(),
             Uid = ownerPod.Uid(),
+
+            // kubectl drain refuses to evict a pod without a controller.
+            Controller = true,
         };
 
     /// <summary>The operator's own files may not exist before the template changes, and only a configuration test reads them.</summary>
@@ -130,22 +138,15 @@ internal static class TrialPod
             return RenderContainer(server.Name, server, [.. replacement.VersionCommand ?? [AbsentCommand]], podSpec);
         }
 
-        var container = RenderContainer(server.Name, server, server.Command, podSpec);
-        container.Args = AppendArgumentThatEndsStartup(server.Args ?? [], replacement.FirstFileFlag);
+        var fileFlag = replacement.FirstFileFlag;
+        var container = RenderContainer(server.Name, server, OmitFlag(server.Command, fileFlag), podSpec);
+        container.Args = [.. OmitFlag(server.Args, fileFlag) ?? [], fileFlag is null ? "--version" : $"{fileFlag}={UnusablePath}"];
         return container;
     }
 
-    private static List<string> AppendArgumentThatEndsStartup(IList<string> arguments, string? fileFlag)
-    {
-        if (fileFlag is null)
-        {
-            return [.. arguments, "--version"];
-        }
-
-        var otherArguments = arguments.Where(argument => argument.Split('=')[0] != fileFlag);
-        var missingFileArgument = $"{fileFlag}={AbsentCommand}";
-        return [.. otherArguments, missingFileArgument];
-    }
+    /// <summary>The servers reject a repeated flag. A container patch can pass the flag's value as a separate argument.</summary>
+    private static List<string>? OmitFlag(IList<string>? arguments, string? flag) =>
+        arguments?.Where((argument, index) => argument.Split('=')[0] != flag && (index == 0 || arguments[index - 1] != flag)).ToList();
 
     private static V1Container RenderContainer(string name, V1Container original, IList<string>? command, V1PodSpec podSpec) =>
         new()

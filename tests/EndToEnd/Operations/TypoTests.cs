@@ -86,6 +86,21 @@ public sealed class TypoTests
         await server.WaitForNewPodAsync();
     }
 
+    [Fact]
+    public async Task Invalid_flag_value_or_node_label_never_stops_the_only_Alertmanager()
+    {
+        await using var run = await PrometheusRun.StartAsync(Token);
+        var server = new SingleServer(run, "alertmanager-main", "alertmanager-main-0");
+        var manifest = await server.CreateAsync("Alertmanager");
+
+        await server.AssertBlockedAsync($"{manifest}  enableFeatures: [no-such-feature]\n", "no-such-feature");
+        await server.AssertBlockedAsync($"{manifest}  additionalArgs: [{{name: alerts.gc-interval, value: '90'}}]\n", "missing unit");
+        await server.AssertBlockedAsync(manifest.Replace("known-value", "wrong-value", StringComparison.Ordinal), "wrong-value");
+
+        await run.CommitAsync("main.yaml", $"{manifest}  additionalArgs: [{{name: alerts.gc-interval, value: 90s}}]\n", Token);
+        await server.WaitForNewPodAsync();
+    }
+
     /// <summary>Every wait fails as soon as the pod has been replaced unexpectedly.</summary>
     private sealed class SingleServer(PrometheusRun run, string statusName, string pod)
     {
@@ -112,11 +127,12 @@ public sealed class TypoTests
             }
         }
 
+        /// <summary>A missing node label is only a wait at first, because an autoscaler may add the node.</summary>
         public Task AssertBlockedAsync(string manifest, string cause) =>
             CommitAsync(
                 manifest,
                 $"a blocker for {cause}",
-                status => status.Blocked?.Reason.Contains(cause, StringComparison.Ordinal) == true
+                status => (status.Blocked?.Reason ?? FindWaitForNode(status))?.Contains(cause, StringComparison.Ordinal) == true
             );
 
         public async Task WaitForNewPodAsync() =>
@@ -126,6 +142,12 @@ public sealed class TypoTests
                 state => state != _servingPod && state.EndsWith("  True", StringComparison.Ordinal),
                 Token
             );
+
+        private static string? FindWaitForNode(StatusFile status) =>
+            status
+                .Conditions.Select(condition => condition.Message)
+                .Append(status.CurrentStep ?? "")
+                .FirstOrDefault(message => message.Contains("the new pod cannot be scheduled", StringComparison.Ordinal));
 
         private async Task CommitAsync(string manifest, string expected, Func<StatusFile, bool> holds)
         {

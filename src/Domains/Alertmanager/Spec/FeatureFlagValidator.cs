@@ -13,29 +13,26 @@ internal static class FeatureFlagValidator
 {
     private const int FirstMinorWithFeatures = 27;
     private const int NewestKnownMinor = 34;
+    private const int NotRemoved = int.MaxValue;
 
-    /// <summary>
-    /// The known features, each with the first and last 0.x minor release that supports it. <c>NewestKnownMinor</c> means that the
-    /// feature has not been removed.
-    /// </summary>
+    /// <summary>The known features, each with the first and last 0.x minor release that supports it.</summary>
     private static readonly (string Name, int First, int Last)[] KnownFeatures =
     [
-        ("alert-names-in-metrics", 31, NewestKnownMinor),
+        ("alert-names-in-metrics", 31, NotRemoved),
         ("auto-gomaxprocs", 28, 32),
-        ("auto-gomemlimit", 28, NewestKnownMinor),
-        ("classic-mode", FirstMinorWithFeatures, NewestKnownMinor),
-        ("event-recorder", 33, NewestKnownMinor),
-        ("group-key-in-metrics", 33, NewestKnownMinor),
-        ("receiver-name-in-metrics", FirstMinorWithFeatures, NewestKnownMinor),
-        ("utf8-strict-mode", FirstMinorWithFeatures, NewestKnownMinor),
+        ("auto-gomemlimit", 28, 34),
+        ("classic-mode", FirstMinorWithFeatures, NotRemoved),
+        ("event-recorder", 33, NotRemoved),
+        ("group-key-in-metrics", 33, NotRemoved),
+        ("receiver-name-in-metrics", FirstMinorWithFeatures, NotRemoved),
+        ("utf8-strict-mode", FirstMinorWithFeatures, NotRemoved),
     ];
 
     /// <param name="parsedSpec">The spec with the API server's defaults.</param>
     public static void Check(Fields spec, SpecNode parsedSpec)
     {
-        // Skip the check for releases that the feature table does not cover. The operator does not pass feature flags to older releases,
-        // and newer releases may have features that the table does not list.
-        if (AdditionalArgsValidator.FindVersionIfKnown(parsedSpec) is not { } version || !AreFeaturesKnown(version))
+        // The operator does not pass feature flags to older releases.
+        if (AdditionalArgsValidator.FindVersionIfKnown(parsedSpec) is not { Major: 0, Minor: >= FirstMinorWithFeatures } version)
         {
             return;
         }
@@ -51,7 +48,11 @@ internal static class FeatureFlagValidator
         var supportedFeatures = KnownFeatures
             .Where(feature => feature.First <= version.Minor && version.Minor <= feature.Last)
             .Select(feature => feature.Name);
-        if (features.Except(supportedFeatures).FirstOrDefault() is { } unknownFeature)
+
+        // A newer release may have features that the table does not list.
+        var checkedFeatures =
+            version.Minor > NewestKnownMinor ? features.Intersect(KnownFeatures.Select(feature => feature.Name)) : features;
+        if (checkedFeatures.Except(supportedFeatures).FirstOrDefault() is { } unknownFeature)
         {
             var hint = NearestName.FormatHint(unknownFeature, [.. supportedFeatures]);
             spec.Warn(
@@ -73,7 +74,4 @@ internal static class FeatureFlagValidator
             );
         }
     }
-
-    private static bool AreFeaturesKnown(AlertmanagerVersion version) =>
-        version is { Major: 0, Minor: >= FirstMinorWithFeatures and <= NewestKnownMinor };
 }

@@ -21,6 +21,9 @@ internal sealed class AlertmanagerObjects(AlertmanagerComparison context, Proces
             ["/bin/amtool", "check-config", $"{ConfigurationFiles.Folder}/{ConfigurationFiles.ConfigurationKey}"],
         ];
 
+    /// <summary>Alertmanager creates this folder before it joins its peers, but reads its configuration only afterwards.</summary>
+    public override string FirstFileFlag => "--storage.path";
+
     public override string MaskSecrets(string message, int shard) => output.Mask(message, context.Live, shard);
 
     public override Task PublishAsync(ServerExecution execution, ServerStep.Publish step, CancellationToken cancellationToken) =>

@@ -91,8 +91,7 @@ internal sealed class PrometheusObjects(PrometheusDesired desired, PrometheusLiv
         }
     }
 
-    /// <summary>The manifest's validation covers the values of all other flags.</summary>
-    public override string? FirstFileFlag => desired.Spec["additionalArgs"].Count > 0 ? "--config.file" : null;
+    public override string FirstFileFlag => "--config.file";
 
     public override string MaskSecrets(string message, int shard) => output.Mask(message, live, shard);
 

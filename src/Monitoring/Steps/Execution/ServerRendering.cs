@@ -35,7 +35,7 @@ public abstract class ServerRendering
     public abstract IEnumerable<string[]> ListCheckCommands(ServerFiles files, int shard);
 
     /// <inheritdoc cref="Reconcile.Restarts.PodReplacement.FirstFileFlag"/>
-    public virtual string? FirstFileFlag => null;
+    public abstract string FirstFileFlag { get; }
 
     public abstract string MaskSecrets(string message, int shard);
 }

@@ -1,3 +1,4 @@
+using GitOpsOperator.Reconcile.Pods;
 using k8s.Models;
 
 namespace GitOpsOperator.Reconcile.Backups;
@@ -59,11 +60,8 @@ public sealed record BackupLive(DateTimeOffset Now)
 /// <param name="DataBytes">An upper bound of the size of a backup.</param>
 public sealed record BackupLimits(TimeSpan Grace, long DataBytes)
 {
-    /// <summary>How long a pod may wait for a node, a volume or an image. An autoscaler needs several minutes to add a node.</summary>
-    public static readonly TimeSpan Provisioning = TimeSpan.FromMinutes(15);
-
     private const long AssumedBytesPerSecond = 1024 * 1024;
 
     /// <summary>The limit for a whole attempt, which assumes 1 MiB per second.</summary>
-    public TimeSpan Total => Provisioning + TimeSpan.FromSeconds(DataBytes / AssumedBytesPerSecond);
+    public TimeSpan Total => PodLimits.Provisioning + TimeSpan.FromSeconds(DataBytes / AssumedBytesPerSecond);
 }

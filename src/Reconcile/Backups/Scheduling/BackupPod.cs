@@ -89,7 +89,7 @@ public sealed record BackupPod(string Uid, DateTimeOffset StartedAt, string? Set
         }
 
         var hasStarted = containerStatuses.Exists(status => status.State is { Running: not null } or { Terminated: not null });
-        return !hasStarted && age > BackupLimits.Provisioning;
+        return !hasStarted && age > PodLimits.Provisioning;
     }
 
     /// <summary>An injected init container counts, because the later containers wait for it. An injected sidecar does not.</summary>

@@ -89,6 +89,13 @@ internal sealed class RestartGate
 
     private Decision<TStep> RecordObstacleAndDecideWait<TStep>(Attempt attempt, PodReplacement replacement, PodProblem obstacle)
     {
+        if (obstacle.IsProvisioning && attempt.Failure is null)
+        {
+            // A misspelled node label looks like a node that is starting, so a repair must not apply the template yet.
+            _failedSpecHash = replacement.SpecHash;
+            attempt.PendingSince = _lastUsedAt;
+        }
+
         UpdateFailure(attempt, obstacle);
         if (attempt.Failure is { } failure)
         {

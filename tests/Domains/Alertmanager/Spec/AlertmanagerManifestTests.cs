@@ -112,6 +112,7 @@ public sealed class AlertmanagerManifestTests
     [InlineData("additionalArgs: [{name: log.silences, value: 'true'}]", "does not accept a value")]
     [InlineData("additionalArgs: [{name: cluster.probe-timeout=1s}]", "includes a value")]
     [InlineData("enableFeatures: [no-such-feature]", "unknown feature \"no-such-feature\"")]
+    [InlineData("version: v0.35.0\nenableFeatures: [classic-mode, of-tomorrow, auto-gomemlimit]", "feature \"auto-gomemlimit\"")]
     [InlineData("enableFeatures: [clasic-mode]", "did you mean \"classic-mode\"?")]
     public void Spec_that_probably_prevents_startup_is_a_warning(string spec, string reason)
     {

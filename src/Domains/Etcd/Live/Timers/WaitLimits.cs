@@ -1,4 +1,5 @@
 using GitOpsOperator.Domains.Etcd.Live.Access;
+using GitOpsOperator.Reconcile.Pods;
 
 namespace GitOpsOperator.Domains.Etcd.Live;
 
@@ -7,11 +8,7 @@ namespace GitOpsOperator.Domains.Etcd.Live;
 /// <param name="DatabaseBytes">The size of the database that a starting member has to load.</param>
 internal readonly record struct WaitLimits(TimeSpan Grace, long DatabaseBytes)
 {
-    /// <summary>
-    /// How long a pod may wait for a node, its volume and its image. This is also the time that the Kubernetes Cluster Autoscaler allows
-    /// for provisioning a node.
-    /// </summary>
-    public static readonly TimeSpan Provisioning = TimeSpan.FromMinutes(15);
+    public static readonly TimeSpan Provisioning = PodLimits.Provisioning;
 
     /// <summary>A new member writes the database to disk and then reads it, which takes about a third of this time at 125 MB/s.</summary>
     private const long LoadedBytesPerSecond = 20 << 20;
@@ -25,7 +22,7 @@ internal readonly record struct WaitLimits(TimeSpan Grace, long DatabaseBytes)
     public TimeSpan Startup => Grace + TimeSpan.FromSeconds(Math.Min(DatabaseBytes / LoadedBytesPerSecond, MaxLoadSeconds));
 
     /// <summary>How long a snapshot or restore pod may run. The limit allows one second for each mebibyte.</summary>
-    public TimeSpan ToolPod => TimeSpan.FromMinutes(15) + Grace + TimeSpan.FromSeconds(Math.Min(DatabaseBytes >> 20, int.MaxValue));
+    public TimeSpan ToolPod => Provisioning + Grace + TimeSpan.FromSeconds(Math.Min(DatabaseBytes >> 20, int.MaxValue));
 
     /// <summary>The limits for a member that is being defragmented, and therefore answers no request.</summary>
     public WaitLimits ExtendForDefragmentation() => this with { Grace = Grace + EtcdEndpoint.LongDeadline };
