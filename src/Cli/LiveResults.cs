@@ -65,7 +65,7 @@ internal sealed class LiveResults(LiveClusterSession session, CommandResult resu
         {
             if (review.Plan is { } plan)
             {
-                AddPlan(WithBlockerSeenOverTime(plan, request.Source, reportsByCluster.GetValueOrDefault(review.Cluster)), request);
+                AddPlan(WithOperatorOnlyBlocker(plan, request.Source, reportsByCluster.GetValueOrDefault(review.Cluster)), request);
             }
             else
             {
@@ -158,10 +158,10 @@ internal sealed class LiveResults(LiveClusterSession session, CommandResult resu
 
     /// <summary>
     /// Stops the plan if the running operator reports the same commit as blocked or refused. The operator observes clusters continuously,
-    /// so only it knows how long a member has been failing. Plans predict refused writes and failed restart checks themselves.
+    /// so only it knows how long a member has been failing. Dry runs use the caller's account, so they miss the operator's RBAC errors.
     /// Temporary blockers, such as a maintenance window, do not change the plan.
     /// </summary>
-    private static PlanForecast WithBlockerSeenOverTime(PlanForecast forecast, ManifestRevision manifestRevision, ClusterReport? report)
+    private static PlanForecast WithOperatorOnlyBlocker(PlanForecast forecast, ManifestRevision manifestRevision, ClusterReport? report)
     {
         if (report is not { Phase: ClusterPhase.Blocked or ClusterPhase.Refused, Blocker: { } blocker })
         {
@@ -169,18 +169,8 @@ internal sealed class LiveResults(LiveClusterSession session, CommandResult resu
         }
 
         var isForOtherCommit = report.Revision != manifestRevision.Commit;
-        BlockerRule[] predictedRules =
-        [
-            ReconcileBlockers.WriteForbidden,
-            ReconcileBlockers.WriteRefused,
-            ReconcileBlockers.ReplacementCannotStart,
-        ];
-        if (
-            isForOtherCommit
-            || predictedRules.Contains(blocker.Kind)
-            || forecast.Verdict == PlanVerdict.Unknown
-            || ChangeControlBlockers.Contains(blocker.Rule)
-        )
+        var isPredictable = blocker.Kind == ReconcileBlockers.WriteRefused || blocker.Kind == ReconcileBlockers.ReplacementCannotStart;
+        if (isForOtherCommit || isPredictable || forecast.Verdict == PlanVerdict.Unknown || ChangeControlBlockers.Contains(blocker.Rule))
         {
             return forecast;
         }

@@ -99,11 +99,11 @@ public sealed class PlanAgreementTests
     }
 
     [Fact]
-    public async Task Lost_cluster_needs_an_approval_in_a_review()
+    public async Task Lost_cluster_is_not_planned_as_new_in_a_review()
     {
         await using var world = await OperatorWorld.StartAsync();
         await using var emptyKubernetes = await OperatorWorld.StartAsync();
-        var host = await world.StartOperatorAsync("operator");
+        var host = await world.StartOperatorAsync("operator", writeBack: true);
         await Eventually.TrueAsync(
             () => world.StatusFile("status/default/orders.yaml")?.Contains("uid", StringComparison.Ordinal) == true,
             "a recorded status",
@@ -113,8 +113,8 @@ public sealed class PlanAgreementTests
         File.Copy(emptyKubernetes.Kubeconfig, world.Kubeconfig, overwrite: true);
         Propose(world, world.Document.Replace("1Gi", "2Gi"));
 
-        await AssertPlanAsync(world, ExitCode.Blocked, "approve");
-        await AssertPlanAsync(world, ExitCode.Blocked, "Needs approval", "--revision", "change");
+        await AssertPlanAsync(world, ExitCode.Progressing, "[cluster-lost]");
+        await AssertPlanAsync(world, ExitCode.Progressing, "[cluster-lost]", "--revision", "change");
         await AssertPlanAsync(world, ExitCode.Changes, "Not checked: whether the cluster was lost", world.Repository);
     }
 
