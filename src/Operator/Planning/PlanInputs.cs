@@ -42,7 +42,7 @@ internal sealed record PlanInputs
         {
             RecordedStatus = Statuses.Value?.Find(cluster),
             ProposedObjects = Objects.Value ?? ProposedObjects.None,
-            Note = Windows.Value?.FindDenial(cluster)?.Reason,
+            Note = revision.Note ?? Windows.Value?.FindDenial(cluster)?.Reason,
         };
 
     /// <summary>Adds the halts to a plan, and names each missing input that could have changed the plan.</summary>
