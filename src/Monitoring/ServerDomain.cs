@@ -156,21 +156,10 @@ public abstract class ServerDomain<TDesired, TLive, TContext>(
         live = Output.Mask(await RenderAsync(desired, live, cancellationToken));
         live = await ObserveHealthAsync(desired, live, cancellationToken);
         var context = Compare(desired, live);
-        var proposedPod = new ServerReplacements(context, CreateRendering(context), View).FindProposedPod();
         var stateDrift = CreateDriftDetection(context);
         var objectDrifts = await DriftDetector.DetectAsync(ListExpectedObjects(context), cancellationToken);
-        live = live with
-        {
-            Drifts = stateDrift.Detect(objectDrifts),
-            PodCheck = await Preflight.CheckManifestAsync(proposedPod, cancellationToken),
-        };
+        live = live with { Drifts = stateDrift.Detect(objectDrifts) };
         return live with { Shards = live.ListShardsWithDueRestarts(desired, Services.Restarts) };
-    }
-
-    protected sealed override PodReplacement? FindReplacement(TDesired desired, TLive live, ServerStep step)
-    {
-        var context = Compare(desired, live);
-        return new ServerReplacements(context, CreateRendering(context), View).FindReplacement(step);
     }
 
     /// <summary>
@@ -202,38 +191,15 @@ public abstract class ServerDomain<TDesired, TLive, TContext>(
         };
     }
 
-    protected sealed override Finding? FindViolation(ManifestPolicy policy, TDesired accepted, TLive live, ServerStep step) =>
-        ValidateStoredManifest(policy, accepted, live) is { } violations ? ServerPolicy.FindViolation(violations, step) : null;
+    protected abstract PolicyViolations ValidateStoredManifest(ManifestPolicy policy, TDesired accepted);
+
+    protected sealed override TLive WithRestrictions(TDesired desired, TLive live) =>
+        live.Policy is { } policy ? live with { Violations = ValidateStoredManifest(policy, desired) } : live;
 
     protected sealed override ExpectedObjects ListExpectedObjects(TDesired desired, TLive live) =>
         ListExpectedObjects(Compare(desired, live));
 
     private ExpectedObjects ListExpectedObjects(TContext context) => new ServerExpectedObjects(context, CreateRendering(context)).List();
-
-    protected sealed override ImmutableArray<DriftFact> GetDrifts(TLive live) => live.Drifts;
-
-    protected sealed override TLive WithDrifts(TLive live, ImmutableArray<DriftFact> drifts) => live with { Drifts = drifts };
-
-    protected sealed override (bool Urgent, bool? HasStarted) ClassifyUrgency(TLive live, ServerStep step) =>
-        ServerUrgency.Classify(live, step);
-
-    protected sealed override (Decision<ServerStep> Decision, string Rule)? DecideWhilePostponed(
-        TDesired desired,
-        TLive live,
-        Func<ServerStep, bool> mayRun
-    )
-    {
-        if (Decide(desired, live).Decision is not Decision<ServerStep>.Act { Step: var postponedStep })
-        {
-            return null;
-        }
-
-        var substitute = DecideInstead(Compare(desired, live), postponedStep, mayRun);
-        return substitute is null ? null : (Decision: substitute, Rule: "repair");
-    }
-
-    /// <inheritdoc cref="ServerPlanner{TContext}.DecideInstead"/>
-    protected abstract Decision<ServerStep>? DecideInstead(TContext context, ServerStep postponed, Func<ServerStep, bool> mayRun);
 
     protected sealed override Task<StepOutcome> ExecuteAsync(
         TDesired desired,

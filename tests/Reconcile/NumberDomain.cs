@@ -4,6 +4,7 @@ using GitOpsOperator.Drift.Comparison;
 using GitOpsOperator.Drift.Ledger;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Modules;
+using GitOpsOperator.Reconcile.Planning;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Reporting;
 using GitOpsOperator.Reconcile.Steps;
@@ -81,8 +82,8 @@ internal sealed class NumberDomain(DomainServices services)
     protected internal override async Task<NumberLive> ObserveAsync(NumberDesired desired, CancellationToken cancellationToken) =>
         new(await Observe(desired.Value, cancellationToken));
 
-    protected internal override NumberLive WithPolicyViolations(ManifestPolicy policy, NumberDesired accepted, NumberLive live) =>
-        new(Mark(live.Number));
+    protected internal override NumberLive WithRestrictions(NumberDesired desired, NumberLive live) =>
+        live.Policy is null ? live : live with { Number = Mark(live.Number), Policy = null };
 
     protected internal override async Task<NumberLive> ObserveForPlanAsync(
         NumberDesired desired,
@@ -90,21 +91,14 @@ internal sealed class NumberDomain(DomainServices services)
         CancellationToken cancellationToken
     ) => lastObserved ?? await ObserveAsync(desired, cancellationToken);
 
-    protected internal override ImmutableArray<DriftFact> GetDrifts(NumberLive live) => [];
-
-    protected internal override NumberLive WithDrifts(NumberLive live, ImmutableArray<DriftFact> drifts) => live;
-
-    protected internal override (Decision<NumberStep> Decision, string Rule) Decide(NumberDesired desired, NumberLive live) =>
-        (_decided = Next(desired.Value, live.Number), "next");
-
-    protected internal override (Decision<NumberStep> Decision, string Rule)? DecideWhilePostponed(
-        NumberDesired desired,
-        NumberLive live,
-        Func<NumberStep, bool> mayRun
-    ) =>
-        Meanwhile(live.Number) is { } other && (other is not Decision<NumberStep>.Act(var step) || mayRun(step))
-            ? (other, "meanwhile")
-            : null;
+    protected internal override Planner<NumberLive, NumberStep> CreatePlanner(NumberDesired desired, NumberLive observed) =>
+        new(live => (_decided = Next(desired.Value, live.Number), "next"))
+        {
+            DecideInstead = (live, mayRun) =>
+                Meanwhile(live.Number) is { } other && (other is not Decision<NumberStep>.Act(var step) || mayRun(step))
+                    ? (other, "meanwhile")
+                    : null,
+        };
 
     protected internal override Task<StepOutcome> ExecuteAsync(
         NumberDesired desired,
@@ -146,7 +140,10 @@ internal sealed class NumberDomain(DomainServices services)
     protected internal override PlanForecast Plan(NumberDesired desired, NumberLive live)
     {
         BeforePlan();
-        ImmutableArray<PlannedStep> steps = _decided is Decision<NumberStep>.Act(var step) ? [PlannedStep.FromStep(step, live, [])] : [];
+        if (_decided is Decision<NumberStep>.Act(var next) && CreatePlanner(desired, live).FindRefusal(live, next) is { } refusal)
+{ return new(Cluster, "", "", [], [], default, [], PlanVerdict.Waits, refusal) { Noun = "number" }; }
+
+ImmutableArray<PlannedStep> steps = _decided is Decision<NumberStep>.Act(var step) ? [PlannedStep.FromStep(step, live, [])] : [];
         var verdict = $"{live.Number}" == desired.Value ? PlanVerdict.NothingToDo : PlanVerdict.Changes;
         return new(Cluster, "", "", [], steps, default, [], verdict, null) { Noun = "number" };
     }
@@ -172,7 +169,7 @@ internal sealed record NumberDesired(string Value, string Commit) : IDesired
     public string Approvals { get; init; } = "";
 }
 
-internal sealed record NumberLive(int Number);
+internal sealed record NumberLive(int Number) : LiveState;
 
 internal sealed record NumberStep(string Sentence) : IStep<NumberLive>
 {

@@ -1,5 +1,7 @@
 using System.Net;
 using System.Net.Http.Json;
+using GitOpsOperator.Reconcile.Admission;
+using GitOpsOperator.Reconcile.Caching;
 using GitOpsOperator.Reconcile.References;
 using GitOpsOperator.Reconcile.Restarts;
 using k8s;
@@ -10,42 +12,58 @@ namespace GitOpsOperator.Reconcile.Tests;
 
 public sealed class PodPreflightTests
 {
-    private const string ExceededQuota = "pods \"a\" is forbidden: exceeded quota: small";
     private const string MissingPermission = "pods is forbidden: User \"ci\" cannot create resource \"pods\"";
 
     [Theory]
-    [InlineData(HttpStatusCode.Forbidden, ExceededQuota, false)]
-    [InlineData(HttpStatusCode.Forbidden, "admission webhook \"own\" denied the request", false)]
-    [InlineData(HttpStatusCode.Forbidden, MissingPermission, false)]
-    [InlineData(HttpStatusCode.InternalServerError, "failed calling webhook", true)]
-    public async Task Dry_run_without_a_verdict_never_passes(HttpStatusCode status, string message, bool isPending)
+    [InlineData(HttpStatusCode.Forbidden, "admission webhook \"own\" denied the request", "MayFail")]
+    [InlineData(HttpStatusCode.Forbidden, MissingPermission, "Skipped")]
+    [InlineData(HttpStatusCode.Forbidden, "status unknown for quota: team", "Pending")]
+    [InlineData(HttpStatusCode.InternalServerError, "failed calling webhook", "Pending")]
+    public async Task Dry_run_without_a_verdict_neither_passes_nor_refuses_the_manifest(
+        HttpStatusCode status,
+        string message,
+        string verdict
+    )
     {
-        var check = await CheckAsync(status, message, CreateSet());
+        var (rejection, problems) = await CheckAsync(status, message, CreateSet());
 
-        Assert.Equal((null, isPending), (check!.Rejection, check.IsPending));
-        Assert.Contains(message, check.Warning, StringComparison.Ordinal);
+        Assert.Null(rejection);
+        Assert.Equal(verdict, $"{Assert.Single(problems).Verdict}");
     }
 
     [Theory]
-    [InlineData("shop/metrics", false)]
-    [InlineData("shop/metric", true)]
-    public async Task Missing_ServiceAccount_is_rejected_unless_the_chart_renders_it(string rendered, bool isRejected)
+    [InlineData(HttpStatusCode.Forbidden, "error looking up service account shop/metrics: not found", "ServiceAccount", "metrics")]
+    [InlineData(HttpStatusCode.Forbidden, "no PriorityClass with name high was found", "PriorityClass", "high")]
+    [InlineData(HttpStatusCode.NotFound, "namespaces \"shop\" not found", "Namespace", "shop")]
+    public async Task Missing_prerequisite_refuses_the_manifest_unless_the_change_adds_it(
+        HttpStatusCode status,
+        string message,
+        string kind,
+        string name
+    )
     {
-        const string Error = "error looking up service account shop/metrics: not found";
-        using var client = new Kubernetes(new() { Host = "http://127.0.0.1" }, new FixedResponse(HttpStatusCode.Forbidden, Error));
-        var preflight = new PodPreflight(client, TimeProvider.System, ProposedObjects.None with { ServiceAccounts = [rendered] });
+        ProposedObjects Propose(string proposedName) =>
+            ProposedObjects.None with
+            {
+                Prerequisites =
+                [
+                    new V1ConfigMap
+                    {
+                        Kind = kind,
+                        Metadata = new() { Name = proposedName, NamespaceProperty = "shop" },
+                    },
+                ],
+            };
 
-        var check = await preflight.CheckManifestAsync(
-            new(new(CreateSet(), _ => false), Current: null),
-            TestContext.Current.CancellationToken
-        );
-
-        Assert.Equal(isRejected, check!.Rejection is not null);
+        Assert.NotNull((await CheckAsync(status, message, CreateSet(), Propose("other"))).Rejection);
+        var (rejection, problems) = await CheckAsync(status, message, CreateSet(), Propose(name));
+        Assert.Null(rejection);
+        Assert.Equal($"admission: the {kind} of this change is not applied yet", Assert.Single(problems).SkippedCheck);
     }
 
     [Fact]
     public async Task Limit_that_also_rejects_the_current_pod_refuses_the_manifest() =>
-        Assert.Equal("write-refused", (await CheckAsync(HttpStatusCode.Forbidden, "maximum memory usage", CreateSet()))?.Rejection?.Rule);
+        Assert.Equal("write-refused", (await CheckAsync(HttpStatusCode.Forbidden, "maximum memory usage", CreateSet())).Rejection?.Rule.Id);
 
     [Theory]
     [InlineData("volumes: [{configMap: {name: exporter}}]")]
@@ -59,61 +77,58 @@ public sealed class PodPreflightTests
 
         var check = await CheckAsync(HttpStatusCode.Forbidden, MissingPermission, set);
 
-        Assert.Matches("not checked.*missing ConfigMap exporter", check?.Warning);
-    }
-
-    [Fact]
-    public async Task Missing_ConfigMap_does_not_hide_a_dry_run_without_a_response()
-    {
-        var set = CreateSet();
-        set.Spec.Template.Spec = KubernetesYaml.Deserialize<V1PodSpec>("volumes: [{configMap: {name: exporter}}]");
-
-        Assert.True((await CheckAsync(HttpStatusCode.InternalServerError, "failed calling webhook", set))?.IsPending);
+        Assert.Equal([PodVerdict.Fails, PodVerdict.Skipped], check.Problems.Select(problem => problem.Verdict));
+        Assert.EndsWith("missing ConfigMap exporter", check.Problems[0].Reason, StringComparison.Ordinal);
     }
 
     [Fact]
     public async Task Slow_webhook_delays_one_call_and_its_verdict_holds_until_it_becomes_slower()
     {
         var (token, time, delay) = (TestContext.Current.CancellationToken, new FakeTimeProvider(), TimeSpan.FromSeconds(30));
-        using var webhook = new SlowResponse();
-        using var client = new Kubernetes(new() { Host = "http://127.0.0.1" }, webhook);
-        var preflight = new PodPreflight(client, time);
-        Task<PodCheck?> RunAsync(TimeSpan? maxWait = null) =>
-            preflight.CheckManifestAsync(new(new(CreateSet(), _ => false), Current: null), token, maxWait);
+        using var responses = new SemaphoreSlim(0);
+        var results = new BackgroundResults<bool>(time, lifetime: TimeSpan.FromSeconds(10));
+        Task<bool> RunAsync(TimeSpan? maxWait = null) =>
+            results.GetAsync(
+                "pod",
+                () => responses.WaitAsync(Timeout.Infinite, token),
+                maxWait ?? TimeSpan.FromSeconds(5),
+                pendingValue: false,
+                token
+            );
 
         var first = RunAsync();
         time.Advance(delay / 2);
-        Assert.True((await first)?.IsPending);
-        Assert.True((await RunAsync())?.IsPending);
-        webhook.Responses.Release();
-        Assert.Null(await RunAsync(delay));
+        Assert.False(await first);
+        Assert.False(await RunAsync());
+        responses.Release();
+        Assert.True(await RunAsync(delay));
 
         time.Advance(delay);
-        Assert.Null(await RunAsync(TimeSpan.Zero));
+        Assert.True(await RunAsync(TimeSpan.Zero));
         time.Advance(delay);
-        Assert.True((await RunAsync())?.IsPending);
+        Assert.False(await RunAsync());
     }
 
-    private static async Task<PodCheck?> CheckAsync(HttpStatusCode status, string message, V1StatefulSet next)
+    private static async Task<(PodProblem? Rejection, List<PodProblem> Problems)> CheckAsync(
+        HttpStatusCode status,
+        string message,
+        V1StatefulSet next,
+        ProposedObjects? proposed = null
+    )
     {
-        var token = TestContext.Current.CancellationToken;
         using var client = new Kubernetes(new() { Host = "http://127.0.0.1" }, new FixedResponse(status, message));
-        return await new PodPreflight(client, TimeProvider.System).CheckManifestAsync(new(new(next, _ => false), CreateSet()), token);
+        var surroundings = new Surroundings(client, "shop", new(TimeProvider.System)) { Proposed = proposed ?? ProposedObjects.None };
+        var preflight = new PodPreflight(surroundings);
+        var pod = new NewPod(next, _ => false);
+        var problems = await preflight.ListProblemsAsync(
+            new(new("test", "shop", "carts"), "carts-0", pod, "hash", []) { IsLastServing = false },
+            currentPod: null
+        );
+        return (await preflight.FindRejectionAsync(new(pod, CreateSet())), [.. problems, .. surroundings.Gaps]);
     }
 
     private static V1StatefulSet CreateSet() =>
         KubernetesYaml.Deserialize<V1StatefulSet>("{metadata: {name: carts, namespace: shop}, spec: {template: {metadata: {}, spec: {}}}}");
-
-    private sealed class SlowResponse : DelegatingHandler
-    {
-        public SemaphoreSlim Responses { get; } = new(0);
-
-        protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
-        {
-            await Responses.WaitAsync(cancellationToken);
-            return new(HttpStatusCode.Created) { Content = JsonContent.Create(new { }), RequestMessage = request };
-        }
-    }
 
     private sealed class FixedResponse(HttpStatusCode status, string message) : DelegatingHandler
     {

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Http.Json;
+using GitOpsOperator.Reconcile.Admission;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Modules;
 using GitOpsOperator.Reconcile.Reporting;
@@ -45,6 +46,7 @@ public sealed class RestartGateTests : IAsyncLifetime
     private ManualEditRunner _kubernetes = null!;
     private DomainServices _services = null!;
     private RestartGate _gate = null!;
+    private PodProblem? _shortage;
     private PodReplacement _replacement = null!;
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
@@ -208,18 +210,47 @@ public sealed class RestartGateTests : IAsyncLifetime
     }
 
     [Theory]
-    [InlineData("User \"operator\" cannot create resource \"pods\"", true, true)]
-    [InlineData("exceeded quota: small", false, true)]
-    [InlineData("exceeded quota: small", true, false)]
-    public async Task Check_that_cannot_run_is_reported(string message, bool isLastServing, bool proceeds)
+    [InlineData("User a cannot create resource pods", "missing permission to create pods", true)]
+    [InlineData("is forbidden: exceeded quota: small, requested: pods=1, used: pods=1, limited: pods=1", "exceeded quota: small", false)]
+    public async Task Trial_that_cannot_run_is_reported(string message, string report, bool proceeds)
     {
         _api.Responses["POST pods"] = _api.Responses["PATCH db-check"] = (HttpStatusCode.Forbidden, new { message });
-        _replacement = _replacement with { IsLastServing = isLastServing };
 
         var decision = await CheckAsync();
 
         Assert.Equal(proceeds, decision is null);
-        Assert.Contains(message, proceeds ? Assert.Single(_events).Text : decision!.Blocker!.Reason, StringComparison.Ordinal);
+        Assert.Contains(report, proceeds ? Assert.Single(_events).Text : decision!.Blocker!.Reason, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Quota_shortage_blocks_even_an_approved_restart_until_it_ends()
+    {
+        _replacement = _replacement with { IsLastServing = false, Approvals = [_replacement.Approval] };
+        _shortage = QuotaDemand.Describe([new("team", "pods", Needed: 1, Available: 0)]);
+        Assert.Equal("write-forbidden", (await CheckAsync())?.Blocker?.Rule);
+
+        _shortage = null;
+        Assert.Null(await CheckAsync());
+    }
+
+    [Fact]
+    public async Task Failed_trial_reaches_plans_and_a_restarted_operator_until_the_cluster_converges()
+    {
+        var set = ObjectCopy.Rename(_replacement.Next.Set, "db").Initialize();
+        set.Spec.VolumeClaimTemplates = null;
+        set.Spec.Template.Spec.Containers[0].VolumeMounts = null;
+        await _kubernetes.Objects.ApplyAsync(_kubernetes.Objects.Kinds.StatefulSets, set, Token);
+        await CheckAsync();
+        await SetContainersAsync("{waiting: {reason: ErrImagePull}}", StartError);
+        var blocker = (await CheckAsync())!.Blocker!;
+        var repair = _replacement with { IsRepair = true };
+
+        RestartOperator();
+
+        Assert.True(_gate.AppliesTo(repair));
+        Assert.Equal([new(_replacement.CheckKey, blocker)], FailedCheck.ListRefusals(_kubernetes.View, repair.Cluster));
+        await _gate.CleanUpIfChangeIsOverAsync(repair.Cluster, hasConverged: true, Token);
+        Assert.False(_gate.AppliesTo(repair));
     }
 
     [Fact]
@@ -298,9 +329,10 @@ public sealed class RestartGateTests : IAsyncLifetime
     private static V1NodeSelectorTerm GetNodeTerm(V1Pod pod) =>
         Assert.Single(pod.Spec.Affinity.NodeAffinity.RequiredDuringSchedulingIgnoredDuringExecution.NodeSelectorTerms);
 
-    private void RestartOperator() => _gate = new(_services, _kubernetes.View, new(_services.Kubernetes, _time), _events.Add);
+    private void RestartOperator() => _gate = new(_services, _kubernetes.View, _events.Add);
 
-    private Task<Decision<string>?> CheckAsync() => _gate.DecideWaitAfterChecksAsync<string>(_replacement, Token);
+    private Task<Decision<string>?> CheckAsync() =>
+        _gate.DecideWaitAfterChecksAsync<string>(_replacement, () => Task.FromResult(_shortage), Token);
 
     private async Task<Decision<string>?> KeepCheckingAsync(int minutes)
     {

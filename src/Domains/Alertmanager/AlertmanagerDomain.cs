@@ -21,6 +21,7 @@ using GitOpsOperator.Monitoring.References;
 using GitOpsOperator.Preview;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Modules;
+using GitOpsOperator.Reconcile.Planning;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Reporting;
 using k8s;
@@ -98,11 +99,8 @@ public sealed class AlertmanagerDomain : ServerDomain<AlertmanagerDesired, Alert
     protected override ClusterManifest RestoreManifest(ClusterKey cluster, StoredManifest storedManifest) =>
         RestoreAlertmanagerManifest(cluster, storedManifest);
 
-    protected override PolicyViolations ValidateStoredManifest(
-        ManifestPolicy policy,
-        AlertmanagerDesired accepted,
-        AlertmanagerLive live
-    ) => new(policy, AlertmanagerKind.Instance.Name, accepted.Manifest);
+    protected override PolicyViolations ValidateStoredManifest(ManifestPolicy policy, AlertmanagerDesired accepted) =>
+        new(policy, AlertmanagerKind.Instance.Name, accepted.Manifest);
 
     internal static AlertmanagerManifest RestoreAlertmanagerManifest(ClusterKey cluster, StoredManifest storedManifest) =>
         new(
@@ -137,14 +135,8 @@ public sealed class AlertmanagerDomain : ServerDomain<AlertmanagerDesired, Alert
 
     protected override ServerStateDrift CreateDriftDetection(AlertmanagerComparison context) => new AlertmanagerDrift(context);
 
-    protected override (Decision<ServerStep> Decision, string Rule) Decide(AlertmanagerDesired desired, AlertmanagerLive live) =>
-        AlertmanagerPlanner.Decide(desired.WithLiveState(live), live);
-
-    protected override Decision<ServerStep>? DecideInstead(
-        AlertmanagerComparison context,
-        ServerStep postponed,
-        Func<ServerStep, bool> mayRun
-    ) => AlertmanagerPlanner.DecideInstead(context, postponed, mayRun);
+    protected override Planner<AlertmanagerLive, ServerStep> CreatePlanner(AlertmanagerDesired desired, AlertmanagerLive observed) =>
+        AlertmanagerPlanner.Create(desired.WithLiveState(observed), AlertmanagerHashes.Rendered, Output, View);
 
     protected override ClusterReport CreateReport(
         AlertmanagerDesired desired,

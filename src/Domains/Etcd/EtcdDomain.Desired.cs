@@ -92,14 +92,11 @@ public sealed partial class EtcdDomain
         };
     }
 
-    protected override Finding? FindViolation(ManifestPolicy policy, EtcdDesired accepted, EtcdLive live, EtcdStep step) =>
-        new EtcdPolicy(policy, accepted, live).FindViolation(step);
-
-    protected override PolicyViolations ValidateStoredManifest(ManifestPolicy policy, EtcdDesired accepted, EtcdLive live) =>
-        new EtcdPolicy(policy, accepted, live).EvaluateAcceptedSpec();
-
-    protected override EtcdLive WithPolicyViolations(ManifestPolicy policy, EtcdDesired accepted, EtcdLive live) =>
-        new EtcdPolicy(policy, accepted, live).MarkRefusedObjects(EtcdHashes.Rendered);
+    protected override EtcdLive WithRestrictions(EtcdDesired desired, EtcdLive live)
+    {
+        var marked = live.Refusals.Aggregate(live, RefusalFacts.Add);
+        return live.Policy is { } policy ? new EtcdPolicy(policy, desired, marked).MarkRefusedObjects(EtcdHashes.Rendered) : marked;
+    }
 
     private static string GenerateIncarnation() => Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(8));
 }

@@ -30,11 +30,7 @@ public sealed partial class EtcdDomain
         // The drift detection reads requested restarts, and finds further pods to restart.
         var withRequestedRestarts = MarkDueRestarts(desired, live);
         var withDrifts = await AddDriftsAndRestoreSourceAsync(desired, withRequestedRestarts, cancellationToken);
-        var withRestartsForDrifts = MarkDueRestarts(desired, withDrifts);
-
-        var withNamespaceState = await MarkMissingNamespaceAsync(desired, withRestartsForDrifts, cancellationToken);
-        var proposedPod = new EtcdReplacements(desired, withNamespaceState).FindProposedPod();
-        return withNamespaceState with { PodCheck = await Preflight.CheckManifestAsync(proposedPod, cancellationToken) };
+        return MarkDueRestarts(desired, withDrifts);
     }
 
     /// <summary>Marks the members that run with a manual edit, or for which a user has requested a restart.</summary>
@@ -72,23 +68,8 @@ public sealed partial class EtcdDomain
         }
     }
 
-    private async Task<EtcdLive> MarkMissingNamespaceAsync(EtcdDesired desired, EtcdLive live, CancellationToken cancellationToken)
-    {
-        var isNewCluster = live is { Record: null, RecordError: null, Members.IsEmpty: true };
-        if (!isNewCluster || desired.Spec.Suspend)
-        {
-            return live;
-        }
-
-        return live with
-        {
-            IsNamespaceMissing = await _records.IsNamespaceMissingAsync(desired.Cluster, Services.Owner, cancellationToken),
-        };
-    }
-
     /// <summary>
-    /// Observes the cluster in order to compute a plan. Reuses the reconcile loop's observation if one exists. When an observation is
-    /// reused, the API server is called only for dry runs.
+    /// Observes the cluster in order to compute a plan. Reuses the reconcile loop's observation if one exists.
     /// </summary>
     protected override async Task<EtcdLive> ObserveForPlanAsync(
         EtcdDesired desired,
@@ -98,10 +79,6 @@ public sealed partial class EtcdDomain
         lastObserved is null
             ? await ObserveAfterElectionAsync(desired, cancellationToken)
             : await AddManifestFactsAsync(desired, lastObserved, cancellationToken);
-
-    protected override ImmutableArray<DriftFact> GetDrifts(EtcdLive live) => live.Drifts;
-
-    protected override EtcdLive WithDrifts(EtcdLive live, ImmutableArray<DriftFact> drifts) => live with { Drifts = drifts };
 
     /// <summary>
     /// Observes a cluster for the first time. A single observation cannot distinguish an election from a partition, so this method waits

@@ -11,6 +11,7 @@ using GitOpsOperator.Drift.Ledger;
 using GitOpsOperator.Reconcile.Connecting;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Modules;
+using GitOpsOperator.Reconcile.Planning;
 using GitOpsOperator.Reconcile.References;
 using GitOpsOperator.Reconcile.Reporting;
 using GitOpsOperator.Reconcile.Restarts;
@@ -27,7 +28,6 @@ public sealed partial class EtcdDomain : ClusterDomain<EtcdDesired, EtcdLive, Et
     private readonly EtcdRecordReader _recordReader;
     private readonly EtcdExecutor _executor;
     private readonly EtcdDrift _driftDetection;
-    private readonly EtcdRecordStore _records;
     private readonly FaultChecks _faultChecks;
     private readonly NodeStates _nodes;
     private readonly EtcdDefaults _defaults = EtcdDefaults.Latest;
@@ -95,7 +95,6 @@ public sealed partial class EtcdDomain : ClusterDomain<EtcdDesired, EtcdLive, Et
         _recordReader = new(view, services.Owner);
         _executor = executor;
         _driftDetection = new(view, DriftDetector);
-        _records = new(services.Kubernetes, "");
         _faultChecks = new(services.Time);
         _nodes = new(services.Kubernetes, canReadNodes: !services.Cache.IsNamespaced);
     }
@@ -149,7 +148,7 @@ public sealed partial class EtcdDomain : ClusterDomain<EtcdDesired, EtcdLive, Et
         {
             var observedAt = Services.Time.GetTimestamp();
             var live = await ObserveAsync(desired, cancellationToken);
-            var decision = Decide(desired, live).Decision;
+            var decision = CreatePlanner(desired, live).Next(live).Decision;
             var hasMadeProgress = await TryRenewCertificateAsync(desired, live, observedAt, decision, cancellationToken);
             if (!hasMadeProgress)
             {
@@ -183,37 +182,27 @@ public sealed partial class EtcdDomain : ClusterDomain<EtcdDesired, EtcdLive, Et
         return outcome is not StepOutcome.NotYet;
     }
 
-    protected override (Decision<EtcdStep> Decision, string Rule) Decide(EtcdDesired desired, EtcdLive live) =>
-        EtcdPlanner.Decide(desired, live, RenderCache.For(desired).Hashes);
+    protected override Planner<EtcdLive, EtcdStep> CreatePlanner(EtcdDesired desired, EtcdLive observed) =>
+        EtcdPlanner.Create(desired, RenderCache.For(desired).Hashes);
 
-    protected override (Decision<EtcdStep> Decision, string Rule)? DecideWhilePostponed(
-        EtcdDesired desired,
-        EtcdLive live,
-        Func<EtcdStep, bool> mayRun
-    )
-    {
-        // A tombstone (deletion request) in the cluster record means that the deletion has already started. The operator must not recreate
-        // the members of such a cluster.
-        var isDeleted = desired is { IsFromGit: false, Tombstone: not null };
-        return EtcdPlanner.DecideWhilePostponed(desired, live, RenderCache.For(desired).Hashes, step => !isDeleted && mayRun(step));
-    }
-
-    protected override Task<StepOutcome> ExecuteAsync(
+    protected override async Task<StepOutcome> ExecuteAsync(
         EtcdDesired desired,
         EtcdLive live,
         long observedAt,
         EtcdStep step,
         CancellationToken cancellationToken
-    ) =>
-        new RefusalRecorder(desired, live, _observer.FindRefusals(desired.Cluster)).ExecuteAndRecordRefusalsAsync(
-            step,
-            () => _executor.ExecuteAsync(desired, live, observedAt, step, cancellationToken)
-        );
-
-    protected override PodReplacement? FindReplacement(EtcdDesired desired, EtcdLive live, EtcdStep step) =>
-        new EtcdReplacements(desired, live).FindPodReplacement(step);
-
-    protected override (bool Urgent, bool? HasStarted) ClassifyUrgency(EtcdLive live, EtcdStep step) => EtcdUrgency.Classify(live, step);
+    )
+    {
+        try
+        {
+            return await _executor.ExecuteAsync(desired, live, observedAt, step, cancellationToken);
+        }
+        catch (EtcdCallException exception) when (step is EtcdStep.Defragment { Index: var index })
+        {
+            _observer.RecordDefragmentationError(live, index, exception.Detail);
+            return new StepOutcome.NotYet(exception.Message);
+        }
+    }
 
     protected override IEnumerable<string> ListUnresponsiveMembers(EtcdLive live) =>
         live

@@ -22,6 +22,7 @@ using GitOpsOperator.Monitoring.References;
 using GitOpsOperator.Preview;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Modules;
+using GitOpsOperator.Reconcile.Planning;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Reporting;
 using Microsoft.Extensions.Logging;
@@ -129,7 +130,7 @@ public sealed class PrometheusDomain : ServerDomain<PrometheusDesired, Prometheu
     protected override ClusterManifest RestoreManifest(ClusterKey cluster, StoredManifest storedManifest) =>
         RestorePrometheusManifest(cluster, storedManifest);
 
-    protected override PolicyViolations ValidateStoredManifest(ManifestPolicy policy, PrometheusDesired accepted, PrometheusLive live) =>
+    protected override PolicyViolations ValidateStoredManifest(ManifestPolicy policy, PrometheusDesired accepted) =>
         new(policy, accepted.Kind, accepted.Manifest.Prometheus);
 
     internal static PrometheusManifest RestorePrometheusManifest(ClusterKey cluster, StoredManifest storedManifest)
@@ -180,14 +181,8 @@ public sealed class PrometheusDomain : ServerDomain<PrometheusDesired, Prometheu
 
     protected override ServerStateDrift CreateDriftDetection(PrometheusComparison context) => new PrometheusDrift(context);
 
-    protected override (Decision<ServerStep> Decision, string Rule) Decide(PrometheusDesired desired, PrometheusLive live) =>
-        PrometheusPlanner.Decide(desired.AdjustTo(live), live, PrometheusHashes.Rendered);
-
-    protected override Decision<ServerStep>? DecideInstead(
-        PrometheusComparison context,
-        ServerStep postponed,
-        Func<ServerStep, bool> mayRun
-    ) => PrometheusPlanner.DecideInstead(context, postponed, mayRun);
+    protected override Planner<PrometheusLive, ServerStep> CreatePlanner(PrometheusDesired desired, PrometheusLive observed) =>
+        PrometheusPlanner.Create(desired.AdjustTo(observed), PrometheusHashes.Rendered, Output, View);
 
     protected override ClusterReport CreateReport(
         PrometheusDesired desired,

@@ -13,6 +13,7 @@ using GitOpsOperator.Drift.Ledger;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Drifts;
 using GitOpsOperator.Reconcile.Modules;
+using GitOpsOperator.Reconcile.Planning;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Reporting;
 using GitOpsOperator.Reconcile.Restarts;
@@ -41,7 +42,7 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
         : base(
             services with
             {
-                Timing = services.Timing with { Failure = FailureBackoff },
+                Timing = services.Timing with { Failure = FailureBackoff, CheckWait = DryRunWait },
             },
             new(
                 services.Cache,
@@ -121,18 +122,11 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
 
     protected override async Task<ValkeyLive> ObserveAsync(ValkeyDesired desired, CancellationToken cancellationToken)
     {
-        var live = BackupRunner.RejectIfRestoreImageIsMissing(
-            desired,
-            await ObserveWithPreflightAndDriftAsync(desired, DryRunWait, cancellationToken)
-        );
+        var live = BackupRunner.RejectIfRestoreImageIsMissing(desired, await ObserveWithDriftAsync(desired, cancellationToken));
         return live with { Backup = _backups.Observe(live) };
     }
 
-    private async Task<ValkeyLive> ObserveWithPreflightAndDriftAsync(
-        ValkeyDesired desired,
-        TimeSpan dryRunWait,
-        CancellationToken cancellationToken
-    )
+    private async Task<ValkeyLive> ObserveWithDriftAsync(ValkeyDesired desired, CancellationToken cancellationToken)
     {
         var live = GetStepHistory(desired.Cluster).ApplyTo(await _observer.ObserveAsync(desired, cancellationToken), Services.Time);
         if (live.Obstacle is not null || desired.RequestsDeletion(live.Record))
@@ -143,7 +137,10 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
             };
         }
 
-        live = live with { PodCheck = await RunManifestPreflightAsync(desired, live, dryRunWait, cancellationToken) };
+        live = live with
+        {
+            PodCheck = await new ManifestPrerequisites(Services, View).FindMissingPrerequisiteAsync(desired, live, cancellationToken),
+        };
         if (live.Record is not { } record)
         {
             return live with { Drifts = [DriftFact.CreateNotChecked(DriftFact.AllTargets, "", "the cluster has no record")] };
@@ -164,42 +161,17 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
         );
     }
 
-    private async Task<PodCheck?> RunManifestPreflightAsync(
-        ValkeyDesired desired,
-        ValkeyLive live,
-        TimeSpan dryRunWait,
-        CancellationToken cancellationToken
-    )
-    {
-        var proposedPod = ValkeyReplacements.FindProposedPod(desired, live, View);
-        var changesSecrets = live.Record is { } record && record.Spec.ChangesSecrets(desired.Spec);
-        if (proposedPod is null && !changesSecrets)
-        {
-            return null;
-        }
-
-        if (
-            await new ManifestPrerequisites(Services, View).FindMissingPrerequisiteAsync(desired, live, cancellationToken) is
-            { } missingPrerequisite
-        )
-        {
-            return missingPrerequisite;
-        }
-
-        return proposedPod is null ? null : await Preflight.CheckManifestAsync(proposedPod, cancellationToken, dryRunWait);
-    }
-
     protected override async Task<ValkeyLive> ObserveForPlanAsync(
         ValkeyDesired desired,
         ValkeyLive? lastObserved,
         CancellationToken cancellationToken
     )
     {
-        var live = await ObserveWithPreflightAndDriftAsync(desired, BoundedCalls.Limit, cancellationToken);
+        var live = await ObserveWithDriftAsync(desired, cancellationToken);
 
         for (var attempt = 1; attempt < MaxPlanObservations && MayOverlapHandover(live); attempt++)
         {
-            live = await ObserveWithPreflightAndDriftAsync(desired, BoundedCalls.Limit, cancellationToken);
+            live = await ObserveWithDriftAsync(desired, cancellationToken);
         }
 
         return lastObserved is null ? AssumeStable(live) : live;
@@ -213,65 +185,11 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
     protected override ValkeyLive AssumeStable(ValkeyLive live) =>
         ValkeyTimers.EstimateTimedFacts(live, Services.Time.GetUtcNow().UtcDateTime - Services.GracePeriod);
 
-    protected override (Decision<ValkeyStep> Decision, string Rule) Decide(ValkeyDesired desired, ValkeyLive live)
-    {
-        var plannerResult = DecideChange(desired, live);
-        return BackupRules.Decide(desired, live, plannerResult.Decision) is { } step
-            ? (new Decision<ValkeyStep>.Act(step), BackupRules.Rule)
-            : plannerResult;
-    }
+    protected override Planner<ValkeyLive, ValkeyStep> CreatePlanner(ValkeyDesired desired, ValkeyLive observed) =>
+        ValkeyPlanner.Create(desired, live => Plan(desired, live), (live, decision) => BackupRules.Decide(desired, live, decision), View);
 
-    private (Decision<ValkeyStep> Decision, string Rule) DecideChange(ValkeyDesired desired, ValkeyLive live)
-    {
-        var (decision, rule) = ValkeyPlanner.Rules.Decide(new(desired, live, () => Plan(desired, live)));
-
-        // The engine checks the record only without a manifest. Steps always use it, and a user of the namespace may have edited it.
-        if (
-            decision is Decision<ValkeyStep>.Act(var step and not WriteRecord)
-            && FindViolation(desired.Manifest.Policy, desired, live, step) is { } violation
-        )
-        {
-            var blocker = ReconcileBlockers.CreateNotAllowedBlocker($"the next step ({step.Describe(live).Sentence})", violation);
-            return (new Decision<ValkeyStep>.Blocked(blocker), rule);
-        }
-
-        return (decision, rule);
-    }
-
-    protected override (Decision<ValkeyStep> Decision, string Rule)? DecideWhilePostponed(
-        ValkeyDesired desired,
-        ValkeyLive live,
-        Func<ValkeyStep, bool> mayRun
-    )
-    {
-        if (ValkeyPlanner.DecideRepair(new(desired, live)) is Decision<ValkeyStep>.Act repair && mayRun(repair.Step))
-        {
-            return (repair, "repair");
-        }
-
-        return BackupRules.Decide(desired, live, plannerDecision: null) is { } step && mayRun(step)
-            ? (new Decision<ValkeyStep>.Act(step), BackupRules.Rule)
-            : null;
-    }
-
-    /// <summary>A deletion must not continue the rollout that it interrupts after its window has closed.</summary>
-    protected override (bool Urgent, bool? HasStarted) ClassifyUrgency(ValkeyLive live, ValkeyStep step) =>
-        (Urgent: false, HasStarted: step is DeleteObject ? false : null);
-
-    protected override PodReplacement? FindReplacement(ValkeyDesired desired, ValkeyLive live, ValkeyStep step) =>
-        ValkeyReplacements.Find(desired, live, step);
-
-    protected override bool BypassesChangeControl(ValkeyStep step) => step is WriteRecord { IsEvidence: true };
-
-    protected override PolicyViolations ValidateStoredManifest(ManifestPolicy policy, ValkeyDesired accepted, ValkeyLive live) =>
-        new(policy, "Valkey", accepted.Manifest with { Spec = live.Record?.Spec ?? accepted.Spec });
-
-    protected override Finding? FindViolation(ManifestPolicy policy, ValkeyDesired accepted, ValkeyLive live, ValkeyStep step)
-    {
-        var violations = ValidateStoredManifest(policy, accepted, live);
-        var mayCreatePod = step is AddReplica or RestartMember || step.FindTarget(live)?.Split('/')[0] is "StatefulSet" or "Pod";
-        return violations.Cluster ?? (mayCreatePod ? violations.Pods : null);
-    }
+    protected override ValkeyLive WithRestrictions(ValkeyDesired desired, ValkeyLive live) =>
+        live.Policy is null ? live : live with { Violations = ValkeyPlanner.CheckPolicy(desired, live) };
 
     protected override async Task<StepOutcome> ExecuteAsync(
         ValkeyDesired desired,
@@ -314,7 +232,7 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
     protected override ClusterReport Report(ValkeyDesired desired, ValkeyLive live, Decision<ValkeyStep> decision, string? note)
     {
         var report = decision is Decision<ValkeyStep>.Act(BackupStep)
-            ? ValkeyReport.Create(desired, live, DecideChange(desired, live).Decision, note: null)
+            ? ValkeyReport.Create(desired, live, CreatePlanner(desired, live).Next(live with { Backup = null }).Decision, note: null)
             : ValkeyReport.Create(desired, live, decision, note);
         return BackupRules.AddBackupStatus(report, desired, live);
     }
@@ -323,10 +241,6 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
         live is { Obstacle: null, Record: { } record } && !desired.RequestsDeletion(record)
             ? new ValkeyExpectedObjects(desired, live, record).List()
             : new(live.Cluster, []);
-
-    protected override ImmutableArray<DriftFact> GetDrifts(ValkeyLive live) => live.Drifts;
-
-    protected override ValkeyLive WithDrifts(ValkeyLive live, ImmutableArray<DriftFact> drifts) => live with { Drifts = drifts };
 
     protected override ImmutableArray<DriftEntry> ExplainDrift(ValkeyDesired desired, ImmutableArray<DriftEntry> entries)
     {

@@ -148,6 +148,22 @@ public sealed class KubernetesView
             .Concat(ConfigMaps.Objects.Values)
             .Where(cachedObject => Ownership.IsOwned(cachedObject.Metadata, _owner));
 
+    /// <summary>Returns null if the object does not exist, or if this view does not watch its kind.</summary>
+    public IKubernetesObject<V1ObjectMeta>? Find(string kind, string @namespace, string name) =>
+        kind switch
+        {
+            V1StatefulSet.KubeKind => StatefulSets.Find(@namespace, name),
+            V1DaemonSet.KubeKind => DaemonSets?.Find(@namespace, name),
+            V1Pod.KubeKind => Pods.Find(@namespace, name),
+            V1PersistentVolumeClaim.KubeKind => Claims.Find(@namespace, name),
+            V1Service.KubeKind => Services.Find(@namespace, name),
+            V1ConfigMap.KubeKind => ConfigMaps.Find(@namespace, name),
+            V1Secret.KubeKind => Secrets?.Find(@namespace, name),
+            V1PodDisruptionBudget.KubeKind => DisruptionBudgets.Find(@namespace, name),
+            V1NetworkPolicy.KubeKind => NetworkPolicies?.Find(@namespace, name),
+            _ => throw new NotSupportedException($"Objects of kind {kind} are not cached"),
+        };
+
     public void NotifyAll()
     {
         foreach (var signal in _signalsByCluster.Values)
@@ -195,22 +211,6 @@ public sealed class KubernetesView
     /// Returns true if the object still exists in the cache. The lookup is needed because a notification for a deleted object carries the
     /// object's last known state and looks like an update.
     /// </summary>
-    private bool IsCached(IKubernetesObject<V1ObjectMeta> cachedObject)
-    {
-        var @namespace = cachedObject.Metadata.NamespaceProperty;
-        var name = cachedObject.Metadata.Name;
-        return cachedObject switch
-        {
-            V1StatefulSet => StatefulSets.Find(@namespace, name) is not null,
-            V1Pod => Pods.Find(@namespace, name) is not null,
-            V1PersistentVolumeClaim => Claims.Find(@namespace, name) is not null,
-            V1ConfigMap => ConfigMaps.Find(@namespace, name) is not null,
-            V1Service => Services.Find(@namespace, name) is not null,
-            V1PodDisruptionBudget => DisruptionBudgets.Find(@namespace, name) is not null,
-            V1Secret => Secrets?.Find(@namespace, name) is not null,
-            V1NetworkPolicy => NetworkPolicies?.Find(@namespace, name) is not null,
-            V1DaemonSet => DaemonSets?.Find(@namespace, name) is not null,
-            _ => false,
-        };
-    }
+    private bool IsCached(IKubernetesObject<V1ObjectMeta> cachedObject) =>
+        Find(cachedObject.GetKubernetesTypeMetadata().Kind, cachedObject.Namespace(), cachedObject.Name()) is not null;
 }

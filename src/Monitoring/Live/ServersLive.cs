@@ -1,5 +1,6 @@
 using GitOpsOperator.Drift.Comparison;
 using GitOpsOperator.Reconcile.Modules;
+using GitOpsOperator.Reconcile.Planning;
 using GitOpsOperator.Reconcile.References;
 using GitOpsOperator.Reconcile.Restarts;
 
@@ -10,7 +11,7 @@ namespace GitOpsOperator.Monitoring.Live;
 /// means "not observed" and must not be treated as healthy or absent. Prometheus and Alertmanager each add their own properties in a
 /// subtype.
 /// </summary>
-public abstract record ServersLive
+public abstract record ServersLive : LiveState
 {
     public required ClusterKey Cluster { get; init; }
 
@@ -82,9 +83,6 @@ public abstract record ServersLive
     /// <summary>The change that is on hold because its plan is worse than the reviewed plan. Null if no change is on hold.</summary>
     public HeldChange? HeldChange { get; init; }
 
-    /// <summary>The result of the dry run for a pending pod template. Null if the template is unchanged or was accepted.</summary>
-    public PodCheck? PodCheck { get; init; }
-
     public ImmutableArray<ShardLive> ListShardsWithDueRestarts(ServersDesired desired, RestartRequests requests) =>
         ListShardsWithRestartMarks(
             causesRestart: drift => !drift.AwaitsRevert,
@@ -123,11 +121,6 @@ public abstract record ServersLive
     /// this configuration yet.
     /// </summary>
     public abstract string? PublishedDigest { get; }
-
-    /// <summary>
-    /// The differences between the live objects and Git. Drift detection sets this property after the cluster has been observed.
-    /// </summary>
-    public ImmutableArray<DriftFact> Drifts { get; init; } = [];
 
     public ShardLive? FindShard(int index) => Shards.FirstOrDefault(shard => shard.Index == index);
 

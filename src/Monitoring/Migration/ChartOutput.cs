@@ -15,7 +15,6 @@ public sealed class ChartOutput : IChartOutput
 {
     private const string Secret = "Secret";
     private const string ConfigMap = "ConfigMap";
-    private const string ServiceAccount = "ServiceAccount";
 
     private readonly ImmutableArray<ManifestKind> _kinds;
     private readonly ImmutableArray<ReleaseObject> _servers;
@@ -25,7 +24,7 @@ public sealed class ChartOutput : IChartOutput
         var text = HelmOutput.Decode(file);
         _kinds = kinds;
         _servers = HelmOutput.Parse(file.Path, text).RemoveAll(resource => !resource.IsServer);
-        string[] kindNames = [Secret, ConfigMap, ServiceAccount, .. kinds.Where(kind => !kind.DefinesCluster).Select(kind => kind.Name)];
+        string[] kindNames = [Secret, ConfigMap, .. kinds.Where(kind => !kind.DefinesCluster).Select(kind => kind.Name)];
         var parsedOutput = HelmOutput.ParseKinds(file.Path, text, kindNames);
         Unreadable = parsedOutput.Unreadable;
         var dataByReference = parsedOutput
@@ -33,10 +32,7 @@ public sealed class ChartOutput : IChartOutput
             .DistinctBy(GetReference)
             .ToDictionary(GetReference, IReadOnlyDictionary<string, string> (resource) => ReadData(resource));
         var selectableResources = parsedOutput.Objects.Where(IsSelectable).Select(CreateResource);
-        var serviceAccountNames = parsedOutput
-            .Objects.Where(resource => resource["kind"].Text == ServiceAccount)
-            .Select(account => $"{GetNamespace(account)}/{account["metadata"]["name"].Text}");
-        Objects = new(dataByReference, [.. selectableResources]) { ServiceAccounts = [.. serviceAccountNames] };
+        Objects = new(dataByReference, [.. selectableResources]);
         Objects = Objects.With(Prerequisite.Read(text).Select(item => item.WithDefaultNamespace(_servers.FirstOrDefault()?.Namespace)));
     }
 

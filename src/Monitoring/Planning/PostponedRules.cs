@@ -5,9 +5,29 @@ using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Monitorin
 
 namespace GitOpsOperator.Monitoring.Planning;
 
-/// <summary>Rules that apply only while the planner's step is postponed, for example until a maintenance window opens.</summary>
+/// <summary>Rules that apply only while the planner's step is refused, or postponed until a maintenance window opens.</summary>
 internal static class PostponedRules
 {
+    public static bool IsIndependent(ServerStep step) =>
+        step
+            is ServerStep.GrowClaim
+                or ServerStep.ApplyService
+                or ServerStep.ApplyDisruptionBudget
+                or ServerStep.DeleteDisruptionBudget
+                or ServerStep.RevertDrift;
+
+    /// <summary>Returns true if the decision would record a skipped step as applied, or only serves a skipped expansion.</summary>
+    public static bool OnlyCompletesSkippedSteps(ServerComparison context, Decision<ServerStep> decision) =>
+        decision switch
+        {
+            Act(ServerStep.Confirm { IsFullyRolledOut: true }) or Progress { Kind: WaitKind.VolumeExpansion } => true,
+            Act(ServerStep.OrphanStatefulSet { ChangesTemplate: false }) => StorageRules.DecideClaimExpansion(context) is not null
+                && context.Pods.ShardsWithWorkload.Count(shard => shard.Set!.Replicas > 0) == context.Desired.Shards
+                && context.Pods.ShardsWithWorkload.All(shard => shard.Set!.Replicas == context.Pods.GetReplicaCount(shard))
+                && !context.Pods.OutdatedReplicas.Any(),
+            _ => false,
+        };
+
     /// <summary>Returns a step that may run instead, a blocker to report with the postponement, or null.</summary>
     public static Decision<ServerStep>? DecideSubstituteStep(
         ServerComparison context,

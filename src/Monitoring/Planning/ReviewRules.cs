@@ -12,7 +12,7 @@ internal static class ReviewRules
 {
     public static Decision<ServerStep>? DecideHoldIfWorseThanReviewed(ServerComparison context, Func<PlanForecast> computePlan)
     {
-        if (HasChangeStarted(context) || IsChangeApplied(context))
+        if (context.Live.IgnoresReview || HasChangeStarted(context) || IsChangeApplied(context))
         {
             return null;
         }

@@ -1,6 +1,7 @@
 using GitOpsOperator.Monitoring.Live;
 using GitOpsOperator.Monitoring.Steps;
 using GitOpsOperator.Reconcile.Deciding;
+using GitOpsOperator.Reconcile.Planning;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Recording;
 using GitOpsOperator.Reconcile.References;
@@ -9,7 +10,7 @@ using GitOpsOperator.Reconcile.Restarts;
 namespace GitOpsOperator.Monitoring.Planning;
 
 /// <summary>Computes a plan by applying the planner's decisions to a simulated Prometheus or Alertmanager until no steps remain.</summary>
-public sealed class ServerForecast<TLive>(ServerModel<TLive> model, TLive observedState, Func<TLive, Decision<ServerStep>> decide)
+public sealed class ServerForecast<TLive>(ServerModel<TLive> model, TLive observedState, Planner<TLive, ServerStep> planner)
     where TLive : ServersLive
 {
     /// <summary>
@@ -76,7 +77,6 @@ public sealed class ServerForecast<TLive>(ServerModel<TLive> model, TLive observ
         }
 
         warnings.AddRange(_context.Takeover.Warnings);
-        warnings.AddRange(PodCheck.ListWarnings(observedState.PodCheck));
         warnings.AddRange(ListUnreplacedPodWarnings(forecast));
         warnings.AddRange(ListRefusedPodWarnings(forecast));
         warnings.AddRange(listStepWarnings(forecast.Actions));
@@ -129,7 +129,7 @@ public sealed class ServerForecast<TLive>(ServerModel<TLive> model, TLive observ
         return Forecast.Simulate<TLive, ServerStep>(
             observedState.Cluster,
             releasedState,
-            decide,
+            planner,
             model.Apply,
             model.Advance,
             ListFigures,

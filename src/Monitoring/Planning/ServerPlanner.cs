@@ -1,5 +1,8 @@
+using GitOpsOperator.Drift.Cache;
+using GitOpsOperator.Monitoring.Live;
 using GitOpsOperator.Monitoring.Steps;
 using GitOpsOperator.Reconcile.Deciding;
+using GitOpsOperator.Reconcile.Planning;
 using GitOpsOperator.Reconcile.Plans;
 
 namespace GitOpsOperator.Monitoring.Planning;
@@ -28,7 +31,7 @@ public sealed class ServerPlanner<TContext>
             new("paused", SafetyRules.DecidePauseBlock),
             new(ReconcileBlockers.ReportOnly.Id, DecideInReportMode),
             // Roll out or roll back the configuration on the running servers, even if a pod rollout is pending.
-            new("first-files", FileRules.DecideInitialPublish),
+            new("first-files", context => SetRules.DecideCreationRefusal(context) ?? FileRules.DecideInitialPublish(context)),
             new("hold-back", SuspectRules.DecideSuspectHoldBack),
             new("reject", FileRules.DecideRejectionRecording),
             new("roll-back", FileRules.DecideRollback),
@@ -79,6 +82,40 @@ public sealed class ServerPlanner<TContext>
 
     /// <summary>Returns the decision and the ID of the rule that made it, or <c>converged</c> if no rule applies.</summary>
     public (Decision<ServerStep> Decision, string Rule) Decide(TContext context) => _rules.Decide(context);
+
+    /// <param name="view">The watch cache, or null in a simulation.</param>
+    public Planner<TLive, ServerStep> Create<TLive>(
+        Func<TLive, TContext> compare,
+        Func<TContext, ServerRendering> createRendering,
+        KubernetesView? view
+    )
+        where TLive : ServersLive
+    {
+        ServerReplacements DescribePods(TContext context) => new(context, createRendering(context), view);
+        ServerWrites DescribeWrites(TContext context) => new(context, createRendering(context));
+
+        return new(live => Decide(compare(live)))
+        {
+            DecideInstead = (live, mayRun) => DecideOtherWork(compare(live), mayRun) is { } decision ? (decision, "repair") : null,
+            ListWrites = (live, step) => DescribeWrites(compare(live)).List(step),
+            FindReplacement = (live, step) => DescribePods(compare(live)).FindReplacement(step),
+            FindProposedPod = live => DescribePods(compare(live)).FindProposedPod(),
+            FindViolation = (live, step) => live.Violations is { } violations ? ServerPolicy.FindViolation(violations, step) : null,
+        };
+    }
+
+    /// <summary>Passes over the refused writes on which no pod of a running cluster depends.</summary>
+    private Decision<ServerStep>? DecideOtherWork(TContext context, Func<ServerStep, bool> mayRun)
+    {
+        bool IsSkipped(ServerStep step) => context.Live.Confirmed is not null && PostponedRules.IsIndependent(step) && !mayRun(step);
+
+        return _rules.Decide(context, IsSkipped).Decision switch
+        {
+            Decision<ServerStep>.Act(var step) when !mayRun(step) => DecideInstead(context, step, mayRun),
+            var decision when PostponedRules.OnlyCompletesSkippedSteps(context, decision) => new Decision<ServerStep>.Converged(),
+            var decision => decision,
+        };
+    }
 
     /// <inheritdoc cref="PostponedRules.DecideSubstituteStep"/>
     public Decision<ServerStep>? DecideInstead(TContext context, ServerStep postponedStep, Func<ServerStep, bool> mayRun) =>

@@ -31,13 +31,21 @@ public sealed class ServerReplacements(ServerComparison context, ServerRendering
         }
 
         var isTemplateApplied = context.Live.FindShard(0) is { } firstShard && context.Pods.IsTemplateAsDesired(firstShard);
-        if (isTemplateApplied || context.Desired.Paused || context.FilePlan.DesiredFiles is null)
+        var needsNewPods = !isTemplateApplied || AddsReplicas();
+        if (!needsNewPods || context.Desired.Paused || context.FilePlan.DesiredFiles is null)
         {
             return null;
         }
 
         return ProposedPod.Replacing(CreateNewPod(context.Desired, rendering.RenderStatefulSet(shard: 0, replicas: 1)), view);
     }
+
+    /// <summary>A pending scale-up must not hold back the repair of a lost workload or of a failing replica.</summary>
+    private bool AddsReplicas() =>
+        !context.Desired.OnEachNode
+        && !context.Live.Shards.Any(context.HasLostWorkload)
+        && !context.Pods.OutdatedReplicas.Any(outdated => outdated.Replica.IsFailing)
+        && context.Pods.DesiredShardIndexes.Any(index => (context.Live.FindShard(index)?.Set?.Replicas ?? 0) < context.Desired.Replicas);
 
     /// <summary>Every object that the spec does not name is generated.</summary>
     private static NewPod CreateNewPod(ServersDesired desired, V1StatefulSet statefulSet)

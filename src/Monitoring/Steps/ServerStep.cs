@@ -18,6 +18,8 @@ public abstract partial record ServerStep : IStep<ServersLive>
 
     public abstract StepDescription Describe(ServersLive liveBefore);
 
+    public (bool Urgent, bool? HasStarted) ClassifyUrgency(ServersLive liveBefore) => ServerUrgency.Classify(liveBefore, this);
+
     TimeSpan? IStep<ServersLive>.TimeLimit => Limit;
 
     /// <inheritdoc cref="IStep{TLive}.TimeLimit"/>

@@ -99,6 +99,8 @@ internal static class ClusterServices
             Notify = provider.GetRequiredService<EventWriter>().Write,
             Connections = provider.GetService<PodConnections>(),
             ProposedObjects = provider.GetService<ProposedObjects>() ?? ProposedObjects.None,
+            // Only read-only commands register proposed objects.
+            IsReadOnly = provider.GetService<ProposedObjects>() is not null,
             Recorder = provider.GetService<PassRecorder>(),
             Namespace = configuration.OperatorNamespace,
             SecretsDeniedReason = configuration.SecretsDenied,

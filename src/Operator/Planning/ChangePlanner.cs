@@ -32,7 +32,7 @@ internal sealed class ChangePlanner(
         var plannedIndexes = Enumerable.Range(0, reviews.Count).Where(index => reviews[index].Plan is not null).ToList();
         foreach (var (index, plan) in plannedIndexes.Zip(plans))
         {
-            var review = reviews[index] with { Plan = requests[index].Inputs.AddNotes(plan) };
+            var review = reviews[index] with { Plan = requests[index].Inputs.AddNotes(SharedQuotas.Check(plan, plans)) };
             reviews[index] = await RunOrRecordErrorAsync(
                 review,
                 () => CompareWithBaselineAsync(review, requests[index], cancellationToken)

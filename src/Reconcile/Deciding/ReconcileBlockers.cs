@@ -98,7 +98,8 @@ public static class ReconcileBlockers
     public static readonly BlockerRule WriteForbidden = new("write-forbidden");
 
     /// <summary>
-    /// The API server, a policy or an admission webhook rejected an object that the operator generated from the manifest.
+    /// The API server, a policy or an admission webhook rejected an object that the operator generated from the manifest, or
+    /// a Valkey server rejected its settings.
     /// </summary>
     /// <remarks>Follow the instructions in the message, or fix the manifest. The operator retries automatically.</remarks>
     public static readonly BlockerRule WriteRefused = new("write-refused");

@@ -15,11 +15,14 @@ public sealed class RuleTable<TContext, TStep>(params ImmutableArray<Rule<TConte
     /// <summary>The rule IDs in evaluation order.</summary>
     public ImmutableArray<string> Ids { get; } = [.. rules.Select(rule => rule.Id)];
 
-    public (Decision<TStep> Decision, string Rule) Decide(TContext context)
+    /// <param name="isSkipped">Returns true for a step after which the search continues with the next rule.</param>
+    public (Decision<TStep> Decision, string Rule) Decide(TContext context, Func<TStep, bool>? isSkipped = null)
     {
         foreach (var rule in rules)
         {
-            if (rule.Evaluate(context) is { } decision)
+            var decision = rule.Evaluate(context);
+            var skipsStep = isSkipped is not null && decision is Decision<TStep>.Act(var step) && isSkipped(step);
+            if (decision is not null && !skipsStep)
             {
                 return (decision, rule.Id);
             }

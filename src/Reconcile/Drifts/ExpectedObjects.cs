@@ -27,17 +27,7 @@ public sealed record ExpectedObjects(ClusterKey Cluster, ImmutableArray<Expectat
     }
 
     internal IKubernetesObject<V1ObjectMeta>? FindLiveObject(KubernetesView view, ExpectedObject expected) =>
-        expected.Kind switch
-        {
-            V1StatefulSet.KubeKind => view.StatefulSets.Find(Cluster.Namespace, expected.Name),
-            V1DaemonSet.KubeKind => view.DaemonSets?.Find(Cluster.Namespace, expected.Name),
-            V1Service.KubeKind => view.Services.Find(Cluster.Namespace, expected.Name),
-            V1ConfigMap.KubeKind => view.ConfigMaps.Find(Cluster.Namespace, expected.Name),
-            V1Secret.KubeKind => view.Secrets?.Find(Cluster.Namespace, expected.Name),
-            V1PodDisruptionBudget.KubeKind => view.DisruptionBudgets.Find(Cluster.Namespace, expected.Name),
-            V1NetworkPolicy.KubeKind => view.NetworkPolicies?.Find(Cluster.Namespace, expected.Name),
-            _ => throw new NotSupportedException($"Cannot detect drift in objects of kind {expected.Kind}"),
-        };
+        view.Find(expected.Kind, Cluster.Namespace, expected.Name);
 
     /// <summary>
     /// Returns a pod with only the labels on which Git and the live template agree. Any other label is reported for the workload, as either

@@ -22,4 +22,7 @@ public sealed record ReconcileTiming
 
     /// <summary>The timeout for steps that do not define their own limit. Default: 30 s.</summary>
     public TimeSpan StepLimit { get; init; } = TimeSpan.FromSeconds(30);
+
+    /// <summary>How long a pass waits for dry runs, which then continue in the background so that repairs can run. Default: 5 s.</summary>
+    public TimeSpan CheckWait { get; init; } = TimeSpan.FromSeconds(5);
 }

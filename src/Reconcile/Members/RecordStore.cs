@@ -46,27 +46,6 @@ public sealed class RecordStore(IKubernetes client)
         }
     }
 
-    /// <summary>Creates the record in a dry run, which needs no permission to read namespaces.</summary>
-    public async Task<bool> IsNamespaceMissingAsync(V1ConfigMap configMap, CancellationToken cancellationToken)
-    {
-        try
-        {
-            await client.CoreV1.CreateNamespacedConfigMapAsync(
-                configMap,
-                configMap.Namespace(),
-                dryRun: "All",
-                cancellationToken: cancellationToken
-            );
-            return false;
-        }
-        catch (HttpOperationException exception)
-        {
-            // Ignore errors other than NotFound, because they may affect only the current caller, such as a user with read-only access. If
-            // the same error affects the operator, the operator reports the error when it creates the cluster record.
-            return exception.Response.StatusCode == HttpStatusCode.NotFound;
-        }
-    }
-
     /// <summary>For a create request, NotFound means that the namespace does not exist.</summary>
     private static bool IsWriteConflict(HttpStatusCode status, bool isUpdate) =>
         status is HttpStatusCode.Conflict || (isUpdate && status is HttpStatusCode.NotFound);

@@ -5,9 +5,9 @@ using GitOpsOperator.Drift.Ledger;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Drifts;
 using GitOpsOperator.Reconcile.Loop;
+using GitOpsOperator.Reconcile.Planning;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Reporting;
-using GitOpsOperator.Reconcile.Restarts;
 using GitOpsOperator.Reconcile.Steps;
 using Microsoft.Extensions.Logging;
 
@@ -19,7 +19,7 @@ namespace GitOpsOperator.Reconcile.Modules;
 /// </summary>
 /// <remarks>
 /// <para>
-/// Each cluster has its own reconcile loop. A pass calls <see cref="ObserveAsync"/>, <see cref="Decide"/>, <see cref="ExecuteAsync"/> if
+/// Each cluster has its own reconcile loop. A pass calls <see cref="ObserveAsync"/>, <c>Planner.Next</c>, <see cref="ExecuteAsync"/> if
 /// the decision is a step, and <see cref="Report"/>. Every decision is based on a new observation, never on the requests that the previous
 /// pass sent. A step must therefore tolerate being interrupted at any point and being repeated after it has completed.
 /// </para>
@@ -38,7 +38,7 @@ namespace GitOpsOperator.Reconcile.Modules;
 /// <item>
 /// <term><see cref="Decision{TStep}.Act"/>, and <see cref="IChangeControl"/> postpones the step</term>
 /// <description>
-/// If <see cref="DecideWhilePostponed"/> returns another step, the loop executes that step instead. Otherwise, the cluster waits or is
+/// If <c>Planner.DecideInstead</c> returns another step, the loop executes that step instead. Otherwise, the cluster waits or is
 /// blocked as described below. A signal from the change control also triggers the next pass, which makes a new decision.
 /// </description>
 /// </item>
@@ -60,7 +60,7 @@ namespace GitOpsOperator.Reconcile.Modules;
 /// <description>
 /// The pass fails, and the status shows the exception's message. The loop retries after a delay that grows from 1 s to 1 min. Only a new
 /// manifest or an explicit request shortens the delay. If the API server rejects a write for a persistent reason, such as a missing
-/// permission, the cluster is blocked instead.
+/// permission, the pass decides again with that refusal. The cluster is blocked once no other step remains.
 /// </description>
 /// </item>
 /// </list>
@@ -76,7 +76,7 @@ namespace GitOpsOperator.Reconcile.Modules;
 /// <typeparam name="TStep">The steps that the domain can execute.</typeparam>
 public abstract class ClusterDomain<TDesired, TLive, TStep>(DomainServices services, KubernetesView view) : IClusterDomain, IAsyncDisposable
     where TDesired : class, IDesired
-    where TLive : class
+    where TLive : LiveState
     where TStep : class, IStep<TLive>
 {
     private readonly ConcurrentDictionary<ClusterKey, ClusterLoop<TDesired, TLive, TStep>> _loopsByCluster = new();
@@ -93,8 +93,6 @@ public abstract class ClusterDomain<TDesired, TLive, TStep>(DomainServices servi
     protected DriftDetector DriftDetector { get; } = new(services.Kubernetes, view, services.Time, services.StartedAt);
 
     protected internal DomainServices Services { get; } = services;
-
-    protected internal PodPreflight Preflight { get; } = new(services.Kubernetes, services.Time, services.ProposedObjects);
 
     /// <param name="previousDesired">
     /// The cluster's previous desired state, or null if this operator process has not built a desired state for the cluster yet.
@@ -131,22 +129,10 @@ public abstract class ClusterDomain<TDesired, TLive, TStep>(DomainServices servi
     protected internal virtual TDesired? LoadAcceptedDesired(ClusterKey cluster, ManifestRevision manifestRevision) => null;
 
     /// <summary>
-    /// Checks a step against the repository's policy when the desired state comes from <see cref="LoadAcceptedDesired"/>. Returns the
-    /// violation, or null if the step may run.
+    /// Derives the domain's own facts from <see cref="LiveState.Policy"/> and <see cref="LiveState.Refusals"/>, including the
+    /// <see cref="LiveState.Violations"/>. This method must be pure.
     /// </summary>
-    protected internal virtual Finding? FindViolation(ManifestPolicy policy, TDesired accepted, TLive live, TStep step) => null;
-
-    /// <summary>
-    /// Checks the last accepted manifest against the repository's policy and returns all violations. Returns null if this workload type
-    /// does not store accepted manifests.
-    /// </summary>
-    protected internal virtual PolicyViolations? ValidateStoredManifest(ManifestPolicy policy, TDesired accepted, TLive live) => null;
-
-    /// <summary>
-    /// Checks the last accepted manifest against the repository's policy and adds the violations to the live state. The planner uses the
-    /// violations to avoid steps that the policy forbids.
-    /// </summary>
-    protected internal virtual TLive WithPolicyViolations(ManifestPolicy policy, TDesired accepted, TLive live) => live;
+    protected internal virtual TLive WithRestrictions(TDesired desired, TLive live) => live;
 
     /// <summary>
     /// Observes the cluster without changing it. Drift entries in the result have no timestamps, because the reconcile loop adds them
@@ -165,29 +151,8 @@ public abstract class ClusterDomain<TDesired, TLive, TStep>(DomainServices servi
         CancellationToken cancellationToken
     ) => ObserveAsync(desired, cancellationToken);
 
-    protected internal abstract ImmutableArray<DriftFact> GetDrifts(TLive live);
-
-    protected internal abstract TLive WithDrifts(TLive live, ImmutableArray<DriftFact> drifts);
-
-    /// <summary>Returns the decision and the ID of the rule that made it. This method must be pure.</summary>
-    protected internal abstract (Decision<TStep> Decision, string Rule) Decide(TDesired desired, TLive live);
-
-    /// <summary>
-    /// Decides how to proceed while a disruptive step is postponed, for example until a maintenance window opens. Returns either a step
-    /// that does not depend on the postponed step, or an additional blocker to report. Returns null if there is no such step or blocker.
-    /// </summary>
-    /// <param name="mayRun">Returns true if <c>IChangeControl</c> allows a step to run now.</param>
-    protected internal virtual (Decision<TStep> Decision, string Rule)? DecideWhilePostponed(
-        TDesired desired,
-        TLive live,
-        Func<TStep, bool> mayRun
-    ) => null;
-
-    /// <summary>
-    /// Describes the pod that a step replaces. The step then waits for the <see cref="RestartGate"/>. Returns null for all other
-    /// steps, including failovers. Plans call this method with simulated states.
-    /// </summary>
-    protected internal virtual PodReplacement? FindReplacement(TDesired desired, TLive live, TStep step) => null;
+    /// <summary>Returns the planner for one observation, and for the states that a plan simulates from it.</summary>
+    protected internal abstract Planner<TLive, TStep> CreatePlanner(TDesired desired, TLive observed);
 
     /// <summary>Executes one step based on an observation. The step may be interrupted at any point and executed again.</summary>
     /// <param name="observedAt">The monotonic time (<see cref="TimeProvider.GetTimestamp"/>) just before the cluster was observed.</param>
@@ -198,14 +163,6 @@ public abstract class ClusterDomain<TDesired, TLive, TStep>(DomainServices servi
         TStep step,
         CancellationToken cancellationToken
     );
-
-    /// <summary>
-    /// Returns <see cref="StepRequest.Urgent"/> and <see cref="StepRequest.HasStarted"/> for a step. By default, no step is urgent.
-    /// </summary>
-    protected internal virtual (bool Urgent, bool? HasStarted) ClassifyUrgency(TLive live, TStep step) => (false, null);
-
-    /// <summary>Returns true for a step that only stores an observation, so that even an emergency stop does not postpone it.</summary>
-    protected internal virtual bool BypassesChangeControl(TStep step) => false;
 
     /// <summary>
     /// Returns how long it takes until the cluster's next timer expires, such as the wait for the cluster to stabilize. Returns null if no

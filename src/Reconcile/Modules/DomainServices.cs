@@ -1,5 +1,6 @@
 using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Drift.Owners;
+using GitOpsOperator.Reconcile.Admission;
 using GitOpsOperator.Reconcile.Connecting;
 using GitOpsOperator.Reconcile.Loop;
 using GitOpsOperator.Reconcile.Recording;
@@ -61,4 +62,10 @@ public sealed record DomainServices(
     /// Receives the events of all clusters. The callback can be called from any thread, and must neither block nor throw.
     /// </summary>
     public Action<ClusterEvent> Notify { get; init; } = _ => { };
+
+    /// <summary>True in a command that only plans. Its missing permissions say nothing about those of the operator.</summary>
+    public bool IsReadOnly { get; init; }
+
+    /// <summary>Starts a check that reuses no earlier response.</summary>
+    internal Surroundings ReadSurroundings(ClusterKey cluster) => new(Kubernetes, cluster.Namespace, new(Time)) { RunsSteps = true };
 }

@@ -1,4 +1,5 @@
 using GitOpsOperator.Reconcile.Deciding;
+using GitOpsOperator.Reconcile.Planning;
 using GitOpsOperator.Reconcile.Steps;
 
 namespace GitOpsOperator.Reconcile.Plans;
@@ -52,15 +53,15 @@ public static class Forecast
     public static Forecast<TLive, TStep> Simulate<TLive, TStep>(
         ClusterKey cluster,
         TLive live,
-        Func<TLive, Decision<TStep>> decide,
+        Planner<TLive, TStep> planner,
         Func<TLive, TStep, TLive> apply,
         Func<TLive, TLive> advance,
         Func<TLive, TLive, ImmutableArray<PlanFigure>> computeFigures,
         int memberCount = 0,
         bool isSuspended = false
     )
-        where TLive : class
-        where TStep : IStep<TLive>
+        where TLive : LiveState
+        where TStep : class, IStep<TLive>
     {
         var plannedSteps = ImmutableArray.CreateBuilder<PlannedStep>();
         var trace = ImmutableArray.CreateBuilder<SimulatedStep>();
@@ -68,7 +69,8 @@ public static class Forecast
         var decisionLimit = MaxDecisions + (MaxDecisionsPerMember * memberCount);
         for (var decisionCount = 0; decisionCount < decisionLimit; decisionCount++)
         {
-            var decision = decide(live);
+            var choice = planner.Next(live);
+            var decision = choice.Decision;
             if (decision is Decision<TStep>.Act { Step: var step })
             {
                 var liveAfterStep = apply(live, step);
@@ -76,9 +78,9 @@ public static class Forecast
                 trace.Add(new(live, step));
                 live = liveAfterStep;
             }
-            else if (decision is Decision<TStep>.Progress progress && ChangesWithoutOperator(live, advance))
+            else if ((decision is Decision<TStep>.Progress || choice.AwaitsOtherWork) && ChangesWithoutOperator(live, advance))
             {
-                firstAwaitedEvent ??= progress.Expected;
+                firstAwaitedEvent ??= (decision as Decision<TStep>.Progress)?.Expected;
                 live = advance(live);
             }
             else

@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using GitOpsOperator.Reconcile.Admission;
 using GitOpsOperator.Reconcile.Deciding;
 
 namespace GitOpsOperator.Reconcile.Plans;
@@ -67,6 +68,10 @@ public sealed record PlanForecast(
     [JsonIgnore]
     public ImmutableArray<SimulatedStep> Trace { get; init; } = [];
 
+    /// <summary>The share of each quota that the steps need. Other clusters of the same change may need it too.</summary>
+    [JsonIgnore]
+    public ImmutableArray<QuotaDemand> QuotaDemands { get; init; } = [];
+
     public IEnumerable<PlannedStep> MajorSteps => Steps.Where(step => !step.Minor);
 
     /// <summary>
@@ -116,6 +121,16 @@ public sealed record PlanForecast(
             Noun = Noun,
             Skipped = Skipped,
         };
+
+    /// <summary>Ends a plan at an obstacle that its steps would meet. An earlier stop stays, unless it lets the change complete.</summary>
+    internal PlanForecast WithObstacle(Blocker obstacle) =>
+        Stop is null or { HeldPart: not null } || Verdict == PlanVerdict.ReportOnly
+            ? this with
+            {
+                Verdict = PlanVerdict.Waits,
+                Stop = obstacle,
+            }
+            : WithWarning(obstacle.Reason);
 
     internal PlanForecast WithWarning(string warning) => this with { Warnings = Warnings.Add(warning) };
 }

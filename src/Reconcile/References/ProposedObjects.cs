@@ -17,9 +17,6 @@ public sealed record ProposedObjects(
 {
     public static readonly ProposedObjects None = new(ImmutableDictionary<ReferencedObject, IReadOnlyDictionary<string, string>>.Empty, []);
 
-    /// <summary>The ServiceAccounts, as <c>NAMESPACE/NAME</c>.</summary>
-    public ImmutableArray<string> ServiceAccounts { get; init; } = [];
-
     /// <summary>
     /// The objects that pods and volumes depend on, such as Namespaces and quotas. A ResourceQuota, LimitRange or StorageClass has its
     /// typed model. For other kinds, only the kind, the namespace and the name are needed.

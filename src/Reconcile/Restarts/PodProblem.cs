@@ -12,28 +12,32 @@ internal sealed partial record PodProblem(PodVerdict Verdict, string Reason, str
 
     public BlockerRule Rule { get; init; } = ReconcileBlockers.ReplacementCannotStart;
 
-    /// <summary>True for a skipped check whose question a trial pod answers.</summary>
-    public bool IsSettledByTrial { get; init; }
+    /// <summary>For a skipped check, its subject and the reason, as plans list them.</summary>
+    public string? SkippedCheck { get; init; }
+
+    public static PodProblem Skip(string subject, string reason) =>
+        new(PodVerdict.Skipped, $"the check of {subject} did not run: {reason}") { SkippedCheck = $"{subject}: {reason}" };
 
     public bool IsFromTrial { get; init; }
 
     /// <summary>True for a pending trial whose node may still be starting. The trial limits this wait itself.</summary>
     public bool IsProvisioning { get; init; }
 
-    public Blocker ToBlocker() => new(Rule, Reason, $"{Fix}. The operator retries automatically");
+    /// <summary>The complete advice, which replaces the <see cref="Fix"/>.</summary>
+    public string? Remediation { get; init; }
+
+    public Blocker ToBlocker() => new(Rule, Reason, Remediation ?? $"{Fix}. The operator retries automatically");
 
     /// <summary>Describes a check whose request failed. The failure says nothing about the pod.</summary>
     public static PodProblem FromFailedRequest(string subject, Exception error) =>
-        new(
-            IsMissingPermission(error) ? PodVerdict.Skipped : PodVerdict.Pending,
-            $"{subject} was not checked: {error.Message.TrimEnd('.')}",
-            RequestFix
-        );
+        IsMissingPermission(error)
+            ? Skip(subject, RbacDenial().Match(error.Message).Result("missing permission to ${verb} ${resource}"))
+            : new(PodVerdict.Pending, $"cannot check {subject}: {error.Message.TrimEnd('.')}", RequestFix);
 
     public static bool IsMissingPermission(Exception error) =>
         error is KubernetesCallException { StatusCode: HttpStatusCode.Forbidden } && RbacDenial().IsMatch(error.Message);
 
-    [GeneratedRegex(" cannot [a-z]+ resource ")]
+    [GeneratedRegex(" cannot (?<verb>[a-z]+) resource \"?(?<resource>[a-z/]*)")]
     private static partial Regex RbacDenial();
 }
 

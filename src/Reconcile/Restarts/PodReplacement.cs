@@ -32,6 +32,9 @@ public sealed record PodReplacement(ClusterKey Cluster, string PodName, NewPod N
 
     public bool IsApproved => Approvals.Contains(Approval);
 
+    /// <summary>Identifies everything in Git on which the result of the restart checks depends.</summary>
+    public string CheckKey => $"restart {SpecHash} {Test?.FilesDigest} {IsApproved}";
+
     internal PodProblem? FindBlockingProblem(IEnumerable<PodProblem> problems)
     {
         var mildestBlockingVerdict = IsApproved ? PodVerdict.Fails : PodVerdict.Pending;

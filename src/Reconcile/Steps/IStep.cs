@@ -15,6 +15,12 @@ public interface IStep<in TLive>
     /// and run to completion before the loop stops.
     /// </summary>
     TimeSpan? TimeLimit => null;
+
+    /// <summary>Returns <c>StepRequest.Urgent</c> and <c>StepRequest.HasStarted</c>, which decide whether the step needs a window.</summary>
+    (bool Urgent, bool? HasStarted) ClassifyUrgency(TLive liveBefore) => (false, null);
+
+    /// <summary>True if the step only stores an observation, so that even an emergency stop does not postpone it.</summary>
+    bool BypassesChangeControl => false;
 }
 
 public static class StepKind

@@ -17,6 +17,9 @@ public sealed class KubernetesCallException(string operation, HttpOperationExcep
 {
     public HttpStatusCode StatusCode { get; } = inner.Response.StatusCode;
 
+    /// <summary>The object's kind and name, if the operation ends with <c>KIND/NAMESPACE/NAME</c>.</summary>
+    public string? Target { get; } = operation.Split(' ')[^1].Split('/') is [var kind, _, var name] ? $"{kind}/{name}" : null;
+
     /// <summary>Collapses a response to one line. Webhooks may return multiline lists, and proxies may return HTML pages.</summary>
     private static string ToSingleLine(string text) => string.Join(' ', text.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries));
 

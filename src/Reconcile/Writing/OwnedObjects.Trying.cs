@@ -37,8 +37,7 @@ public sealed partial class OwnedObjects
     public async Task DryRunReplacementAsync(V1StatefulSet replacement, CancellationToken cancellationToken)
     {
         var key = ObjectKey.From(replacement);
-        var renamedCopy = KubernetesJson.Deserialize<V1StatefulSet>(KubernetesJson.Serialize(replacement));
-        renamedCopy.Metadata.Name += "-next";
+        var renamedCopy = ObjectCopy.Rename(replacement, $"{key.Name}-next");
         try
         {
             await SendWriteAsync(

@@ -82,7 +82,7 @@ public sealed class PreviewPageTests
         var running = Forecast.Simulate<PrometheusLive, ServerStep>(
             before.Key,
             await WithFilesAsync(new() { Cluster = before.Key, RuleDigests = [null, null, null] }, before),
-            live => PrometheusPlanner.DecideNext(desired, live),
+            PrometheusPlanner.Create(desired, PrometheusHashes.Rendered),
             model.Apply,
             model.Advance,
             (_, _) => []

@@ -6,6 +6,7 @@ using GitOpsOperator.Drift.Ledger;
 using GitOpsOperator.Reconcile.Approvals;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Modules;
+using GitOpsOperator.Reconcile.Planning;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Reporting;
 using GitOpsOperator.Reconcile.Steps;
@@ -57,7 +58,7 @@ public sealed record ToyDesired(ToyManifest Document, string Commit) : IDesired
     public ClusterKey Cluster => Document.Key;
 }
 
-public sealed record ToyLive(ClusterKey Cluster, int Nodes, ImmutableArray<DriftFact> Drifts);
+public sealed record ToyLive(ClusterKey Cluster, int Nodes) : LiveState;
 
 /// <summary>A step of the toy domain. Adding a node is harmless, and removing a node destroys data.</summary>
 public abstract record ToyStep(StepSymbol Symbol, string Verb, RiskClass Risk, string? Undo, int Change) : IStep<ToyLive>
@@ -102,14 +103,12 @@ public sealed class ToyDomain(DomainServices services, ToySystem system)
         var size = desired.Document.Nodes;
         ImmutableArray<DriftFact> drifts =
             nodes == size ? [] : [new("toy/nodes", "count", DriftClass.Domain, $"{size}", $"{nodes}", null, false, "added or removed")];
-        return Task.FromResult(new ToyLive(desired.Cluster, nodes, drifts));
+        return Task.FromResult(new ToyLive(desired.Cluster, nodes) { Drifts = drifts });
     }
 
-    protected override ImmutableArray<DriftFact> GetDrifts(ToyLive live) => live.Drifts;
+    protected override Planner<ToyLive, ToyStep> CreatePlanner(ToyDesired desired, ToyLive observed) => new(live => Decide(desired, live));
 
-    protected override ToyLive WithDrifts(ToyLive live, ImmutableArray<DriftFact> drifts) => live with { Drifts = drifts };
-
-    protected override (Decision<ToyStep> Decision, string Rule) Decide(ToyDesired desired, ToyLive live)
+    private static (Decision<ToyStep> Decision, string Rule) Decide(ToyDesired desired, ToyLive live)
     {
         if (live.Nodes < desired.Document.Nodes)
         {
@@ -162,7 +161,7 @@ public sealed class ToyDomain(DomainServices services, ToySystem system)
         var forecast = Forecast.Simulate<ToyLive, ToyStep>(
             live.Cluster,
             live,
-            at => Decide(desired, at).Decision,
+            CreatePlanner(desired, live),
             (at, step) => at with { Nodes = at.Nodes + step.Change },
             at => at,
             (before, after) => [new("nodes", before.Nodes, after.Nodes)]

@@ -26,7 +26,7 @@ public static class AlertmanagerForecast
         new(
             new AlertmanagerModel(desired, AlertmanagerHashes.Rendered),
             initialState,
-            live => AlertmanagerPlanner.Decide(desired, live).Decision
+            AlertmanagerPlanner.Create(desired, AlertmanagerHashes.Rendered)
         );
 
     /// <summary>Names the added and removed receivers, but omits other settings, because they may be secret.</summary>

@@ -1,7 +1,10 @@
 using GitOpsOperator.Domains.Alertmanager.Live;
 using GitOpsOperator.Domains.Alertmanager.Rendering;
 using GitOpsOperator.Domains.Alertmanager.Steps;
+using GitOpsOperator.Drift.Cache;
+using GitOpsOperator.Monitoring.Live;
 using GitOpsOperator.Reconcile.Deciding;
+using GitOpsOperator.Reconcile.Planning;
 
 namespace GitOpsOperator.Domains.Alertmanager.Planning;
 
@@ -19,6 +22,13 @@ public static class AlertmanagerPlanner
 
     /// <summary>The rule IDs in evaluation order.</summary>
     public static ImmutableArray<string> RuleIds => Planner.RuleIds;
+
+    public static Planner<AlertmanagerLive, ServerStep> Create(
+        AlertmanagerDesired desired,
+        AlertmanagerHashes hashes,
+        ProcessOutput? output = null,
+        KubernetesView? view = null
+    ) => Planner.Create<AlertmanagerLive>(live => new(desired, live, hashes), context => new AlertmanagerObjects(context, output), view);
 
     public static (Decision<ServerStep> Decision, string Rule) Decide(AlertmanagerDesired desired, AlertmanagerLive live) =>
         Decide(desired, live, AlertmanagerHashes.Rendered);

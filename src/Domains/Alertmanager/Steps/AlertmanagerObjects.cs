@@ -5,7 +5,8 @@ using k8s.Models;
 
 namespace GitOpsOperator.Domains.Alertmanager.Steps;
 
-internal sealed class AlertmanagerObjects(AlertmanagerComparison context, ProcessOutput output) : ServerRendering
+/// <param name="output">Null in a simulation, which starts no process.</param>
+internal sealed class AlertmanagerObjects(AlertmanagerComparison context, ProcessOutput? output) : ServerRendering
 {
     private AlertmanagerDesired Desired => context.Desired;
 
@@ -24,7 +25,7 @@ internal sealed class AlertmanagerObjects(AlertmanagerComparison context, Proces
     /// <summary>Alertmanager creates this folder before it joins its peers, but reads its configuration only afterwards.</summary>
     public override string FirstFileFlag => "--storage.path";
 
-    public override string MaskSecrets(string message, int shard) => output.Mask(message, context.Live, shard);
+    public override string MaskSecrets(string message, int shard) => output!.Mask(message, context.Live, shard);
 
     public override Task PublishAsync(ServerExecution execution, ServerStep.Publish step, CancellationToken cancellationToken) =>
         execution.ApplyAsync(

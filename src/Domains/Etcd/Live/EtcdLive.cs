@@ -1,6 +1,7 @@
 using System.Text.Json.Serialization;
 using GitOpsOperator.Drift.Comparison;
 using GitOpsOperator.Reconcile.Deciding;
+using GitOpsOperator.Reconcile.Planning;
 using GitOpsOperator.Reconcile.Restarts;
 
 namespace GitOpsOperator.Domains.Etcd.Live;
@@ -9,7 +10,7 @@ namespace GitOpsOperator.Domains.Etcd.Live;
 /// The observed state of a cluster at one point in time. This type is plain data and holds no API clients or clocks. A value that could not
 /// be observed is null. Callers must treat such a value as unknown, not as healthy or absent.
 /// </summary>
-public sealed record EtcdLive
+public sealed record EtcdLive : LiveState
 {
     public required ClusterKey Cluster { get; init; }
 
@@ -32,12 +33,6 @@ public sealed record EtcdLive
 
     /// <summary>Another operator that also writes the cluster's record ConfigMap, or null if there is no conflict.</summary>
     public OtherOperator? OtherWriter { get; init; }
-
-    /// <summary>True if the cluster cannot be created because its namespace does not exist.</summary>
-    public bool IsNamespaceMissing { get; init; }
-
-    /// <summary>The result of the dry run for a pending manifest's pod. Null if the pod is unchanged or was accepted.</summary>
-    public PodCheck? PodCheck { get; init; }
 
     /// <summary>
     /// The Kubernetes objects whose names conflict with this cluster's objects and that lack the operator's owner label. Each entry has the
@@ -102,12 +97,6 @@ public sealed record EtcdLive
     /// </summary>
     public ImmutableArray<MemberEntry> UnknownEntries { get; init; } = [];
 
-    /// <summary>
-    /// The differences between the live objects and the objects rendered from Git. The observer does not render objects, so
-    /// <c>EtcdDomain</c> sets this property after the observation.
-    /// </summary>
-    public ImmutableArray<DriftFact> Drifts { get; init; } = [];
-
     /// <summary>The state of the snapshot pod, or null if the pod does not exist.</summary>
     public SnapshotLive? Snapshot { get; init; }
 
@@ -156,7 +145,7 @@ public sealed record EtcdLive
     [JsonPropertyName("RescueSnapshotFault")]
     public string? RescueSnapshotError { get; init; }
 
-    /// <summary>The rejection of the client Service by Kubernetes. Null if Kubernetes accepted the Service or a retry is due.</summary>
+    /// <summary>The rejection of the client Service by Kubernetes. Null if Kubernetes accepted the Service.</summary>
     public RefusedService? RefusedClientService { get; init; }
 
     /// <summary>True if the backoff after failed joins has elapsed, so the operator may try to add a member again.</summary>

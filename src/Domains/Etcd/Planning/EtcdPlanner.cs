@@ -2,6 +2,7 @@ using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Rendering;
 using GitOpsOperator.Domains.Etcd.Steps;
 using GitOpsOperator.Reconcile.Deciding;
+using GitOpsOperator.Reconcile.Planning;
 
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
@@ -13,6 +14,20 @@ public static class EtcdPlanner
 {
     /// <summary>The rule IDs in evaluation order.</summary>
     public static ImmutableArray<string> RuleIds => [.. PlannerRules.All.Select(rule => rule.Id)];
+
+    public static Planner<EtcdLive, EtcdStep> Create(EtcdDesired desired, EtcdHashes hashes)
+    {
+        // A tombstone in the cluster record means that the deletion has started, so the operator must not recreate any member.
+        var isDeleted = desired is { IsFromGit: false, Tombstone: not null };
+        return new(live => Decide(desired, live, hashes))
+        {
+            DecideInstead = (live, mayRun) => DecideWhilePostponed(desired, live, hashes, step => !isDeleted && mayRun(step)),
+            ListWrites = (live, step) => new EtcdWrites(desired.GetEffectiveTarget(live), live, hashes).List(step),
+            FindReplacement = (live, step) => new EtcdReplacements(desired, live).FindPodReplacement(step),
+            FindProposedPod = live => new EtcdReplacements(desired, live).FindProposedPod(),
+            FindViolation = (live, step) => live.Policy is { } policy ? new EtcdPolicy(policy, desired, live).FindViolation(step) : null,
+        };
+    }
 
     public static Decision<EtcdStep> DecideNextStep(EtcdDesired desired, EtcdLive live) =>
         Decide(desired, live, EtcdHashes.Rendered).Decision;
@@ -53,7 +68,7 @@ public static class EtcdPlanner
     }
 
     /// <summary>
-    /// Decides which work can proceed while the next disruptive step is postponed. Returns null if there is no such work.
+    /// Decides which work can proceed while the next step is postponed or refused. Returns null if there is no such work.
     /// </summary>
     public static (Decision<EtcdStep> Decision, string Rule)? DecideWhilePostponed(
         EtcdDesired desired,

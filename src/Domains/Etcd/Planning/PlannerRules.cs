@@ -38,6 +38,9 @@ internal enum RuleTraits
     Grows = 64,
 
     Restores = 128,
+
+    /// <summary>While the rule's step is refused, a running cluster is still repaired. Only rollouts wait for it.</summary>
+    YieldsToRepairs = 256,
 }
 
 /// <summary>The planner's rules in priority order. The first rule that returns a decision wins.</summary>
@@ -73,7 +76,7 @@ internal static class PlannerRules
         new("unknown-members", SafetyRules.DecideForUnknownMembers),
         new("position-behind", HistoryRules.DecideLogPositionRecording),
         // A requested snapshot does not change the cluster, so it is taken regardless of other pending work.
-        new("snapshot-asked", RequestedSnapshotRules.DecideRequestedSnapshot),
+        new("snapshot-asked", RequestedSnapshotRules.DecideRequestedSnapshot, YieldsToRepairs),
         new("prepare-rescue", RescueRules.DecideRescuePreparation),
         new("hibernate", HibernationRules.DecideHibernation, StopsCluster | RollsOut),
         new(ReconcileBlockers.ReportOnly.Id, DriftRules.DecideInReportMode),
@@ -81,13 +84,13 @@ internal static class PlannerRules
         // These rules create the Kubernetes objects that etcd needs in order to run. They do not change etcd, so they need neither the
         // quorum safety checks nor the etcd member list. Members cannot find each other without the peer Service, and a missing pod may be
         // the reason that quorum is lost.
-        new("shared-objects", ObjectRules.DecideSharedObjectUpdate, RevertsDrift),
-        new("network-policy", ObjectRules.DecideNetworkPolicyUpdate, RevertsDrift),
+        new("shared-objects", ObjectRules.DecideSharedObjectUpdate, RevertsDrift | YieldsToRepairs),
+        new("network-policy", ObjectRules.DecideNetworkPolicyUpdate, RevertsDrift | YieldsToRepairs),
         new(Certificates, CertificateRules.DecideCertificateIssuance, Routine | StopsRenewal),
         new("bootstrap", BootstrapRules.DecideBootstrapProgress),
         new("seal", ObjectRules.DecideMemberSealing, RevertsDrift),
         new("restore-member", ObjectRules.DecideMemberObjectRestore, RevertsDrift),
-        new("revert-drift", DriftRules.DecideDriftRevert, RevertsDrift),
+        new("revert-drift", DriftRules.DecideDriftRevert, RevertsDrift | YieldsToRepairs),
         new("update-failed", FailedRestartRules.DecideForFailedRestart, Restarts),
         new("restart-stopped", FailedRestartRules.DecideStoppedMemberRestart),
         new("authentication-enabled", SafetyRules.DecideLockoutBlocker),
@@ -114,14 +117,14 @@ internal static class PlannerRules
         new("removal-in-flight", RemovalRules.DecideRemovalProgress),
         new("departed-member", DepartureRules.DecideDepartedMemberCleanup),
         new("size-reached", ScalingRules.DecideReachedSizeRecording, Routine),
-        new("client-labels", ObjectRules.DecideVoterLabelUpdate, RevertsDrift),
+        new("client-labels", ObjectRules.DecideVoterLabelUpdate, RevertsDrift | YieldsToRepairs),
         new("rescue", RescueRules.DecideEndangeredMemberReplacement),
         // Roll out the desired state one member at a time. Changes to the version and other pod settings precede scaling.
         new("downgrade-over", DowngradeRules.DecideDowngradeCompletion),
         new("authentication-no-longer-asked", AuthenticationRules.DecideAuthenticationDisabling),
         new("authentication", AuthenticationRules.DecideAuthenticationSync, RevertsDrift),
-        new("volume-too-small", VolumeRules.DecideVolumeExpansion),
-        new("template-of-other-volumes", VolumeRules.DecideForChangedClaimTemplate),
+        new("volume-too-small", VolumeRules.DecideVolumeExpansion, YieldsToRepairs),
+        new("template-of-other-volumes", VolumeRules.DecideForChangedClaimTemplate, YieldsToRepairs),
         new("version-out-of-reach", VersionChangeRules.DecideAcceptedVersionBlocker),
         new("snapshot-over", SnapshotRules.DecideSnapshotCleanup, Routine),
         new("update-in-flight", RollingRestartRules.DecideRestartProgress, Restarts),

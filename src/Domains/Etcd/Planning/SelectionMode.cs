@@ -42,10 +42,17 @@ internal sealed record SelectionMode(
                 AfterWithholding: (mode, _) => mode
             )
             : null;
-        return new(
-            Allows: (_, step) => mayRun(step),
-            AfterWithholding: (mode, rule) => rule.HasAnyTrait(RuleTraits.StopsCluster) ? mode : fallbackMode
-        );
+        SelectionMode? ChooseNextMode(SelectionMode mode, PlannerRule withheldRule)
+        {
+            if (withheldRule.HasAnyTrait(RuleTraits.YieldsToRepairs) && record.ClusterId is not null)
+            {
+                return mode with { Allows = (rule, step) => !rule.HasAnyTrait(RuleTraits.RollsOut) && mayRun(step) };
+            }
+
+            return withheldRule.HasAnyTrait(RuleTraits.StopsCluster) ? mode : fallbackMode;
+        }
+
+        return new(Allows: (_, step) => mayRun(step), ChooseNextMode);
     }
 
     /// <summary>Evaluates the rules in order, until a rule waits, blocks or returns a step that this mode allows.</summary>

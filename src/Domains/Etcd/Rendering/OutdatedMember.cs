@@ -25,7 +25,9 @@ internal static class OutdatedMember
         }
 
         // Ignore the new volume size if Kubernetes rejected the expansion, because a restart would not expand the volume either.
-        var isSizeRefused = IsExpansionRefused(effectiveTarget, member);
+        var isSizeRefused =
+            IsExpansionRefused(effectiveTarget, member)
+            && EtcdVolume.CanKeepVolume(member.Claim, statefulSet.Storage, effectiveTarget.Spec.Storage);
         var achievableTarget = isSizeRefused ? effectiveTarget.WithStorageFrom(statefulSet) : effectiveTarget;
         if (IsObjectOutdated(achievableTarget, member, hashes, statefulSet.SpecHash, statefulSet.DesiredHash))
         {

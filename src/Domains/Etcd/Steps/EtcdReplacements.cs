@@ -35,7 +35,7 @@ internal sealed class EtcdReplacements(EtcdDesired desired, EtcdLive live)
     /// <summary>Returns the pod that the manifest would start, or null if it needs no new pod.</summary>
     public ProposedPod? FindProposedPod()
     {
-        var startsPods = desired is { IsFromGit: true, Tombstone: null, Spec.Suspend: false } && !live.IsNamespaceMissing;
+        var startsPods = desired is { IsFromGit: true, Tombstone: null, Spec.Suspend: false };
         if (!startsPods || live.Record?.Accepted?.Spec == desired.Spec)
         {
             return null;
@@ -51,7 +51,8 @@ internal sealed class EtcdReplacements(EtcdDesired desired, EtcdLive live)
 
         var currentTarget = desired.GetEffectiveTarget(live);
         var isPodUnchanged = hashes.MemberSettings(currentTarget, 0) == hashes.MemberSettings(nextTarget, 0);
-        if (isPodUnchanged)
+        var addsPods = desired.Spec.Size > currentTarget.Spec.Size || desired.Spec.Restore != currentTarget.Spec.Restore;
+        if (isPodUnchanged && !addsPods)
         {
             return null;
         }

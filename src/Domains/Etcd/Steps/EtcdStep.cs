@@ -21,6 +21,8 @@ public abstract partial record EtcdStep : IStep<EtcdLive>
 
     public abstract StepDescription Describe(EtcdLive liveBefore);
 
+    public (bool Urgent, bool? HasStarted) ClassifyUrgency(EtcdLive liveBefore) => EtcdUrgency.Classify(liveBefore, this);
+
     internal abstract Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken);
 
     /// <summary>

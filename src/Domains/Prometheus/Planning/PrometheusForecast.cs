@@ -52,7 +52,7 @@ public static class PrometheusForecast
         PrometheusDesired desired,
         PrometheusLive initialLive,
         PrometheusHashes hashes
-    ) => new(new PrometheusModel(desired, hashes), initialLive, live => PrometheusPlanner.Decide(desired, live, hashes).Decision);
+    ) => new(new PrometheusModel(desired, hashes), initialLive, PrometheusPlanner.Create(desired, hashes));
 
     private static string? FormatRuleDigests(PrometheusLive live) =>
         live.RuleDigests.Any(digest => digest is not null) ? string.Join(' ', live.RuleDigests.Select(digest => digest ?? "-")) : null;

@@ -1,8 +1,11 @@
 using GitOpsOperator.Domains.Prometheus.Live;
 using GitOpsOperator.Domains.Prometheus.Rendering;
 using GitOpsOperator.Domains.Prometheus.Steps;
+using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Monitoring.Health;
+using GitOpsOperator.Monitoring.Live;
 using GitOpsOperator.Reconcile.Deciding;
+using GitOpsOperator.Reconcile.Planning;
 
 namespace GitOpsOperator.Domains.Prometheus.Planning;
 
@@ -33,6 +36,18 @@ public static class PrometheusPlanner
 
     /// <summary>The rule IDs, in evaluation order.</summary>
     public static ImmutableArray<string> RuleIds => Planner.RuleIds;
+
+    public static Planner<PrometheusLive, ServerStep> Create(
+        PrometheusDesired desired,
+        PrometheusHashes hashes,
+        ProcessOutput? output = null,
+        KubernetesView? view = null
+    ) =>
+        Planner.Create<PrometheusLive>(
+            live => new(desired, live, hashes),
+            context => new PrometheusObjects(context.Desired, context.Live, output),
+            view
+        );
 
     public static Decision<ServerStep> DecideNext(PrometheusDesired desired, PrometheusLive live) =>
         Decide(desired, live, PrometheusHashes.Rendered).Decision;

@@ -2,12 +2,14 @@ using GitOpsOperator.Domains.Prometheus.Checking;
 using GitOpsOperator.Domains.Prometheus.Configuration;
 using GitOpsOperator.Domains.Prometheus.Live;
 using GitOpsOperator.Domains.Prometheus.Rendering;
+using GitOpsOperator.Reconcile.Admission;
 using k8s.Models;
 
 namespace GitOpsOperator.Domains.Prometheus.Steps;
 
 /// <param name="desired">The desired state, in which the pods mount all required configuration and rule files.</param>
-internal sealed class PrometheusObjects(PrometheusDesired desired, PrometheusLive live, ProcessOutput output) : ServerRendering
+/// <param name="output">Null in a simulation, which starts no process.</param>
+internal sealed class PrometheusObjects(PrometheusDesired desired, PrometheusLive live, ProcessOutput? output) : ServerRendering
 {
     /// <summary>Receives the last known good files before they are stored.</summary>
     public Action<PrometheusFiles>? OnStoring { get; init; }
@@ -36,6 +38,20 @@ internal sealed class PrometheusObjects(PrometheusDesired desired, PrometheusLiv
 
     public override IEnumerable<MountedFiles> ListMountedFiles(IEnumerable<MountedFiles> configurations) =>
         [.. live.Shards.SelectMany(ListJobSecrets), .. configurations, .. ListRuleMaps()];
+
+    public override IEnumerable<ObjectWrite> ListAdditionalFiles(ServerStep.Publish step)
+    {
+        var files = (PrometheusFiles)step.Files;
+        return
+        [
+            .. files.Rules.Select((_, index) => new ObjectWrite.Store(V1ConfigMap.KubeKind, desired.Names.GetRuleMap(index))),
+            .. step.Shards.SelectMany(shard =>
+                files
+                    .GetJobs(shard)
+                    .Select((_, index) => new ObjectWrite.Store(V1Secret.KubeKind, desired.Names.GetJobSecret(shard, index)))
+            ),
+        ];
+    }
 
     private IEnumerable<MountedFiles> ListJobSecrets(ShardLive shard)
     {
@@ -93,7 +109,7 @@ internal sealed class PrometheusObjects(PrometheusDesired desired, PrometheusLiv
 
     public override string FirstFileFlag => "--config.file";
 
-    public override string MaskSecrets(string message, int shard) => output.Mask(message, live, shard);
+    public override string MaskSecrets(string message, int shard) => output!.Mask(message, live, shard);
 
     /// <summary>
     /// Writes the rules before the configurations, so that a configuration never refers to missing rule files. If the step adds shards, it

@@ -10,8 +10,6 @@ namespace GitOpsOperator.Domains.Valkey.Backups;
 /// <summary>Fits the steps of backups into the passes in which the planner has nothing to do.</summary>
 internal static class BackupRules
 {
-    public const string Rule = "backup";
-
     /// <param name="plannerDecision">The planner's decision, or null if its step is postponed.</param>
     /// <returns>Null if the planner's decision stays.</returns>
     public static BackupStep? Decide(ValkeyDesired desired, ValkeyLive live, Decision<ValkeyStep>? plannerDecision)

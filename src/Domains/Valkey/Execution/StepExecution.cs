@@ -8,6 +8,7 @@ using GitOpsOperator.Domains.Valkey.Rendering;
 using GitOpsOperator.Domains.Valkey.Spec;
 using GitOpsOperator.Domains.Valkey.Steps;
 using GitOpsOperator.Drift.Cache;
+using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Members;
 using GitOpsOperator.Reconcile.Modules;
 using GitOpsOperator.Reconcile.Steps;
@@ -71,7 +72,19 @@ internal sealed class StepExecution(DomainServices services, KubernetesView view
             Failure = new(error.Message, currentWrite, error is RejectedChangeException);
         }
 
-        return Failure is null ? new StepOutcome.Done() : new StepOutcome.NotYet(Failure.Reason);
+        return Failure switch
+        {
+            null => new StepOutcome.Done(),
+            { IsRejected: true, Write: Write.SetSettings settings } when step is ApplySettings => new StepOutcome.Refused(
+                new(
+                    ReconcileBlockers.WriteRefused,
+                    $"{live.Names.GetMember(settings.Index)} rejects its settings: {Failure.Reason.TrimEnd('.')}",
+                    "Correct or revert spec.config. The operator retries automatically"
+                ),
+                ValkeyWrites.DescribeSettings(live, settings).Target
+            ),
+            _ => new StepOutcome.NotYet(Failure.Reason),
+        };
     }
 
     private static async Task EnsurePasswordExistsAsync(ClusterSecrets secrets, ValkeyUser user, CancellationToken cancellationToken) =>

@@ -3,12 +3,13 @@ using GitOpsOperator.Drift.Comparison;
 using GitOpsOperator.Reconcile.Backups;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Members;
+using GitOpsOperator.Reconcile.Planning;
 using GitOpsOperator.Reconcile.Restarts;
 
 namespace GitOpsOperator.Domains.Valkey.Live;
 
 /// <summary>One observation of a cluster.</summary>
-internal sealed record ValkeyLive(ClusterKey Cluster)
+internal sealed record ValkeyLive(ClusterKey Cluster) : LiveState
 {
     private const double NearlyFullRatio = 0.9;
 
@@ -42,13 +43,8 @@ internal sealed record ValkeyLive(ClusterKey Cluster)
     /// <summary>True if a command has made this observation, so it lacks the operator's timers and permissions.</summary>
     public bool IsEstimate { get; init; }
 
-    public ImmutableArray<DriftFact> Drifts { get; init; } = [];
-
     /// <summary>The name of the last step if it has just failed. The planner then lets independent steps go first.</summary>
     public string? FailedStep { get; init; }
-
-    /// <summary>The objects whose last write has just failed.</summary>
-    public ImmutableArray<string> RejectedTargets { get; init; } = [];
 
     /// <summary>The cause of the last failed handover, while the operator pauses its attempts.</summary>
     public string? HandoverError { get; init; }
@@ -58,8 +54,6 @@ internal sealed record ValkeyLive(ClusterKey Cluster)
 
     /// <summary>Null if the cluster has no record.</summary>
     public CertificateLive? Certificate { get; init; }
-
-    public PodCheck? PodCheck { get; init; }
 
     /// <summary>Null if the cluster has neither backups nor a backup pod.</summary>
     public BackupLive? Backup { get; init; }

@@ -3,6 +3,7 @@ using GitOpsOperator.Domains.Valkey.Live;
 using GitOpsOperator.Domains.Valkey.Planning;
 using GitOpsOperator.Domains.Valkey.Rendering;
 using GitOpsOperator.Domains.Valkey.Spec;
+using GitOpsOperator.Domains.Valkey.Steps;
 using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Members;
@@ -13,21 +14,21 @@ using k8s.Models;
 
 namespace GitOpsOperator.Domains.Valkey.Observing;
 
-/// <summary>Checks the namespace and the Secrets that a manifest needs before it is accepted.</summary>
+/// <summary>Checks the Secrets that a manifest needs before it is accepted.</summary>
 internal sealed class ManifestPrerequisites(DomainServices services, KubernetesView view)
 {
     /// <summary>Returns null if nothing is missing.</summary>
     public async Task<PodCheck?> FindMissingPrerequisiteAsync(ValkeyDesired desired, ValkeyLive live, CancellationToken cancellationToken)
     {
-        if (live.Record is null && await IsNamespaceMissingAsync(desired, cancellationToken))
+        if (!ValkeyReplacements.NeedsNewPod(desired, live.Record) && !live.Record!.Spec.ChangesSecrets(desired.Spec))
         {
-            return new(RefusedWrite.CreateMissingNamespaceBlocker(desired.Cluster.Namespace), Warning: null);
+            return null;
         }
 
         var secrets = new ClusterSecrets(services, view, live.Names);
         return await FindSecretNameConflictAsync(secrets, desired, live, cancellationToken)
             ?? await FindPasswordProblemAsync(secrets, desired, live.Names, cancellationToken)
-            ?? await FindCertificateProblemAsync(secrets, desired.Spec.Tls, live.Names, cancellationToken);
+            ?? await FindCertificateProblemAsync(secrets, desired, live.Names, cancellationToken);
     }
 
     /// <summary>The cache holds only the operator's own Secrets.</summary>
@@ -69,7 +70,8 @@ internal sealed class ManifestPrerequisites(DomainServices services, KubernetesV
     {
         var users = ValkeyUser
             .List(desired.Spec with { Metrics = null }, names)
-            .Where(user => user.Name != ValkeyUser.DefaultName || desired.Spec.PasswordSecret is not null);
+            .Where(user => user.Name != ValkeyUser.DefaultName || desired.Spec.PasswordSecret is not null)
+            .Where(user => !IsProposed(desired, user.Secret));
         var passwordReads = await secrets.ReadPasswordsOrErrorsAsync(users, cancellationToken);
         var failedRead = Array.Find(passwordReads, passwordRead => passwordRead.Passwords is null);
         return failedRead switch
@@ -82,12 +84,12 @@ internal sealed class ManifestPrerequisites(DomainServices services, KubernetesV
 
     private async Task<PodCheck?> FindCertificateProblemAsync(
         ClusterSecrets secrets,
-        ValkeyTls? tls,
+        ValkeyDesired desired,
         ValkeyNames names,
         CancellationToken cancellationToken
     )
     {
-        if (tls?.MemberSecret is not { } name)
+        if (desired.Spec.Tls is not { MemberSecret: { } name } tls || IsProposed(desired, name))
         {
             return null;
         }
@@ -106,9 +108,6 @@ internal sealed class ManifestPrerequisites(DomainServices services, KubernetesV
         }
     }
 
-    private Task<bool> IsNamespaceMissingAsync(ValkeyDesired desired, CancellationToken cancellationToken)
-    {
-        var record = new ValkeyRendering(desired, desired.CreateRecord()).RenderRecord();
-        return new RecordStore(services.Kubernetes).IsNamespaceMissingAsync(record, cancellationToken);
-    }
+    private static bool IsProposed(ValkeyDesired desired, string secretName) =>
+        desired.ManifestRevision.ProposedObjects.Contains(V1Secret.KubeKind, desired.Cluster.Namespace, secretName);
 }

@@ -43,7 +43,9 @@ internal static class ObjectRules
         }
 
         var isNeededForRepairs = live.Routed is null || target == Settings.GetTarget(live.Names);
-        return isNeededForRepairs || !live.RejectedTargets.Contains(target);
+        var restoresMember = step is ApplyObject { Id: { Type: ObjectType.StatefulSet } id } && !live.Objects.ContainsKey(id);
+        var followsFailedWrite = live.FailedStep is nameof(ApplyObject) or nameof(RevertDrift);
+        return isNeededForRepairs || (context.MayRun(step) && (restoresMember || !followsFailedWrite));
     }
 
     /// <summary>Deletes the objects of removed members, so that a member that is added later starts without an old role.</summary>
@@ -100,10 +102,12 @@ internal static class ObjectRules
             return null;
         }
 
-        var memberToExpand = context
+        var expansion = context
             .Live.Members.Where(member => member.Index < context.AcceptedSpec.Size || member == context.Live.Primary)
-            .FirstOrDefault(member => member.Claim is { } claim && claim.NeedsResizeRequest(storage.Size));
-        return memberToExpand is null ? null : new Act(new GrowClaim(memberToExpand.Index, storage.Size));
+            .Where(member => member.Claim is { } claim && claim.NeedsResizeRequest(storage.Size))
+            .Select(member => new GrowClaim(member.Index, storage.Size))
+            .FirstOrDefault(context.MayRun);
+        return expansion is null ? null : new Act(expansion);
     }
 
     public static Decision<ValkeyStep>? DecideWaitForVolumeExpansion(PlanningContext context)
@@ -127,7 +131,9 @@ internal static class ObjectRules
         var decisions = objectSteps
             .Select(step => DecideWritePrerequisite(context, step.FindTarget(context.Live)!) ?? new Act(step))
             .ToList();
-        return decisions.Find(decision => MayRunBeforeRepairs(context, decision)) ?? decisions.FirstOrDefault();
+        return decisions.Find(decision => MayRunBeforeRepairs(context, decision))
+            ?? decisions.Find(decision => decision is not Act(var step) || context.MayRun(step))
+            ?? decisions.FirstOrDefault();
     }
 
     /// <summary>Checks each write that decides how a primary starts. A missing ConfigMap is exempt, because all pods need it.</summary>

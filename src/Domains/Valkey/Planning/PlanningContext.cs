@@ -15,6 +15,9 @@ internal sealed record PlanningContext(ValkeyDesired Desired, ValkeyLive Live, F
     /// <summary>Available to all rules after <see cref="LifecycleRules.DecideRecordCreation"/>.</summary>
     public ValkeyRecord Record => Live.Record!;
 
+    /// <summary>Returns false for a step that is refused or postponed, so that a rule can offer its next step.</summary>
+    public Func<ValkeyStep, bool> MayRun { get; init; } = _ => true;
+
     public ValkeySpec AcceptedSpec => Record.Spec;
 
     public bool IsBootstrapping => Record.Operation is Operation.Bootstrap;

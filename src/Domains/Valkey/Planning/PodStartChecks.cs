@@ -33,9 +33,7 @@ internal static class PodStartChecks
         };
 
     public static Decision<ValkeyStep>? DecideWaitForDryRun(PlanningContext context) =>
-        context.Live.PodCheck is { Warning: { } pendingReason, IsPending: true }
-            ? new Progress(WaitKind.Check, $"a result, because {pendingReason}")
-            : null;
+        context.Live.PodCheck is { Warning: { } pendingReason } ? new Progress(WaitKind.Check, $"a result, because {pendingReason}") : null;
 
     public static Decision<ValkeyStep>? DecideDataLossApproval(PlanningContext context, MemberLive member)
     {

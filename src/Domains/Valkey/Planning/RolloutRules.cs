@@ -89,6 +89,13 @@ internal static class RolloutRules
             return null;
         }
 
+        // A manifest that cannot be accepted may withdraw the pending settings. Its refusal then is the only thing to report.
+        var mayBeWithdrawn = !context.Record.IsApplied && context.Desired.Spec.Settings != context.AcceptedSpec.Settings;
+        if (mayBeWithdrawn && AcceptanceRules.Decide(context) is Refused)
+        {
+            return null;
+        }
+
         var isSafeForData = DataChecks.DecideDataSafetyBlock(context, context.AcceptedSpec) is null;
         return isSafeForData ? new Act(new ApplySettings(outdatedMember.Index)) : null;
     }

@@ -24,8 +24,6 @@ internal sealed record StepHistory(ValkeySpec? Spec)
     /// <summary>The time at which each process last failed to store its role.</summary>
     private ImmutableDictionary<string, long> RejectionTimeByRunId { get; init; } = [];
 
-    private ImmutableDictionary<string, long> RejectionTimeByTarget { get; init; } = [];
-
     /// <summary>The processes that were asked to rewrite their files, each with the start of its rewrite, if it has started.</summary>
     private ImmutableDictionary<string, long?> RewriteStartByRunId { get; init; } = [];
 
@@ -54,16 +52,6 @@ internal sealed record StepHistory(ValkeySpec? Spec)
             };
         }
 
-        if (step.FindTarget(live) is { } target)
-        {
-            return history with
-            {
-                RejectionTimeByTarget = failure is null
-                    ? history.RejectionTimeByTarget.Remove(target)
-                    : history.RejectionTimeByTarget.SetItem(target, time.GetTimestamp()),
-            };
-        }
-
         var hasMovedPrimary = failure is null && step is SwitchOver or FailOver;
         return hasMovedPrimary ? history with { FailedHandovers = [] } : history;
     }
@@ -75,7 +63,6 @@ internal sealed record StepHistory(ValkeySpec? Spec)
         return live with
         {
             FailedStep = FailedStep is { } failedStep && IsRecent(failedStep.At) ? failedStep.Name : null,
-            RejectedTargets = [.. history.RejectionTimeByTarget.Keys.Where(target => IsRecent(history.RejectionTimeByTarget[target]))],
             HandoverError = history.FindHandoverPauseReason(time),
             Slots = [.. live.Slots.Select(member => history.AddRecentFailures(history.MarkIfRewritten(member, time), time))],
         };

@@ -40,7 +40,7 @@ internal static class ValkeyForecast
         {
             Noun = "member",
             Trace = forecast.Trace,
-            Warnings = [.. PodCheck.ListWarnings(initialLive.PodCheck), .. ListWarnings(desired, initialLive, actions)],
+            Warnings = [.. ListWarnings(desired, initialLive, actions)],
         };
     }
 
@@ -51,7 +51,7 @@ internal static class ValkeyForecast
             {
                 Slots = [.. start.Slots.Select(member => MarkIfStaysUnhealthy(start, member))],
             },
-            live => ValkeyPlanner.Rules.Decide(new(desired, live)).Decision,
+            ValkeyPlanner.Create(desired),
             (live, step) => step.ListWrites(live).Aggregate(live, ValkeyModel.PredictAfterWrite),
             ValkeyModel.PredictAfterWait,
             ListFigures,
@@ -62,7 +62,7 @@ internal static class ValkeyForecast
     {
         if (summary.Add + summary.Restart > 0)
         {
-            yield return "each new pod fits the quotas and nodes, starts and synchronizes";
+            yield return "each new pod gets a node, starts and synchronizes";
         }
 
         if (forecast.Actions.Any(step => step is GrowClaim))

@@ -1,5 +1,9 @@
+using GitOpsOperator.Domains.Valkey.Live;
 using GitOpsOperator.Domains.Valkey.Steps;
+using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Reconcile.Deciding;
+using GitOpsOperator.Reconcile.Planning;
+using GitOpsOperator.Reconcile.Plans;
 
 namespace GitOpsOperator.Domains.Valkey.Planning;
 
@@ -9,6 +13,8 @@ namespace GitOpsOperator.Domains.Valkey.Planning;
 /// </summary>
 internal static class ValkeyPlanner
 {
+    private const string FinishRule = "finish";
+
     public static RuleTable<PlanningContext, ValkeyStep> Rules { get; } =
         new(
             new("evidence", context => context.Live.FailedStep == nameof(WriteRecord) ? null : EvidenceRules.Decide(context)),
@@ -53,8 +59,80 @@ internal static class ValkeyPlanner
                     DecideWaitOrVolumeExpansion(context, TemplateGuard.AddStoppedRolloutAdvice(context, RolloutRules.Decide(context)))
             ),
             new("retry-volumes", ObjectRules.DecideVolumeExpansion),
-            new("finish", LifecycleRules.DecideRolloutCompletion)
+            new(FinishRule, LifecycleRules.DecideRolloutCompletion)
         );
+
+    /// <param name="computePlan">Null within a plan, which neither plans itself nor lists backups.</param>
+    /// <param name="decideBackup">Receives the rules' decision, or null while their step cannot run.</param>
+    public static Planner<ValkeyLive, ValkeyStep> Create(
+        ValkeyDesired desired,
+        Func<ValkeyLive, PlanForecast>? computePlan = null,
+        Func<ValkeyLive, Decision<ValkeyStep>?, ValkeyStep?>? decideBackup = null,
+        KubernetesView? view = null
+    )
+    {
+        PlanningContext CreateContext(ValkeyLive live) => new(desired, live, computePlan is null ? null : () => computePlan(live));
+
+        (Decision<ValkeyStep>, string)? FindBackup(ValkeyLive live, Decision<ValkeyStep>? decision) =>
+            decideBackup?.Invoke(live, decision) is { } step ? (new Decision<ValkeyStep>.Act(step), "backup") : null;
+
+        return new(live =>
+        {
+            var choice = Rules.Decide(CreateContext(live));
+            return FindBackup(live, choice.Decision) ?? choice;
+        })
+        {
+            DecideInstead = (live, mayRun) =>
+            {
+                var decision = DecideInstead(CreateContext(live) with { MayRun = mayRun });
+                var backup = decision is Decision<ValkeyStep>.Act ? null : FindBackup(live, decision);
+                return backup ?? (decision is null ? null : (decision, "repair"));
+            },
+            ListWrites = (live, step) => ValkeyWrites.List(desired, live, step),
+            FindReplacement = (live, step) => ValkeyReplacements.Find(desired, live, step),
+            FindProposedPod = live => ValkeyReplacements.FindProposedPod(desired, live, view),
+            FindViolation = (live, step) => FindViolation(desired, live, step),
+        };
+    }
+
+    public static PolicyViolations CheckPolicy(ValkeyDesired desired, ValkeyLive live) =>
+        new(live.Policy ?? desired.Manifest.Policy, "Valkey", desired.Manifest with { Spec = live.Record?.Spec ?? desired.Spec });
+
+    /// <summary>Steps use the record even while Git has a manifest, and a user of the namespace may have edited the record.</summary>
+    private static Finding? FindViolation(ValkeyDesired desired, ValkeyLive live, ValkeyStep step)
+    {
+        if (live.Policy is null && step is WriteRecord or BackupStep)
+        {
+            return null;
+        }
+
+        var violations = CheckPolicy(desired, live);
+        var mayCreatePod = step is AddReplica or RestartMember || step.FindTarget(live)?.Split('/')[0] is "StatefulSet" or "Pod";
+        return violations.Cluster ?? (mayCreatePod ? violations.Pods : null);
+    }
+
+    /// <summary>The rules for objects and volumes pass over a refused write. Any other step that cannot run leaves only the repairs.</summary>
+    private static Decision<ValkeyStep>? DecideInstead(PlanningContext context)
+    {
+        var (decision, rule) = Rules.Decide(context);
+        if (rule == FinishRule && decision is Decision<ValkeyStep>.Act(WriteRecord))
+        {
+            return new Decision<ValkeyStep>.Converged();
+        }
+
+        if (decision is not Decision<ValkeyStep>.Act(var step) || context.MayRun(step))
+        {
+            return decision;
+        }
+
+        var isManaged = LifecycleRules.DecideSafetyBlock(context) is null && context.Live.Record is { IsDeleted: false };
+        return (isManaged ? DecideRepair(context) : null) switch
+        {
+            Decision<ValkeyStep>.Act repair when !context.MayRun(repair.Step) => null,
+            null when isManaged => AcceptanceRules.Decide(context) as Decision<ValkeyStep>.Refused,
+            var repair => repair,
+        };
+    }
 
     /// <summary>A cluster whose deletion waits for a maintenance window keeps serving, so it keeps its failover.</summary>
     public static Decision<ValkeyStep>? DecideRepair(PlanningContext context) =>

@@ -15,11 +15,15 @@ internal static class ValkeyReplacements
             ? CreateReplacement(desired, live, live.Record, live.Slots[index])
             : null;
 
-    /// <summary>Returns the pod that the manifest would start, or null if it needs no new pod.</summary>
-    public static ProposedPod? FindProposedPod(ValkeyDesired desired, ValkeyLive live, KubernetesView view)
+    public static bool NeedsNewPod(ValkeyDesired desired, ValkeyRecord? record) =>
+        record is null or { IsDeleted: true } || desired.Spec.Size > record.Size || record.ChangesPods(desired.Spec);
+
+    /// <summary>Returns the pod that the manifest would start, or null if it is accepted or needs no new pod.</summary>
+    public static ProposedPod? FindProposedPod(ValkeyDesired desired, ValkeyLive live, KubernetesView? view)
     {
         var record = live.Record;
-        if (record is { IsDeleted: false } && desired.Spec.Size <= record.Size && !record.ChangesPods(desired.Spec))
+        var isAccepted = record is { IsDeleted: false } && record.Spec == desired.Spec;
+        if (isAccepted || live.Obstacle is not null || desired.RequestsDeletion(record) || !NeedsNewPod(desired, record))
         {
             return null;
         }

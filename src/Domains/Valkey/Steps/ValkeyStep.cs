@@ -11,6 +11,12 @@ internal abstract record ValkeyStep : IStep<ValkeyLive>
 
     public abstract ImmutableArray<Write> ListWrites(ValkeyLive live);
 
+    bool IStep<ValkeyLive>.BypassesChangeControl => this is WriteRecord { IsEvidence: true };
+
+    /// <summary>A deletion must not continue the rollout that it interrupts after its window has closed.</summary>
+    public (bool Urgent, bool? HasStarted) ClassifyUrgency(ValkeyLive liveBefore) =>
+        (Urgent: false, HasStarted: this is DeleteObject ? false : null);
+
     /// <summary>Returns the object that the step applies or reverts, or null if it does anything else.</summary>
     public virtual string? FindTarget(ValkeyLive live) => null;
 

@@ -1,5 +1,6 @@
 using GitOpsOperator.Monitoring.Live;
 using GitOpsOperator.Monitoring.Rendering;
+using GitOpsOperator.Reconcile.Admission;
 using k8s.Models;
 
 namespace GitOpsOperator.Monitoring.Steps;
@@ -28,6 +29,9 @@ public abstract class ServerRendering
 
     /// <summary>Returns the shards' configuration Secrets together with all other generated files that the pods mount.</summary>
     public virtual IEnumerable<MountedFiles> ListMountedFiles(IEnumerable<MountedFiles> configurations) => configurations;
+
+    /// <summary>Lists the objects that a step publishes besides the shards' configuration Secrets.</summary>
+    public virtual IEnumerable<ObjectWrite> ListAdditionalFiles(ServerStep.Publish step) => [];
 
     public abstract Task PublishAsync(ServerExecution execution, ServerStep.Publish step, CancellationToken cancellationToken);
 

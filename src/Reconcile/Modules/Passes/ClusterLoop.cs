@@ -2,6 +2,7 @@ using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Drift.Ledger;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Loop;
+using GitOpsOperator.Reconcile.Planning;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Reporting;
 using GitOpsOperator.Reconcile.Steps;
@@ -15,7 +16,7 @@ namespace GitOpsOperator.Reconcile.Modules;
 /// </summary>
 internal sealed class ClusterLoop<TDesired, TLive, TStep> : IClusterControl
     where TDesired : class, IDesired
-    where TLive : class
+    where TLive : LiveState
     where TStep : class, IStep<TLive>
 {
     private readonly ClusterDomain<TDesired, TLive, TStep> _domain;
@@ -67,6 +68,8 @@ internal sealed class ClusterLoop<TDesired, TLive, TStep> : IClusterControl
     /// </summary>
     public TLive? LastObservation => _lastPass?.Observed;
 
+    public ImmutableArray<Refusal> LastRefusals => _lastPass?.Live.Refusals ?? [];
+
     public bool SetDesired(ClusterManifest manifest, ManifestRevision manifestRevision)
     {
         // Skip the reconcile pass if the commit does not affect this cluster, which is the usual case. After a failed pass, run a pass
@@ -85,7 +88,7 @@ internal sealed class ClusterLoop<TDesired, TLive, TStep> : IClusterControl
     public Task ReconcileNowAsync()
     {
         _domain.ExpireReferences();
-        _runner.RetryRestartChecks();
+        _runner.RetryChecks();
         var newRequest = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         var requestedPass = Interlocked.CompareExchange(ref _requestedPass, newRequest, null) ?? newRequest;
         _passRequests.Notify();
@@ -197,7 +200,10 @@ internal sealed class ClusterLoop<TDesired, TLive, TStep> : IClusterControl
         {
             _schedule.ScheduleAfterStep();
         }
-        else if (pass.Decision is Decision<TStep>.Progress || pass.IncompleteReason is not null || _domain.NeedsPolling(pass.Live))
+        else if (
+            pass is { Decision: Decision<TStep>.Progress } or { IncompleteReason: not null } or { Choice.AwaitsOtherWork: true }
+            || _domain.NeedsPolling(pass.Live)
+        )
         {
             _schedule.ScheduleAfterWait(_domain.GetNextTimeout(pass.Live), pass.IsPostponed);
         }

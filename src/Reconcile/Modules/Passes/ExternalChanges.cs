@@ -1,6 +1,7 @@
 using GitOpsOperator.Drift.Comparison;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Drifts;
+using GitOpsOperator.Reconcile.Planning;
 using GitOpsOperator.Reconcile.Reporting;
 using GitOpsOperator.Reconcile.Steps;
 using GitOpsOperator.Reconcile.Writing;
@@ -17,7 +18,7 @@ internal sealed class ExternalChanges<TDesired, TLive, TStep>(
     Action<ClusterEvent> notify
 )
     where TDesired : class, IDesired
-    where TLive : class
+    where TLive : LiveState
     where TStep : class, IStep<TLive>
 {
     /// <summary>The UID of each pod that existed when the cluster was last idle, by name.</summary>

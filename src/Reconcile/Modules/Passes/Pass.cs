@@ -1,4 +1,5 @@
 using GitOpsOperator.Reconcile.Deciding;
+using GitOpsOperator.Reconcile.Planning;
 using GitOpsOperator.Reconcile.Steps;
 
 namespace GitOpsOperator.Reconcile.Modules;
@@ -6,20 +7,19 @@ namespace GitOpsOperator.Reconcile.Modules;
 /// <summary>The state of one reconcile pass, which is filled in as the pass proceeds.</summary>
 /// <param name="ObservedAt">The monotonic time just before the cluster was observed.</param>
 internal sealed record Pass<TDesired, TLive, TStep>(PassTarget<TDesired> Target, long ObservedAt, TLive Live, Decision<TStep> Decision)
-    where TLive : class
+    where TLive : LiveState
     where TStep : class, IStep<TLive>
 {
-    /// <summary>The live state exactly as observed, without the policy violations that are added later in the reconcile pass.</summary>
+    /// <summary>The live state exactly as observed, without the policy violations and the refusals.</summary>
     public required TLive Observed { get; init; }
 
-    /// <summary>The step that <c>IChangeControl</c> or the repository's policy postponed, or null if no step was postponed.</summary>
+    /// <summary>The step that <c>IChangeControl</c> postponed, or null if no step was postponed.</summary>
     public TStep? PostponedStep { get; init; }
 
-    /// <summary>True if the restart gate or the API server rejected the planner's step. Plans cannot predict that blocker.</summary>
-    public bool IsStepRejected { get; init; }
+    public required Planner<TLive, TStep> Planner { get; init; }
 
-    /// <summary>True if the pass runs another step, such as a backup, because the planner's step must wait.</summary>
-    public bool IsAlternativeStep { get; init; }
+    /// <summary>The planner's choice, before change control and the restart gate.</summary>
+    public required Choice<TStep> Choice { get; init; }
 
     public bool IsPostponed => PostponedStep is not null;
 

@@ -1,6 +1,7 @@
 using GitOpsOperator.Drift.Ledger;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Loop;
+using GitOpsOperator.Reconcile.Planning;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Reporting;
 using GitOpsOperator.Reconcile.Steps;
@@ -17,7 +18,7 @@ internal sealed class PassReporter<TDesired, TLive, TStep>(
     ILogger logger
 )
     where TDesired : class, IDesired
-    where TLive : class
+    where TLive : LiveState
     where TStep : class, IStep<TLive>
 {
     private readonly DecisionReporter<TStep> _decisionReporter = new(cluster, status.AddEvent, logger);
@@ -89,19 +90,10 @@ internal sealed class PassReporter<TDesired, TLive, TStep>(
     /// Returns the reason why the newest manifest in Git is not active, or null if that manifest is active. If the repository's policy
     /// forbids repairs under the last accepted manifest, the result also lists those repairs.
     /// </summary>
-    private Blocker? FindHoldReason(Pass<TDesired, TLive, TStep> pass)
-    {
-        var holdReason = pass.Target.HoldReason;
-        var policy = pass.Target.Policy;
-        if (holdReason is null || policy is null)
-        {
-            return holdReason;
-        }
-
-        return domain.ValidateStoredManifest(policy, pass.Target.Desired, pass.Live) is { } violations
+    private static Blocker? FindHoldReason(Pass<TDesired, TLive, TStep> pass) =>
+        pass is { Target.HoldReason: { } holdReason, Live.Violations: { } violations }
             ? ReconcileBlockers.WithForbiddenRepairs(holdReason, violations)
-            : holdReason;
-    }
+            : pass.Target.HoldReason;
 
     /// <summary>Adds the planned steps to the report. If the plan cannot be computed, adds a condition with the reason instead.</summary>
     private ClusterReport TrackRemainingSteps(ClusterReport report, Pass<TDesired, TLive, TStep> pass)

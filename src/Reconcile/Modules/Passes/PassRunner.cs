@@ -1,6 +1,8 @@
 using GitOpsOperator.Drift.Ledger;
+using GitOpsOperator.Reconcile.Admission;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Loop;
+using GitOpsOperator.Reconcile.Planning;
 using GitOpsOperator.Reconcile.Reporting;
 using GitOpsOperator.Reconcile.Steps;
 
@@ -9,10 +11,14 @@ namespace GitOpsOperator.Reconcile.Modules;
 /// <summary>Runs one reconcile pass of a cluster: observes it, decides, checks that the step may run, and executes the step.</summary>
 internal sealed class PassRunner<TDesired, TLive, TStep>
     where TDesired : class, IDesired
-    where TLive : class
+    where TLive : LiveState
     where TStep : class, IStep<TLive>
 {
+    /// <summary>Enough for one refused write on each member of the largest database, and one other step.</summary>
+    private const int MaxAttempts = 10;
+
     private readonly ClusterDomain<TDesired, TLive, TStep> _domain;
+    private readonly RefusalTracker<TDesired, TLive, TStep> _refusals;
     private readonly DomainServices _services;
     private readonly ClusterKey _cluster;
     private readonly DriftLedger _drifts;
@@ -38,28 +44,65 @@ internal sealed class PassRunner<TDesired, TLive, TStep>
         _drifts = drifts;
         _targets = targets;
         _reporter = reporter;
-        _restartGate = new(_services, domain.View, domain.Preflight, status.AddEvent);
-        _clearance = new(domain, cluster, drifts, _restartGate, RecordDecision);
+        _restartGate = new(_services, domain.View, status.AddEvent);
+        _refusals = new(domain);
+        _clearance = new(domain, cluster, _restartGate, RecordDecision);
         _stepRunner = new(domain, cluster, drifts);
         _externalChanges = new(domain, cluster, status.AddEvent);
     }
 
-    public void RetryRestartChecks() => _restartGate.RequestRetry();
+    public void RetryChecks()
+    {
+        _restartGate.RequestRetry();
+        _refusals.RequestRetry();
+    }
 
+    /// <summary>If a step is refused, the pass observes and decides again with that refusal, so that other work continues.</summary>
     public async Task<Pass<TDesired, TLive, TStep>> RunAsync(PassTarget<TDesired> target, CancellationToken cancellationToken)
     {
-        var initialPass = await ObserveAndDecideAsync(target, cancellationToken);
+        ImmutableArray<Refusal> failures = [];
+        var pass = await AttemptAsync(target, failures, cancellationToken);
+        while (pass is { Outcome: StepOutcome.Refused refused, Decision: Decision<TStep>.Act(var step) })
+        {
+            var write = pass.Planner.ListWrites(pass.Live, step).FirstOrDefault(candidate => candidate.Target == refused.Target);
+            failures = failures.Add(
+                write is null
+                    ? Refusal.ForStep(step, pass.Live, refused.Cause)
+                    : Refusal.ForWrite(write, refused.Cause) with
+                    {
+                        FailedStep = step,
+                    }
+            );
+            pass =
+                failures.Length < MaxAttempts
+                    ? await AttemptAsync(pass.Target.DeclaredTarget, failures, cancellationToken)
+                    : pass with
+                    {
+                        Decision = new Decision<TStep>.Blocked(refused.Cause),
+                    };
+        }
+
+        _clearance.RecordMetricAndUpdateSlot(pass);
+        return pass;
+    }
+
+    private async Task<Pass<TDesired, TLive, TStep>> AttemptAsync(
+        PassTarget<TDesired> target,
+        ImmutableArray<Refusal> failures,
+        CancellationToken cancellationToken
+    )
+    {
+        var initialPass = await ObserveAndDecideAsync(target, failures, cancellationToken);
         using var permit = await AcquireStepPermitAsync(initialPass, cancellationToken);
 
         // The cluster or its manifest may have changed while the pass waited for the concurrency limiter.
         var currentPass = permit is { HasWaited: true }
-            ? await ObserveAndDecideAsync(_targets.Target ?? target, cancellationToken)
+            ? await ObserveAndDecideAsync(_targets.Target ?? target, failures, cancellationToken)
             : initialPass;
+
         var clearedPass = await _clearance.EnforceRestrictionsAsync(currentPass, cancellationToken);
         await _externalChanges.TrackPodsAndReclaimObjectsAsync(clearedPass, cancellationToken);
-        var executedPass = await ExecuteAndReportHealthOnFailureAsync(clearedPass, cancellationToken);
-        _clearance.RenewOrReleaseDisruptionSlot(executedPass);
-        return executedPass;
+        return await ExecuteAndReportHealthOnFailureAsync(clearedPass, cancellationToken);
     }
 
     private async Task<Pass<TDesired, TLive, TStep>> ExecuteAndReportHealthOnFailureAsync(
@@ -78,7 +121,11 @@ internal sealed class PassRunner<TDesired, TLive, TStep>
         }
     }
 
-    private async Task<Pass<TDesired, TLive, TStep>> ObserveAndDecideAsync(PassTarget<TDesired> target, CancellationToken cancellationToken)
+    private async Task<Pass<TDesired, TLive, TStep>> ObserveAndDecideAsync(
+        PassTarget<TDesired> target,
+        ImmutableArray<Refusal> failures,
+        CancellationToken cancellationToken
+    )
     {
         var desired = await _domain.CompleteDesiredAsync(target.Desired, cancellationToken);
         target = target.WithResolvedSpec(desired, desired.SpecRejection);
@@ -86,15 +133,49 @@ internal sealed class PassRunner<TDesired, TLive, TStep>
         _domain.EnsureReadable(_cluster);
         var observation = await _domain.ObserveAsync(desired, cancellationToken);
         _services.Connections?.EnsurePortForwardingWorks(_cluster.Namespace);
-        var liveWithoutDrifts = target.Policy is { } policy ? _domain.WithPolicyViolations(policy, desired, observation) : observation;
+        var restricted = _domain.WithRestrictions(desired, observation with { Policy = target.Policy });
+        var observed = restricted with { Drifts = _drifts.RecordObservation(restricted.Drifts) };
+        var planner = _domain.CreatePlanner(desired, observed);
 
-        // Add the detected drift to the live state, because the planner reads all observations from the live state.
-        var recordedDrifts = _drifts.RecordObservation(_domain.GetDrifts(liveWithoutDrifts));
-        var live = _domain.WithDrifts(liveWithoutDrifts, recordedDrifts);
-        var (decision, rule) = _domain.Decide(desired, live);
-        var pass = new Pass<TDesired, TLive, TStep>(target, observedAt, live, decision) { Observed = observation };
-        RecordDecision(pass, rule);
+        async Task<Pass<TDesired, TLive, TStep>> DecideAsync(bool needsCheck)
+        {
+            var live = await _refusals.AddRefusalsAsync(target, observed, needsCheck, cancellationToken);
+            live = _domain.WithRestrictions(desired, live with { Refusals = live.Refusals.AddRange(failures) });
+            var choice = planner.Next(live);
+            return new(target, observedAt, live, choice.Decision)
+            {
+                Observed = observation,
+                Planner = planner,
+                Choice = choice,
+            };
+        }
+
+        var pass = await DecideAsync(needsCheck: failures.Any(failure => failure.Write is ObjectWrite.Apply or ObjectWrite.Expand));
+        if (pass.Decision is Decision<TStep>.Act(var step) && planner.ListWrites(pass.Live, step).Any(write => write is ObjectWrite.Expand))
+        {
+            // An expansion cannot be undone, so all volumes are checked before the first one grows.
+            pass = await DecideAsync(needsCheck: true);
+        }
+
+        RecordChoice(pass);
         return pass;
+    }
+
+    private void RecordChoice(Pass<TDesired, TLive, TStep> pass)
+    {
+        if (pass.Choice.Refused is { } refused)
+        {
+            RecordDecision(pass with { Decision = new Decision<TStep>.Act(refused.Step) }, refused.Rule);
+            if (refused.Cause.Kind == ReconcileBlockers.AcceptedNotAllowed)
+            {
+                RevertNotes.RecordAttempt(_drifts, refused.Step, refused.Cause.Reason);
+            }
+        }
+
+        if (pass.Choice.Refused is null || pass.Decision is Decision<TStep>.Act)
+        {
+            RecordDecision(pass, pass.Choice.Rule);
+        }
     }
 
     private void RecordDecision(Pass<TDesired, TLive, TStep> pass, string rule)

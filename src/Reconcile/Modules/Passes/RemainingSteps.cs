@@ -1,4 +1,5 @@
 using GitOpsOperator.Reconcile.Deciding;
+using GitOpsOperator.Reconcile.Planning;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Steps;
 
@@ -9,7 +10,7 @@ namespace GitOpsOperator.Reconcile.Modules;
 /// would cost more CPU than the change itself. The plan is only displayed, and never influences a decision.
 /// </summary>
 internal sealed class RemainingSteps<TDesired, TLive, TStep>
-    where TLive : class
+    where TLive : LiveState
     where TStep : class, IStep<TLive>
 {
     private Expectation? _expectation;

@@ -1,10 +1,12 @@
 using System.Diagnostics.CodeAnalysis;
 using GitOpsOperator.Drift.Cache;
+using GitOpsOperator.Reconcile.Admission;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Reporting;
 using GitOpsOperator.Reconcile.Restarts;
 using GitOpsOperator.Reconcile.Writing;
 using k8s.Models;
+using Microsoft.Extensions.Logging;
 
 namespace GitOpsOperator.Reconcile.Modules;
 
@@ -27,26 +29,26 @@ internal sealed class RestartGate
     );
 
     private readonly DomainServices _services;
-    private readonly PodPreflight _preflight;
     private readonly OwnedObjects _objects;
     private readonly PodTrial _trial;
+private readonly FailedChecks _failures;
     private readonly Action<ClusterEvent> _reportEvent;
     private Attempt? _attempt;
     private Task<List<PodProblem>>? _checks;
     private long _lastUsedAt;
-    private string? _failedSpecHash;
+
 
     /// <summary>Initially true, because an earlier process may have left a trial pod.</summary>
     private bool _mayHaveTrial = true;
     private volatile bool _isRetryRequested;
 
-    public RestartGate(DomainServices services, KubernetesView view, PodPreflight preflight, Action<ClusterEvent> reportEvent)
+    public RestartGate(DomainServices services, KubernetesView view, Action<ClusterEvent> reportEvent)
     {
         _services = services;
-        _preflight = preflight;
         _reportEvent = reportEvent;
         _objects = new(services.Kubernetes, view, services.Leadership, services.Time);
-        _trial = new(services.Kubernetes, view, _objects, services.Owner, services.Time);
+        _failures = new(_objects, services.Owner, services.Loggers.CreateLogger<FailedChecks>());
+_trial = new(services.Kubernetes, view, _objects, services.Owner, services.Time);
         _lastUsedAt = services.Time.GetTimestamp();
     }
 
@@ -61,57 +63,55 @@ internal sealed class RestartGate
             return false;
         }
 
-        var isPlannedRestart = !replacement.IsRepair;
-        var hasFailedBefore = replacement.SpecHash == _failedSpecHash;
-        return isPlannedRestart || hasFailedBefore;
+        return !replacement.IsRepair || _failures.Contains(replacement);
     }
+
 
     /// <summary>Returns null if the step may run, or otherwise the decision that replaces it.</summary>
-    public async Task<Decision<TStep>?> DecideWaitAfterChecksAsync<TStep>(PodReplacement replacement, CancellationToken cancellationToken)
+    /// <param name="findShortageAsync">Compares the rest of the change with the quotas.</param>
+    public async Task<Decision<TStep>?> DecideWaitAfterChecksAsync<TStep>(
+        PodReplacement replacement,
+        Func<Task<PodProblem?>> findShortageAsync,
+        CancellationToken cancellationToken
+    )
     {
         var attempt = FindOrStartAttempt(replacement);
-        if (await WaitForChecksAsync(replacement, cancellationToken) is not { } problems)
+        _checks ??= RunChecksAsync(replacement, findShortageAsync, cancellationToken);
+        var problems = await WaitForChecksAsync(_checks, cancellationToken);
+
+        // Even an approved restart waits for the response, which may be a rejection.
+        var obstacle = problems is null ? SlowResponse : replacement.FindBlockingProblem(problems);
+        if (obstacle is null)
         {
-            // Even an approved restart waits for the response, which may be a rejection.
-            return RecordObstacleAndDecideWait<TStep>(attempt, replacement, SlowResponse);
+            ReportSkippedChecks(replacement, problems!);
+            _attempt = null;
+            await _failures.ClearAsync(replacement.Cluster, cancellationToken);
+            return null;
         }
 
-        if (replacement.FindBlockingProblem(problems) is { } obstacle)
+        if (obstacle.IsProvisioning && attempt.Failure is null) {
+// A misspelled node label looks like a node that is starting, so a repair must not apply the template yet.
+await _failures.AddAsync(replacement, obstacle, cancellationToken);
+attempt.PendingSince = _lastUsedAt; }
+
+UpdateFailure(attempt, obstacle);
+        if (attempt.Failure is not { } failure)
         {
-            return RecordObstacleAndDecideWait<TStep>(attempt, replacement, obstacle);
+            return new Decision<TStep>.Progress(WaitKind.Check, $"the checks before restarting {replacement.PodName} ({obstacle.Reason})");
         }
 
-        ReportSkippedChecks(replacement, problems);
-        _attempt = null;
-        _failedSpecHash = null;
-        return null;
+        await _failures.AddAsync(replacement, failure, cancellationToken);
+return new Decision<TStep>.Blocked(replacement.CreateBlocker(failure));
     }
 
-    private Decision<TStep> RecordObstacleAndDecideWait<TStep>(Attempt attempt, PodReplacement replacement, PodProblem obstacle)
-    {
-        if (obstacle.IsProvisioning && attempt.Failure is null)
-        {
-            // A misspelled node label looks like a node that is starting, so a repair must not apply the template yet.
-            _failedSpecHash = replacement.SpecHash;
-            attempt.PendingSince = _lastUsedAt;
-        }
 
-        UpdateFailure(attempt, obstacle);
-        if (attempt.Failure is { } failure)
-        {
-            _failedSpecHash = replacement.SpecHash;
-            return new Decision<TStep>.Blocked(replacement.CreateBlocker(failure));
-        }
-
-        return new Decision<TStep>.Progress(WaitKind.Check, $"the checks before restarting {replacement.PodName} ({obstacle.Reason})");
-    }
 
     /// <summary>Deletes the trial pods of a change that has finished or was withdrawn.</summary>
     public async Task CleanUpIfChangeIsOverAsync(ClusterKey cluster, bool hasConverged, CancellationToken cancellationToken)
     {
         if (hasConverged)
         {
-            _failedSpecHash = null;
+            await _failures.ClearAsync(cluster, cancellationToken);
         }
 
         var areChecksRunning = _checks is { IsCompleted: false };
@@ -138,9 +138,7 @@ internal sealed class RestartGate
 
     private Attempt FindOrStartAttempt(PodReplacement replacement)
     {
-        var attemptKey =
-            $"{replacement.PodName} {replacement.SpecHash} {replacement.Test?.FilesDigest} "
-            + $"{replacement.IsLastServing} {replacement.IsApproved}";
+        var attemptKey = $"{replacement.PodName} {replacement.CheckKey} {replacement.IsLastServing}";
         if (_attempt?.Key != attemptKey || IsIdle)
         {
             _attempt = new(attemptKey) { PendingSince = _services.Time.GetTimestamp() };
@@ -179,10 +177,8 @@ internal sealed class RestartGate
     }
 
     /// <summary>Returns null while the checks are running.</summary>
-    private async Task<List<PodProblem>?> WaitForChecksAsync(PodReplacement replacement, CancellationToken cancellationToken)
+    private async Task<List<PodProblem>?> WaitForChecksAsync(Task<List<PodProblem>> checks, CancellationToken cancellationToken)
     {
-        _checks ??= RunChecksAsync(replacement, cancellationToken);
-        var checks = _checks;
         await ((Task)checks)
             .WaitAsync(MaxWait, _services.Time, cancellationToken)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
@@ -195,14 +191,25 @@ internal sealed class RestartGate
         return await checks;
     }
 
-    private async Task<List<PodProblem>> RunChecksAsync(PodReplacement replacement, CancellationToken cancellationToken)
+    private async Task<List<PodProblem>> RunChecksAsync(
+        PodReplacement replacement,
+        Func<Task<PodProblem?>> findShortageAsync,
+        CancellationToken cancellationToken
+    )
     {
         var currentPod = await OwnedObjects.FindAsync(
             _objects.Kinds.Pods,
             new(replacement.Cluster.Namespace, replacement.PodName),
             cancellationToken
         );
-        var preflightProblems = await _preflight.ListProblemsAsync(replacement.Next, currentPod);
+        var surroundings = _services.ReadSurroundings(replacement.Cluster);
+        var preflightProblems = await new PodPreflight(surroundings).ListProblemsAsync(replacement, currentPod);
+        preflightProblems.AddRange(surroundings.Gaps);
+        if (await findShortageAsync() is { } shortage)
+        {
+            preflightProblems.Add(shortage);
+        }
+
         var needsTrial = replacement.IsLastServing && replacement.FindBlockingProblem(preflightProblems) is null;
         if (!needsTrial)
         {
@@ -215,9 +222,7 @@ internal sealed class RestartGate
         }
 
         var trialProblem = await AdvanceTrialAsync(replacement, currentPod, cancellationToken);
-        return trialProblem is null
-            ? preflightProblems.FindAll(problem => !problem.IsSettledByTrial)
-            : [.. preflightProblems, trialProblem];
+        return trialProblem is null ? preflightProblems : [.. preflightProblems, trialProblem];
     }
 
     /// <summary>Returns null if the trial has succeeded.</summary>
@@ -244,7 +249,8 @@ internal sealed class RestartGate
     {
         if (problems.Count > 0)
         {
-            var message = $"the restart of {replacement.PodName} proceeds, although {PodPreflight.SummarizeProblems(problems)}";
+            var reasons = string.Join(". In addition, ", problems.Select(problem => problem.Reason));
+            var message = $"the restart of {replacement.PodName} proceeds, although {reasons}";
             _reportEvent(new(replacement.Cluster, ClusterEventKind.Warning, "RestartNotChecked", message));
         }
     }

@@ -1,21 +1,21 @@
 using GitOpsOperator.Drift.Ledger;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Loop;
+using GitOpsOperator.Reconcile.Planning;
 using GitOpsOperator.Reconcile.Steps;
 
 namespace GitOpsOperator.Reconcile.Modules;
 
-/// <summary>Checks whether a step may run now. The repository's policy, change control and the restart gate must all allow it.</summary>
+/// <summary>Checks whether a step may run now. Change control and the restart gate must both allow it.</summary>
 /// <param name="recordDecision">Records a decision that replaces the original decision, together with its rule ID.</param>
 internal sealed class StepClearance<TDesired, TLive, TStep>(
     ClusterDomain<TDesired, TLive, TStep> domain,
     ClusterKey cluster,
-    DriftLedger drifts,
     RestartGate restartGate,
     Action<Pass<TDesired, TLive, TStep>, string> recordDecision
 )
     where TDesired : class, IDesired
-    where TLive : class
+    where TLive : LiveState
     where TStep : class, IStep<TLive>
 {
     private const string SupersededNote =
@@ -24,21 +24,15 @@ internal sealed class StepClearance<TDesired, TLive, TStep>(
     private readonly DomainServices _services = domain.Services;
 
     /// <summary>The gate comes last, so that it creates no pod during an emergency stop or outside a maintenance window.</summary>
-    public async Task<Pass<TDesired, TLive, TStep>> EnforceRestrictionsAsync(
+    public Task<Pass<TDesired, TLive, TStep>> EnforceRestrictionsAsync(
         Pass<TDesired, TLive, TStep> pass,
         CancellationToken cancellationToken
-    )
-    {
-        pass = EnforcePolicy(pass);
-        pass = EnforceChangeControl(pass);
-        pass = await EnforceRestartGateAsync(pass, cancellationToken);
-        ReconcileMetrics.RecordPass(cluster.Domain, GetMetricLabel(pass.Decision));
-        return pass;
-    }
+    ) => EnforceRestartGateAsync(EnforceChangeControl(pass), cancellationToken);
 
-    public void RenewOrReleaseDisruptionSlot(Pass<TDesired, TLive, TStep> pass)
+    public void RecordMetricAndUpdateSlot(Pass<TDesired, TLive, TStep> pass)
     {
-        if (pass is { Outcome: StepOutcome.Done, Decision: Decision<TStep>.Act(var step) } && !domain.BypassesChangeControl(step))
+        ReconcileMetrics.RecordPass(cluster.Domain, GetMetricLabel(pass.Decision));
+        if (pass is { Outcome: StepOutcome.Done, Decision: Decision<TStep>.Act(var step) } && !step.BypassesChangeControl)
         {
             _services.ChangeControl.RenewSlot(cluster);
         }
@@ -48,56 +42,12 @@ internal sealed class StepClearance<TDesired, TLive, TStep>(
         }
     }
 
-    /// <summary>
-    /// Blocks a step that the repository's policy forbids. Before reporting the cluster as blocked, the operator runs any steps that do not
-    /// depend on the forbidden step, such as a certificate renewal.
-    /// </summary>
-    private Pass<TDesired, TLive, TStep> EnforcePolicy(Pass<TDesired, TLive, TStep> pass)
-    {
-        if (pass.Decision is not Decision<TStep>.Act(var step))
-        {
-            return pass;
-        }
-
-        if (FindPolicyViolation(pass, step) is not { } violation)
-        {
-            return pass;
-        }
-
-        RevertNotes.RecordAttempt(drifts, step, violation.Message);
-        var alternativePass = SwitchToAlternativeStepIfAny(pass, mayRun: candidate => FindPolicyViolation(pass, candidate) is null);
-        if (alternativePass is not null)
-        {
-            return alternativePass;
-        }
-
-        var blocker = ReconcileBlockers.CreateNotAllowedBlocker($"the next step ({step.Describe(pass.Live).Sentence})", violation);
-        return pass with { Decision = new Decision<TStep>.Blocked(blocker), PostponedStep = step };
-    }
-
-    /// <summary>Returns the pass with a step that does not depend on the blocked step, or null if there is none.</summary>
-    private Pass<TDesired, TLive, TStep>? SwitchToAlternativeStepIfAny(Pass<TDesired, TLive, TStep> pass, Func<TStep, bool> mayRun)
-    {
-        var alternative = domain.DecideWhilePostponed(pass.Target.Desired, pass.Live, mayRun);
-        if (alternative is (Decision<TStep>.Act stepDecision, var rule) && mayRun(stepDecision.Step))
-        {
-            var alternativePass = pass with { Decision = stepDecision, IsAlternativeStep = true };
-            recordDecision(alternativePass, rule);
-            return alternativePass;
-        }
-
-        return null;
-    }
-
-    private Finding? FindPolicyViolation(Pass<TDesired, TLive, TStep> pass, TStep step) =>
-        pass.Target.Policy is { } policy ? domain.FindViolation(policy, pass.Target.Desired, pass.Live, step) : null;
-
     private Denied? FindChangeControlDenial(Pass<TDesired, TLive, TStep> pass, TStep step) =>
         _services.ChangeControl.ReserveSlotOrDeny(CreateRequest(pass, step));
 
     private Pass<TDesired, TLive, TStep> EnforceChangeControl(Pass<TDesired, TLive, TStep> pass)
     {
-        if (pass.Decision is Decision<TStep>.Act(var step) && !domain.BypassesChangeControl(step))
+        if (pass.Decision is Decision<TStep>.Act(var step) && !step.BypassesChangeControl)
         {
             var denial = FindChangeControlDenial(pass, step);
             return denial is null ? pass : PostponeStep(pass, step, denial);
@@ -121,47 +71,57 @@ internal sealed class StepClearance<TDesired, TLive, TStep>(
             return pass;
         }
 
-        var replacement = domain.FindReplacement(pass.Target.Desired, pass.Live, step);
+        var replacement = pass.Planner.FindReplacement(pass.Live, step);
         if (!restartGate.AppliesTo(replacement))
         {
             return pass;
         }
 
-        var waitDecision = await restartGate.DecideWaitAfterChecksAsync<TStep>(replacement, cancellationToken);
-        return waitDecision is null ? pass : PostponeRestart(pass, waitDecision);
+        var check = new ChangeCheck<TDesired, TLive, TStep>(domain, pass.Target.Desired, pass.Live, _services.ReadSurroundings(cluster));
+        return await restartGate.DecideWaitAfterChecksAsync<TStep>(replacement, check.FindRestartShortageAsync, cancellationToken) switch
+        {
+            null => pass,
+            { Blocker: { } blocker } => DecideAfterFailedCheck(pass, new(replacement.CheckKey, blocker)),
+            var wait => pass with { Decision = wait },
+        };
     }
 
-    private Pass<TDesired, TLive, TStep> PostponeRestart(Pass<TDesired, TLive, TStep> pass, Decision<TStep> waitDecision)
+    /// <summary>A failed check is a refusal. A typo can block a restart for weeks, so renewals, backups and repairs continue.</summary>
+    private Pass<TDesired, TLive, TStep> DecideAfterFailedCheck(Pass<TDesired, TLive, TStep> pass, Refusal refusal)
     {
-        if (waitDecision.Blocker is null)
+        var live = pass.Live with { Refusals = pass.Live.Refusals.Add(refusal) };
+        var choice = pass.Planner.Next(live);
+        pass = pass with { Live = live, Choice = choice, Decision = choice.Decision };
+        if (
+            choice.Decision is Decision<TStep>.Act(var step)
+            && !restartGate.AppliesTo(pass.Planner.FindReplacement(live, step))
+            && FindChangeControlDenial(pass, step) is null
+        )
         {
-            return pass with { Decision = waitDecision };
+            recordDecision(pass, choice.Rule);
+            return pass;
         }
 
-        // A typo can block a restart for weeks, so renewals, backups and repairs continue.
-        var alternativePass = SwitchToAlternativeStepIfAny(pass, mayRun: candidate => MayRunWhileRestartIsBlocked(pass, candidate));
-        return alternativePass ?? pass with { Decision = waitDecision, IsStepRejected = true };
+        return choice.Decision is Decision<TStep>.Refused ? pass : pass with { Decision = new Decision<TStep>.Blocked(refusal.Blocker) };
     }
-
-    private bool MayRunWhileRestartIsBlocked(Pass<TDesired, TLive, TStep> pass, TStep step) =>
-        !restartGate.AppliesTo(domain.FindReplacement(pass.Target.Desired, pass.Live, step))
-        && FindPolicyViolation(pass, step) is null
-        && FindChangeControlDenial(pass, step) is null;
 
     /// <summary>Returns the pass with an alternative step that may run now, or with the reason why the original step must wait.</summary>
     private Pass<TDesired, TLive, TStep> PostponeStep(Pass<TDesired, TLive, TStep> pass, TStep step, Denied denial)
     {
-        bool MayRun(TStep candidate) => FindChangeControlDenial(pass, candidate) is null;
+        // A refusal needs a person, so the wait for a window must not hide it.
+var refusal = pass.Choice.Refused?.Cause ?? pass.Live.Refusals.FirstOrDefault(known => known.FailedStep is not null)?.Blocker;
+bool MayRun(TStep candidate) =>
+            pass.Planner.FindRefusal(pass.Live, candidate) is null && FindChangeControlDenial(pass, candidate) is null;
 
         Pass<TDesired, TLive, TStep> CreateWaitingPass(Blocker? alternativeBlocker) =>
             pass with
             {
-                Decision = CreateWaitDecision(denial, alternativeBlocker),
+                Decision = refusal is null ? CreateWaitDecision(denial, alternativeBlocker) : new Decision<TStep>.Blocked(refusal),
                 PostponedStep = step,
             };
 
         var isDisruptive = step.Describe(pass.Live).IsDisruptive;
-        var alternative = isDisruptive ? domain.DecideWhilePostponed(pass.Target.Desired, pass.Live, MayRun) : null;
+        var alternative = isDisruptive ? pass.Planner.DecideInstead(pass.Live, MayRun) : null;
         if (alternative is null)
         {
             return CreateWaitingPass(alternativeBlocker: null);
@@ -173,19 +133,19 @@ internal sealed class StepClearance<TDesired, TLive, TStep>(
             return CreateWaitingPass(alternativeBlocker: alternativeDecision.Blocker);
         }
 
-        if (FindPolicyViolation(pass, alternativeStep) is not null || !MayRun(alternativeStep))
+        if (!MayRun(alternativeStep))
         {
             return CreateWaitingPass(alternativeBlocker: null);
         }
 
-        var alternativePass = pass with { Decision = alternativeDecision, IsAlternativeStep = true };
+        var alternativePass = pass with { Decision = alternativeDecision };
         recordDecision(alternativePass, rule);
         return alternativePass;
     }
 
     private StepRequest CreateRequest(Pass<TDesired, TLive, TStep> pass, TStep step)
     {
-        var (isUrgent, hasStarted) = domain.ClassifyUrgency(pass.Live, step);
+        var (isUrgent, hasStarted) = step.ClassifyUrgency(pass.Live);
         var request = new StepRequest(cluster, step.Describe(pass.Live).IsDisruptive, isUrgent) { HasStarted = hasStarted };
         if (pass.Target.HoldReason is { SupersedesManifest: true } holdReason)
         {

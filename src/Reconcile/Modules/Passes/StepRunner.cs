@@ -1,6 +1,7 @@
 using GitOpsOperator.Drift.Ledger;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Loop;
+using GitOpsOperator.Reconcile.Planning;
 using GitOpsOperator.Reconcile.Steps;
 using GitOpsOperator.Reconcile.Writing;
 
@@ -13,7 +14,7 @@ internal sealed class StepRunner<TDesired, TLive, TStep>(
     DriftLedger drifts
 )
     where TDesired : class, IDesired
-    where TLive : class
+    where TLive : LiveState
     where TStep : class, IStep<TLive>
 {
     private readonly DomainServices _services = domain.Services;
@@ -37,9 +38,9 @@ internal sealed class StepRunner<TDesired, TLive, TStep>(
         catch (Exception error)
         {
             RevertNotes.RecordAttempt(drifts, step, error.Message);
-            if (FindRefusal(error) is { } refusal)
+            if (error is KubernetesCallException callError && FindRefusal(callError) is { } refusal)
             {
-                return pass with { Decision = new Decision<TStep>.Blocked(refusal), IsStepRejected = !pass.IsAlternativeStep };
+                return pass with { Outcome = new StepOutcome.Refused(refusal, callError.Target) };
             }
 
             throw;
@@ -62,7 +63,12 @@ internal sealed class StepRunner<TDesired, TLive, TStep>(
         try
         {
             var outcome = await domain.ExecuteAsync(pass.Target.Desired, pass.Live, pass.ObservedAt, step, cancellation.Token);
-            var outcomeLabel = outcome is StepOutcome.Done ? "done" : "not-yet";
+            var outcomeLabel = outcome switch
+            {
+                StepOutcome.Done => "done",
+                StepOutcome.Refused => "refused",
+                _ => "not-yet",
+            };
             RecordDuration(step, outcomeLabel, startedAt);
             return outcome;
         }
@@ -82,6 +88,5 @@ internal sealed class StepRunner<TDesired, TLive, TStep>(
         ReconcileMetrics.RecordStep(cluster.Domain, StepKind.GetName(step), outcomeLabel, _services.Time.GetElapsedTime(startedAt));
 
     /// <summary>Returns the blocker for a write that the API server rejected, or null for any other error.</summary>
-    private Blocker? FindRefusal(Exception error) =>
-        error is KubernetesCallException callError ? RefusedWrite.FindBlocker(callError, cluster.Namespace) : null;
+    private Blocker? FindRefusal(KubernetesCallException error) => RefusedWrite.FindBlocker(error, cluster.Namespace);
 }

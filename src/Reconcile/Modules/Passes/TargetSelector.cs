@@ -1,4 +1,5 @@
 using GitOpsOperator.Reconcile.Deciding;
+using GitOpsOperator.Reconcile.Planning;
 using GitOpsOperator.Reconcile.Reporting;
 using GitOpsOperator.Reconcile.Steps;
 
@@ -13,7 +14,7 @@ internal sealed class TargetSelector<TDesired, TLive, TStep>(
     Action requestPass
 )
     where TDesired : class, IDesired
-    where TLive : class
+    where TLive : LiveState
     where TStep : class, IStep<TLive>
 {
     private readonly Lock _watchLock = new();

@@ -1,5 +1,6 @@
 using GitOpsOperator.Drift.Ledger;
 using GitOpsOperator.Reconcile.Deciding;
+using GitOpsOperator.Reconcile.Planning;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Steps;
 
@@ -8,7 +9,7 @@ namespace GitOpsOperator.Reconcile.Modules;
 /// <summary>Observes clusters for commands and pull requests, outside the reconcile loops. No query changes a cluster.</summary>
 internal sealed class ClusterQueries<TDesired, TLive, TStep>(ClusterDomain<TDesired, TLive, TStep> domain)
     where TDesired : class, IDesired
-    where TLive : class
+    where TLive : LiveState
     where TStep : class, IStep<TLive>
 {
     public async Task<PlanAndDrift> PlanAsync(ClusterManifest manifest, ManifestRevision revision, CancellationToken cancellationToken)
@@ -17,7 +18,8 @@ internal sealed class ClusterQueries<TDesired, TLive, TStep>(ClusterDomain<TDesi
         {
             var (desired, live) = await ObserveProposalAsync(manifest, revision, cancellationToken);
             domain.Services.Connections?.ThrowIfMembersUnreachable();
-            var plan = await domain.Forecaster.ComputePlanWithPreflightAsync(desired, live, cancellationToken);
+            var (checkedPlan, checkedLive) = await domain.Forecaster.ComputeCheckedPlanAsync(desired, live, revision, cancellationToken);
+            var plan = domain.Forecaster.AddAnalysis(desired, checkedLive, checkedPlan);
             if (desired.SpecRejection is { } rejection)
             {
                 plan = plan.WithPendingCommit(rejection);
@@ -60,7 +62,13 @@ internal sealed class ClusterQueries<TDesired, TLive, TStep>(ClusterDomain<TDesi
         var desired = await BuildProposalAsync(manifest, revision, cancellationToken);
         var live = await domain.ObserveAsync(desired, cancellationToken);
         domain.Services.Connections?.ThrowIfMembersUnreachable();
-        return domain.Explain(desired, domain.AssumeStable(live), omitsWarning: _ => false);
+        var (_, checkedLive) = await domain.Forecaster.ComputeCheckedPlanAsync(
+            desired,
+            domain.AssumeStable(live),
+            revision,
+            cancellationToken
+        );
+        return domain.Explain(desired, checkedLive, omitsWarning: _ => false);
     }
 
     public async Task<(TDesired Desired, TLive Live)> ObserveProposalAsync(
@@ -88,7 +96,7 @@ internal sealed class ClusterQueries<TDesired, TLive, TStep>(ClusterDomain<TDesi
     private ImmutableArray<DriftEntry> ListDrifts(TDesired desired, TLive live)
     {
         var ledger = new DriftLedger(new(), domain.Services.Time);
-        ledger.RecordObservation(domain.GetDrifts(live));
+        ledger.RecordObservation(live.Drifts);
         return domain.ExplainDrift(desired, ledger.Entries);
     }
 }

@@ -1,4 +1,5 @@
 using GitOpsOperator.Reconcile.Deciding;
+using GitOpsOperator.Reconcile.Planning;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Steps;
 
@@ -7,30 +8,21 @@ namespace GitOpsOperator.Reconcile.Modules;
 /// <summary>Explains a cluster's state and remaining steps to a user, based on the last reconcile pass.</summary>
 internal sealed class PassExplainer<TDesired, TLive, TStep>(ClusterDomain<TDesired, TLive, TStep> domain)
     where TDesired : class, IDesired
-    where TLive : class
+    where TLive : LiveState
     where TStep : class, IStep<TLive>
 {
     public string Explain(PassTarget<TDesired> target, Pass<TDesired, TLive, TStep> lastPass, Predicate<string> omitsWarning)
     {
         var explanation = domain.Explain(target.Desired, lastPass.Live, omitsWarning);
-        var isStepHeld = lastPass.IsPostponed || lastPass.IsStepRejected;
+        var isStepHeld = lastPass.IsPostponed || lastPass is { Choice.Refused: not null, Decision.Blocker: not null };
         var postponedNote = isStepHeld ? DescribePostponedStep(lastPass) : "";
         var pendingNote = target.HoldReason is { } holdReason ? DescribePendingChange(holdReason) : "";
         var notes = postponedNote + pendingNote;
         return notes.Length > 0 ? $"{explanation.TrimEnd('\n')}{notes}\n" : explanation;
     }
 
-    public PlanForecast PlanRemainingSteps(PassTarget<TDesired> target, Pass<TDesired, TLive, TStep> lastPass, string? note)
-    {
-        var plan = ComputePlanWithPendingCommit(target, lastPass);
-        if (lastPass.Decision.Blocker is not { } blocker)
-        {
-            return plan.WithNote(note);
-        }
-
-        var isBlockedOutsidePlanner = blocker.Kind == ReconcileBlockers.AcceptedNotAllowed || lastPass.IsStepRejected;
-        return isBlockedOutsidePlanner ? plan.WithBlocker(blocker, PlanVerdict.Waits) : plan.WithNote(note);
-    }
+    public PlanForecast PlanRemainingSteps(PassTarget<TDesired> target, Pass<TDesired, TLive, TStep> lastPass, string? note) =>
+        ComputePlanWithPendingCommit(target, lastPass).WithNote(note);
 
     private PlanForecast ComputePlanWithPendingCommit(PassTarget<TDesired> target, Pass<TDesired, TLive, TStep> lastPass)
     {

@@ -169,11 +169,11 @@ public sealed class FaultWalkTests(ITestOutputHelper output)
         Forecast.Simulate<EtcdLive, EtcdStep>(
             desired.Cluster,
             EtcdTestStates.Running(from, version: Version),
-            live =>
+            new(live =>
             {
                 moments.Add(live);
-                return EtcdTestStates.Next(desired, live);
-            },
+                return (EtcdTestStates.Next(desired, live), "next");
+            }),
             model.ApplyTo,
             model.Advance,
             (_, _) => []

@@ -3,6 +3,7 @@ using GitOpsOperator.Domains.Etcd.Planning;
 using GitOpsOperator.Domains.Etcd.Steps;
 using GitOpsOperator.Drift.Comparison;
 using GitOpsOperator.Reconcile.Deciding;
+using GitOpsOperator.Reconcile.Writing;
 using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Planning;
@@ -51,7 +52,7 @@ public sealed class EtcdPlannerTests
             3,
             EtcdTestStates.Nothing with
             {
-                IsNamespaceMissing = true,
+                PodCheck = new(RefusedWrite.CreateMissingNamespaceBlocker("shop"), Warning: null),
             },
             "namespace-missing",
             "Blocked namespace-missing"

@@ -10,10 +10,10 @@ public sealed partial class EtcdObserver
 
     private NodeZones Zones => field ??= new(nodes, time);
 
-    private async Task<EtcdLive> AddRisksAsync(EtcdLive live, EtcdHistory history, CancellationToken cancellationToken)
+    private async Task<EtcdLive> AddRisksAsync(EtcdLive live, CancellationToken cancellationToken)
     {
         var withZones = await AddZonesAsync(live, cancellationToken);
-        return withZones with { RescueSnapshotError = FindRescueSnapshotError(withZones, history) };
+        return withZones with { RescueSnapshotError = FindRescueSnapshotError(withZones) };
     }
 
     private async Task<EtcdLive> AddZonesAsync(EtcdLive live, CancellationToken cancellationToken)
@@ -47,7 +47,7 @@ public sealed partial class EtcdObserver
         return zoneName is null ? member : member with { Pod = member.Pod with { Zone = zoneName } };
     }
 
-    private string? FindRescueSnapshotError(EtcdLive live, EtcdHistory history)
+    private string? FindRescueSnapshotError(EtcdLive live)
     {
         if (live.Record?.Rescue is not { HasSnapshotEnded: false, Snapshot: var rescueFileName })
         {
@@ -57,7 +57,7 @@ public sealed partial class EtcdObserver
         // The rescue also waits for a backup that is in progress, because the cluster has only one snapshot pod.
         var isAwaitedFile = live.Snapshot?.File == rescueFileName || live.Snapshot?.File == live.RequestedSnapshot;
         var isAwaitedSnapshotRunning = isAwaitedFile && live.Snapshot is { State: SnapshotState.InProgress };
-        return isAwaitedSnapshotRunning ? FindRescueTimeoutError(live) : history.Refusals.FindSnapshotError(rescueFileName);
+        return isAwaitedSnapshotRunning ? FindRescueTimeoutError(live) : null;
     }
 
     private string? FindRescueTimeoutError(EtcdLive live)

@@ -38,7 +38,7 @@ public sealed partial class EtcdObserver(
         view.EnsureFresh();
         var history = _histories.GetOrAdd(
             cluster,
-            _ => new() { Writers = new(options.Writer), Refusals = new(options.RefusalRetry, time) }
+            _ => new() { Writers = new(options.Writer), Defragmentations = new(options.DefragmentationRetry, time) }
         );
         return await history.RunExclusiveAsync(
             () => ObserveAsync(cluster, owner, history, grace ?? options.Grace, import, mayStartImport, cancellationToken),
@@ -81,10 +81,10 @@ public sealed partial class EtcdObserver(
         var limits = new WaitLimits(grace, history.UpdateDatabaseSizeEstimate(responses.Values, live.Record));
         live = TrackRecordDeletionAndWriters(live, objects.Record, history);
         live = AddCertificates(live, observation, certificateReader, successorSecrets);
-        live = await AddSnapshotStateAndServiceRefusalAsync(live, observation, cancellationToken);
+        live = await AddSnapshotStateAsync(live, observation, cancellationToken);
         live = await EvaluateMembersAsync(live, observation, limits, cancellationToken);
         live = TrackDueWork(live, history);
-        live = await AddRisksAsync(live, history, cancellationToken);
+        live = await AddRisksAsync(live, cancellationToken);
         connections.CloseIfAwaitingNewCertificate(live.Certificates);
 
         var settlesIn = history.Settling.TrackTimeUntilSettled(live, options.Settle, time);
@@ -151,7 +151,7 @@ public sealed partial class EtcdObserver(
     {
         var objects = observation.Objects;
         var history = observation.History;
-        var members = objects.Indexes.Select(index => ReadMemberObjects(index, podByIndex[index], objects, history.Refusals));
+        var members = objects.Indexes.Select(index => ReadMemberObjects(index, podByIndex[index], objects, history));
         live = MemberListComparison.WithAuthoritativeList(live with { Members = [.. members] }, live.Membership);
         var indexes = live.Members.Select(member => member.Index).ToHashSet();
         history.ForgetAllBut(indexes);
@@ -165,7 +165,7 @@ public sealed partial class EtcdObserver(
         };
     }
 
-    private static MemberLive ReadMemberObjects(int memberIndex, PodLive? pod, EtcdObjects objects, RefusalCache recentRefusals)
+    private static MemberLive ReadMemberObjects(int memberIndex, PodLive? pod, EtcdObjects objects, EtcdHistory history)
     {
         var statefulSet = objects.ReadStatefulSet(memberIndex);
         var claim = objects.ReadClaim(memberIndex);
@@ -174,9 +174,8 @@ public sealed partial class EtcdObserver(
             StatefulSet = statefulSet,
             Boot = objects.ReadBoot(memberIndex),
             Pod = pod,
-            Claim = recentRefusals.WithExpansionError(claim),
-            IsSetRefused = recentRefusals.TrackWhetherStatefulSetIsRefused(memberIndex, statefulSet),
-            DefragmentationError = recentRefusals.FindDefragmentationError(memberIndex, claim),
+            Claim = claim,
+            DefragmentationError = history.Defragmentations.FindError(memberIndex, claim),
         };
     }
 
@@ -190,11 +189,7 @@ public sealed partial class EtcdObserver(
         return live with { RecordVersion = version, DeletedRecord = deletedRecord, OtherWriter = otherWriter };
     }
 
-    private async Task<EtcdLive> AddSnapshotStateAndServiceRefusalAsync(
-        EtcdLive live,
-        Observation observation,
-        CancellationToken cancellationToken
-    )
+    private async Task<EtcdLive> AddSnapshotStateAsync(EtcdLive live, Observation observation, CancellationToken cancellationToken)
     {
         var (names, objects, history, _, grace) = observation;
         var snapshotLimits = new WaitLimits(grace, history.UpdateDatabaseSizeEstimate([], live.Record));
@@ -216,7 +211,6 @@ public sealed partial class EtcdObserver(
             IsSnapshotOld = history.StoredSnapshotAge.TrackWhetherTooOld(live.Record?.Snapshot?.TakenAt, time),
             IsRestoreOld = history.RestoreAge.TrackWhetherTooOld(restoredAt, time),
             SnapshotClaim = objects.SnapshotClaim,
-            RefusedClientService = history.Refusals.FindServiceRefusal(),
             RequestedSnapshot = FindRequestedOrDueSnapshot(live.Record, objects, history),
         };
     }
@@ -234,7 +228,7 @@ public sealed partial class EtcdObserver(
             record,
             objects.Snapshot?.File,
             time.GetUtcNow(),
-            IsSnapshotClaimDeleted(objects, history)
+            TrackWhetherSnapshotClaimIsDeleted(record?.Scheduled, objects, history)
         );
         return dueFile ?? requestedFile;
     }
@@ -244,7 +238,6 @@ public sealed partial class EtcdObserver(
         {
             MaintenanceDueAt = MaintenanceSchedule.FindDueTime(live.Record, time.GetUtcNow()),
             JoinIsDue = history.TrackWhetherJoinIsDue(live.Record?.FailedJoins ?? 0, options.JoinRetry, time),
-            RequestedSnapshotError = history.Refusals.FindSnapshotError(live.RequestedSnapshot),
         };
 
     private async Task RefreshExternalSecretsAsync(
@@ -295,13 +288,21 @@ public sealed partial class EtcdObserver(
     /// Returns true if the snapshot PVC is missing and was presumably deleted. Returns false if the PVC was never created because the
     /// snapshot could not be started.
     /// </summary>
-    private static bool IsSnapshotClaimDeleted(EtcdObjects objects, EtcdHistory history) =>
-        objects.SnapshotClaim is null && !history.Refusals.IsSnapshotRefused;
+    private static bool TrackWhetherSnapshotClaimIsDeleted(ScheduledSnapshot? lastAttempt, EtcdObjects objects, EtcdHistory history)
+    {
+        if (objects.SnapshotClaim is not null)
+        {
+            history.LastAttemptWithClaim = lastAttempt?.AttemptedAt;
+            return false;
+        }
 
-    /// <summary>
-    /// Returns the operations that Kubernetes or etcd recently rejected for a cluster. Returns null if the cluster has not been observed.
-    /// </summary>
-    internal RefusalCache? FindRefusals(ClusterKey cluster) => _histories.GetValueOrDefault(cluster)?.Refusals;
+        return lastAttempt?.Error is null || lastAttempt.AttemptedAt == history.LastAttemptWithClaim;
+    }
+
+    internal void RecordDefragmentationError(EtcdLive live, int memberIndex, string reason) =>
+        _histories
+            .GetValueOrDefault(live.Cluster)
+            ?.Defragmentations.Record(memberIndex, live.Members.FirstOrDefault(member => member.Index == memberIndex)?.Claim, reason);
 
     public void Forget(ClusterKey cluster)
     {

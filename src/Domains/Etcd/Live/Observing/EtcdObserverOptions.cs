@@ -28,11 +28,8 @@ public sealed record EtcdObserverOptions
     /// </summary>
     public Backoff Reconnect { get; init; } = new(TimeSpan.FromMinutes(1), TimeSpan.FromHours(1));
 
-    /// <summary>
-    /// The backoff before the operator retries a rejected operation, such as a volume expansion or a defragmentation. The default is 1
-    /// minute, doubling up to 1 hour.
-    /// </summary>
-    public Backoff RefusalRetry { get; init; } = new(TimeSpan.FromMinutes(1), TimeSpan.FromHours(1));
+    /// <summary>The delay after a failed defragmentation. Default: 1 min, doubling up to 1 h.</summary>
+    public Backoff DefragmentationRetry { get; init; } = new(TimeSpan.FromMinutes(1), TimeSpan.FromHours(1));
 
     /// <summary>
     /// The time for which a cluster must be stable before the next change. The default is 10 seconds, which is twice etcd's health

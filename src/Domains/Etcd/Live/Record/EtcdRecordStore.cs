@@ -38,20 +38,6 @@ public sealed class EtcdRecordStore(IKubernetes client, string writer)
         return await new RecordStore(client).TryWriteAsync(configMap, version, cancellationToken);
     }
 
-    /// <summary>
-    /// Returns whether the cluster's namespace is missing. The check uses a dry-run create request, so it does not change any object.
-    /// </summary>
-    public async Task<bool> IsNamespaceMissingAsync(ClusterKey cluster, OwnerId owner, CancellationToken cancellationToken)
-    {
-        var placeholderRecord = new EtcdRecord
-        {
-            OwnerId = owner.Value,
-            Incarnation = "tried",
-            NextIndex = 0,
-        };
-        return await new RecordStore(client).IsNamespaceMissingAsync(Render(cluster, owner, placeholderRecord, writer), cancellationToken);
-    }
-
     internal static V1ConfigMap Render(ClusterKey cluster, OwnerId owner, EtcdRecord record, string writer) =>
         new()
         {

@@ -24,7 +24,10 @@ internal sealed class EtcdHistory
 
     public required RecordWriters Writers { get; init; }
 
-    public required RefusalCache Refusals { get; init; }
+    public required DefragmentationFailures Defragmentations { get; init; }
+
+    /// <summary>The time of the latest scheduled snapshot after which the snapshot PVC existed.</summary>
+    public DateTimeOffset? LastAttemptWithClaim { get; set; }
 
     public PodHistory Pods { get; } = new();
 
@@ -186,7 +189,7 @@ internal sealed class EtcdHistory
 
     public void ForgetAllBut(IReadOnlySet<int> indexes)
     {
-        Refusals.ForgetAllBut(indexes);
+        Defragmentations.ForgetAllBut(indexes);
         Pods.ForgetAllBut(indexes);
         _unresponsiveTimers.KeepOnly(indexes);
         _statefulSetStateByIndex.KeepOnly(indexes);

@@ -33,7 +33,7 @@ internal static class ReviewRules
     private static ReviewedPlan? FindReviewedPlan(EtcdPlanningContext context)
     {
         var record = context.Live.Record;
-        if (record?.Accepted is null || record.Accepted.Spec == context.Desired.Spec)
+        if (context.Live.IgnoresReview || record?.Accepted is null || record.Accepted.Spec == context.Desired.Spec)
         {
             return null;
         }

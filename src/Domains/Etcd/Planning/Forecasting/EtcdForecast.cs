@@ -37,7 +37,7 @@ public static class EtcdForecast
         var forecast = Forecast.Simulate<EtcdLive, EtcdStep>(
             start.Cluster,
             start,
-            live => EtcdPlanner.Decide(desired, live, hashes).Decision,
+            EtcdPlanner.Create(desired, hashes),
             (live, step) => SimulateStep(desired, model, live, step),
             live => SimulateWait(desired, model, live, start.Record?.Accepted?.Spec.Auth),
             QuorumFigures.ListFiguresAroundStep,
@@ -65,7 +65,6 @@ public static class EtcdForecast
             [
                 .. steps.Where(step => step is { Minor: true, Risk: RiskClass.Outage }).Select(step => step.ClientImpact),
                 .. ListSnapshotOverwriteWarnings(start, forecast.Actions),
-                .. PodCheck.ListWarnings(start.PodCheck),
                 .. ListPlacementWarnings(start, forecast),
                 .. ListRunningOverlapWarnings(desired, start, forecast.End),
             ],
@@ -162,7 +161,7 @@ public static class EtcdForecast
     private static EtcdLive SimulateGraceExpiry(EtcdDesired desired, EtcdHashes hashes, EtcdLive live)
     {
         var nextState = EtcdModel.ExpireGracePeriods(live);
-        return EtcdPlanner.Decide(desired, nextState, hashes).Decision is Decision<EtcdStep>.Act ? nextState : live;
+        return EtcdPlanner.Create(desired, hashes).Next(nextState).Decision is Decision<EtcdStep>.Act ? nextState : live;
     }
 
     /// <summary>

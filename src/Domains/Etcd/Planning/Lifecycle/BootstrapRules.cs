@@ -20,8 +20,8 @@ internal static class BootstrapRules
     private const int SeedIndex = 0;
 
     public static Blocked? DecideMissingNamespaceBlocker(EtcdPlanningContext context) =>
-        context.Live is { Record: null, IsNamespaceMissing: true }
-            ? new(RefusedWrite.CreateMissingNamespaceBlocker(context.Live.Cluster.Namespace))
+        context.Live is { Record: null, PodCheck.Rejection: { } rejection } && rejection.Kind == ReconcileBlockers.NamespaceMissing
+            ? new(rejection)
             : null;
 
     public static Decision<EtcdStep>? DecideClusterCreation(EtcdPlanningContext context) =>

@@ -28,6 +28,7 @@ internal sealed class EtcdPolicy(ManifestPolicy policy, EtcdDesired storedDesire
         var serviceName = $"Service/{new EtcdNames(live.Cluster).ClientService}";
         var markedLive = live with
         {
+            Violations = violations,
             RequestedSnapshotError = violations.Pods is { } podViolation ? DescribeViolation(podViolation) : live.RequestedSnapshotError,
             Members = [.. live.Members.Select(MarkMemberIfRefused)],
             Drifts = [.. live.Drifts.Select(drift => MarkDriftIfRefused(drift, serviceName, violations, hashes))],
@@ -66,8 +67,6 @@ internal sealed class EtcdPolicy(ManifestPolicy policy, EtcdDesired storedDesire
         var violation = drift.Target == clientService ? violations.OpenService : FindStatefulSetViolation(drift.Target, hashes);
         return violation is null ? drift : drift with { Reverts = false, Action = $"not reverted: {DescribeViolation(violation)}" };
     }
-
-    public PolicyViolations EvaluateAcceptedSpec() => EvaluateSpec(_effectiveTarget.Spec);
 
     public Finding? FindViolation(EtcdStep step)
     {

@@ -24,7 +24,7 @@ internal static class ObjectRules
         }
 
         var step = new EtcdStep.ApplyShared(context.MinAvailable);
-        if (refusal is { IsForbidden: true })
+        if (refusal is not null)
         {
             return new Act(step with { SkipsClientService = true });
         }
@@ -39,7 +39,7 @@ internal static class ObjectRules
     /// Reports that the client Service cannot be applied. This rule runs late, so that repairs and certificate renewals are not blocked.
     /// </summary>
     public static Blocked? DecideRefusedServiceBlocker(EtcdPlanningContext context) =>
-        FindServiceRefusal(context) is { } refusal ? new(refusal.Reason) : null;
+        FindServiceRefusal(context) is { } refusal ? new(refusal.Reason with { HeldPart = $"Service {refusal.Hash}" }) : null;
 
     private static RefusedService? FindServiceRefusal(EtcdPlanningContext context)
     {

@@ -110,10 +110,15 @@ internal static class VolumeRules
 
     private static Blocked CreateFailedExpansionBlocker(EtcdPlanningContext context, MemberLive member, Quantity desiredSize) =>
         new(
-            EtcdBlockers.VolumeNotEnlarged,
-            $"cannot expand {context.GetName(member.Index)}'s volume to {desiredSize}: {member.Claim!.ExpansionError!.Reason}",
-            "Revert the size in spec.storage, or set a storageClassName that supports volume expansion. Changing the storage class "
-                + "replaces the members. The operator retries the expansion automatically at increasing intervals"
+            new Blocker(
+                EtcdBlockers.VolumeNotEnlarged,
+                $"cannot expand {context.GetName(member.Index)}'s volume to {desiredSize}: {member.Claim!.ExpansionError!.Reason}",
+                "Revert the size in spec.storage, or set a storageClassName that supports volume expansion. Changing the storage class "
+                    + "replaces the members. The operator retries the expansion automatically"
+            )
+            {
+                HeldPart = $"volume size {desiredSize}",
+            }
         );
 
     public static Refused? DecideStorageChangeRefusal(

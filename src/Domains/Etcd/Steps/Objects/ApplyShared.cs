@@ -15,7 +15,7 @@ public abstract partial record EtcdStep
         /// <summary>The desired type of the client Service. Null unless this step changes an existing client Service.</summary>
         public string? ClientServiceType { get; init; }
 
-        /// <summary>Whether the step skips the client Service because the repository's policy forbids that Service.</summary>
+        /// <summary>Whether the step skips the client Service because Kubernetes or the repository's policy refuses it.</summary>
         internal bool SkipsClientService { get; init; }
 
         public override StepDescription Describe(EtcdLive liveBefore) =>

@@ -22,32 +22,18 @@ public abstract partial record EtcdStep
 
         internal override async Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken)
         {
-            try
-            {
-                var replacement = RenderReplacement(execution, isSetRefused: false);
-                await execution.Objects.OrphanStatefulSetAsync(replacement, Uid, execution.Owner, cancellationToken);
-            }
-            catch (KubernetesCallException error) when (RefusedWrite.FindBlocker(error, execution.Live.Cluster.Namespace) is not null)
-            {
-                // If Kubernetes rejects the member's previous settings, RestoreMember falls back to the accepted settings. Without this
-                // second attempt, no commit could fix the rejection.
-                var fallback = RenderReplacement(execution, isSetRefused: true);
-                await execution.Objects.OrphanStatefulSetAsync(fallback, Uid, execution.Owner, cancellationToken);
-            }
+            var replacement = RenderReplacement(execution.Accepted, execution.Live, EtcdHashes.Rendered);
+            await execution.Objects.OrphanStatefulSetAsync(replacement, Uid, execution.Owner, cancellationToken);
 
             return Done;
         }
 
         /// <summary>Renders the StatefulSet that <see cref="RestoreMember"/> will create after this step.</summary>
-        private V1StatefulSet RenderReplacement(EtcdExecution execution, bool isSetRefused)
+        internal V1StatefulSet RenderReplacement(EtcdTarget accepted, EtcdLive live, EtcdHashes hashes)
         {
-            var orphanedState = EtcdModel.ChangeMember(
-                execution.Live,
-                Index,
-                member => member with { StatefulSet = null, IsSetRefused = isSetRefused }
-            );
-            var target = new MemberTarget(execution.Accepted, orphanedState, Index, EtcdHashes.Rendered);
-            var isVoter = execution.FindMember(Index)?.Entry is not { IsLearner: true };
+            var orphanedState = EtcdModel.ChangeMember(live, Index, member => member with { StatefulSet = null });
+            var target = new MemberTarget(accepted, orphanedState, Index, hashes);
+            var isVoter = live.Members.FirstOrDefault(member => member.Index == Index)?.Entry is not { IsLearner: true };
             return EtcdRendering.RenderStatefulSet(target.OnCreation, Index, isVoter);
         }
 

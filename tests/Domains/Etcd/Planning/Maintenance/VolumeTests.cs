@@ -247,6 +247,16 @@ public sealed class VolumeTests
         Assert.Equal("storage-change", EtcdPlanner.DecideNextStep(ephemeral, refused).Blocker?.Rule);
     }
 
+    [Fact]
+    public void Refused_expansion_does_not_hide_the_replacements_for_another_storage_class()
+    {
+        var blocked = EtcdTestStates.Until(Of("2Gi"), Refusing(Running, "2Gi"), _ => false, EtcdHashes.Rendered);
+
+        var plan = EtcdForecast.ComputePlan(Of("2Gi", "expandable"), blocked, EtcdHashes.Rendered);
+
+        Assert.Equal((3, null), (plan.Summary.Replace, plan.Stop));
+    }
+
     private static EtcdLive Refusing(EtcdLive live, string size) =>
         live.Members.Aggregate(
             live,

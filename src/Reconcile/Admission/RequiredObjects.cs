@@ -1,14 +1,12 @@
-using System.Net;
 using GitOpsOperator.Reconcile.References;
-using GitOpsOperator.Reconcile.Writing;
+using GitOpsOperator.Reconcile.Restarts;
 using k8s;
-using k8s.Autorest;
 using k8s.Models;
 
-namespace GitOpsOperator.Reconcile.Restarts;
+namespace GitOpsOperator.Reconcile.Admission;
 
 /// <summary>Checks that the objects that a new pod references exist. The operator does not watch their content, so it reads each.</summary>
-internal sealed class RequiredObjects(IKubernetes client, ProposedObjects proposed)
+internal sealed class RequiredObjects(Surroundings surroundings)
 {
     /// <param name="currentPod">The pod to replace, or null if there is none.</param>
     public async Task<List<PodProblem>> ListReferenceProblemsAsync(NewPod newPod, V1Pod? currentPod)
@@ -46,25 +44,25 @@ internal sealed class RequiredObjects(IKubernetes client, ProposedObjects propos
     {
         var (kind, name, _) = references[0];
         var subject = $"{kind} {name}";
-        try
+        var hasProposedKeys = surroundings.Proposed.Contents.ContainsKey(new(IsSecret: kind == PodReference.Secret, namespaceName, name));
+        if (surroundings.TryAssume(kind == PodReference.Claim ? V1PersistentVolumeClaim.KubeKind : kind, name) && !hasProposedKeys)
         {
-            var existingKeys = await RequireObjectAndListKeysAsync(namespaceName, kind, name);
-            var requiredKeys = references.Select(reference => reference.Key).OfType<string>();
-            var missingKey = requiredKeys.Except(existingKeys).FirstOrDefault();
-            return missingKey is null ? null : CreateMissingProblem($"key {missingKey} of {subject}", verdictIfMissing);
+            return null;
         }
-        catch (HttpOperationException exception) when (exception.Response.StatusCode == HttpStatusCode.NotFound)
+
+        var (existingKeys, error) = await surroundings.ReadAsync(
+            subject,
+            $"read {kind}/{namespaceName}/{name}",
+            () => RequireObjectAndListKeysAsync(namespaceName, kind, name),
+            keys => keys.ToList()
+        );
+        if (existingKeys is null)
         {
-            return CreateMissingProblem(subject, verdictIfMissing);
+            return error is null ? CreateMissingProblem(subject, verdictIfMissing) : null;
         }
-        catch (HttpOperationException exception)
-        {
-            return PodProblem.FromFailedRequest(subject, new KubernetesCallException("read it", exception));
-        }
-        catch (Exception exception) when (exception is HttpRequestException or OperationCanceledException)
-        {
-            return PodProblem.FromFailedRequest(subject, exception);
-        }
+
+        var missingKey = references.Select(reference => reference.Key).OfType<string>().Except(existingKeys).FirstOrDefault();
+        return missingKey is null ? null : CreateMissingProblem($"key {missingKey} of {subject}", verdictIfMissing);
     }
 
     private static PodProblem CreateMissingProblem(string subject, PodVerdict verdict) =>
@@ -74,13 +72,14 @@ internal sealed class RequiredObjects(IKubernetes client, ProposedObjects propos
     {
         var hasData = kind is PodReference.Secret or PodReference.ConfigMap;
         var referencedObject = new ReferencedObject(IsSecret: kind == PodReference.Secret, namespaceName, name);
-        if (hasData && proposed.Contents.TryGetValue(referencedObject, out var proposedData))
+        if (hasData && surroundings.Proposed.Contents.TryGetValue(referencedObject, out var proposedData))
         {
             return proposedData.Keys;
         }
 
         // The client inserts the name into the request's path without escaping it.
         var escapedName = Uri.EscapeDataString(name);
+        var client = surroundings.Client;
         switch (kind)
         {
             case PodReference.Secret:

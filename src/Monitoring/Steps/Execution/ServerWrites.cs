@@ -1,0 +1,49 @@
+using GitOpsOperator.Monitoring.Live;
+using GitOpsOperator.Reconcile.Admission;
+using k8s.Models;
+
+namespace GitOpsOperator.Monitoring.Steps;
+
+/// <summary>Lists the Kubernetes objects that a step writes, so that plans can check them.</summary>
+internal sealed class ServerWrites(ServerComparison context, ServerRendering rendering)
+{
+    public IEnumerable<ObjectWrite> List(ServerStep step) =>
+        step switch
+        {
+            ServerStep.ApplySet apply => [ApplyWorkload(apply.Shard, apply.Replicas)],
+            ServerStep.OrphanStatefulSet orphan => [RecreateWorkload(orphan.Shard)],
+            ServerStep.TakeOver takeOver => [RecreateWorkload(takeOver.Shard)],
+            ServerStep.Restart restart =>
+            [
+                new ObjectWrite.Restart(
+                    context.Live.GetPodName(restart.Shard, restart.Ordinal),
+                    rendering.RenderStatefulSet(restart.Shard, replicas: 1)
+                ),
+            ],
+            ServerStep.GrowClaim grow when context.Live.FindShard(grow.Shard)?.Set?.Claim is { } template =>
+            [
+                new ObjectWrite.Expand(template.GetClaimName(context.Names.GetPodName(grow.Shard, grow.Ordinal)), grow.To),
+            ],
+            ServerStep.ApplyService => [new ObjectWrite.Apply(rendering.GoverningService)],
+            ServerStep.ApplyDisruptionBudget budget => [new ObjectWrite.Apply(rendering.RenderBudget(budget.Shard))],
+            ServerStep.Publish publish =>
+            [
+                .. publish.Shards.Select(shard => new ObjectWrite.Store(V1Secret.KubeKind, context.Names.GetSecretName(shard))),
+                .. rendering.ListAdditionalFiles(publish),
+            ],
+            ServerStep.Confirm => [new ObjectWrite.Store(V1Secret.KubeKind, context.Names.ConfirmedSecret)],
+            _ => [],
+        };
+
+    private ObjectWrite.Apply ApplyWorkload(int shard, int replicas)
+    {
+        var set = rendering.RenderStatefulSet(shard, replicas);
+        return new(context.Desired.OnEachNode ? NodeSet.ToDaemonSet(set) : set);
+    }
+
+    private ObjectWrite.Apply RecreateWorkload(int shard) =>
+        ApplyWorkload(shard, context.Live.FindShard(shard)?.Set?.Replicas ?? 0) with
+        {
+            Recreates = true,
+        };
+}

@@ -1,0 +1,64 @@
+using GitOpsOperator.Reconcile.Restarts;
+using k8s.Models;
+
+namespace GitOpsOperator.Reconcile.Admission;
+
+/// <summary>Checks that a new PVC can get a volume, from a StorageClass or from an existing PersistentVolume.</summary>
+internal sealed class NewVolumeCheck(Surroundings surroundings)
+{
+    private const string Subject = "storage classes";
+
+    public async Task<string?> FindDefaultClassAsync() =>
+        (await surroundings.ListAfterChangeAsync<V1StorageClass>(Subject))?.Find(IsDefault)?.Name();
+
+    /// <param name="className">Null for the default class. An empty name requests a volume without a class.</param>
+    public async Task<PodProblem?> FindProblemAsync(string? className)
+    {
+        className ??= await FindDefaultClassAsync();
+        if (className is "" || surroundings.TryAssume(V1StorageClass.KubeKind, className ?? "", isNamespaced: false))
+        {
+            return null;
+        }
+
+        var classes = await surroundings.ListAsync<V1StorageClass>(Subject);
+        if (classes is null || classes.Any(storageClass => storageClass.Name() == className))
+        {
+            return null;
+        }
+
+        var volumes = await surroundings.ListAsync<V1PersistentVolume>("static volumes") ?? [];
+        if (volumes.Any(volume => volume.Status?.Phase == "Available" && (volume.Spec.StorageClassName ?? "") == (className ?? "")))
+        {
+            return null;
+        }
+
+        var requirement = className is null ? "a default StorageClass, but there is none" : $"the missing StorageClass {className}";
+        return new(
+            PodVerdict.MayFail,
+            $"the new volume needs {requirement}",
+            "Set storageClassName to a name that `kubectl get storageclasses` lists"
+        );
+    }
+
+    /// <summary>Null stands for the default class. </summary>
+    public static List<string?> ListNewStorageClassNames(V1StatefulSet newSet, V1PodSpec currentPodSpec)
+    {
+        var boundVolumeNames = (currentPodSpec.Volumes ?? [])
+            .Where(volume => volume.PersistentVolumeClaim is not null)
+            .Select(volume => volume.Name);
+        var newClaims = (newSet.Spec.VolumeClaimTemplates ?? []).ExceptBy(boundVolumeNames, claim => claim.Name());
+        var newClaimClasses = newClaims.Select(claim => claim.Spec?.StorageClassName);
+        var newEphemeralClasses = ListEphemeralClasses(newSet.Spec.Template.Spec).Except(ListEphemeralClasses(currentPodSpec));
+        return [.. newClaimClasses.Union(newEphemeralClasses)];
+    }
+
+    private static IEnumerable<string?> ListEphemeralClasses(V1PodSpec pod) =>
+        (pod.Volumes ?? [])
+            .Where(volume => volume.Ephemeral is not null)
+            .Select(volume => volume.Ephemeral.VolumeClaimTemplate?.Spec?.StorageClassName);
+
+    /// <summary>Kubernetes also accepts the annotation with the prefix storageclass.beta.</summary>
+    private static bool IsDefault(V1StorageClass storageClass) =>
+        storageClass.Annotations()?.Any(entry => entry.Key.EndsWith("/is-default-class", StringComparison.Ordinal) && entry.Value == "true")
+        == true;
+}

@@ -1,0 +1,52 @@
+using k8s.Models;
+
+namespace GitOpsOperator.Reconcile.Admission;
+
+/// <summary>Predicts the resources that admission adds to a pod, if no dry run returns the pod, as under a nearly full quota.</summary>
+internal static class PodEstimate
+{
+    /// <param name="sibling">A running pod of the cluster, whose injected containers and overhead the new pod gets too.</param>
+    /// <param name="siblingTemplate">The template of that pod's workload.</param>
+    public static void AddAdmissionDefaults(V1PodSpec pod, IEnumerable<V1LimitRange> ranges, V1PodSpec? sibling, V1PodSpec? siblingTemplate)
+    {
+        var defaults = ranges.SelectMany(range => range.Spec?.Limits ?? []).Where(limit => limit?.Type == "Container").ToList();
+        foreach (var container in ListContainers(pod))
+        {
+            var stated = container.Resources;
+            // The API server derives a LimitRange's missing defaults in this order. A proposed LimitRange does not have them yet.
+            container.Resources = new()
+            {
+                Limits = Merge([stated?.Limits, .. defaults.Select(limit => Merge([limit.DefaultProperty, limit.Max]))]),
+                Requests = Merge([
+                    stated?.Requests,
+                    stated?.Limits,
+                    .. defaults.Select(limit => Merge([limit.DefaultRequest, limit.DefaultProperty, limit.Max, limit.Min])),
+                ]),
+            };
+        }
+
+        if (sibling is null)
+        {
+            return;
+        }
+
+        pod.Overhead = sibling.Overhead;
+        if (siblingTemplate is not null)
+        {
+            var ownNames = ListContainers(siblingTemplate).Concat(ListContainers(pod)).Select(container => container.Name).ToList();
+            pod.Containers = [.. pod.Containers, .. sibling.Containers.ExceptBy(ownNames, container => container.Name)];
+            pod.InitContainers =
+            [
+                .. (sibling.InitContainers ?? []).ExceptBy(ownNames, container => container.Name),
+                .. pod.InitContainers ?? [],
+            ];
+            pod.PriorityClassName ??= siblingTemplate.PriorityClassName is null ? sibling.PriorityClassName : null;
+        }
+    }
+
+    private static IEnumerable<V1Container> ListContainers(V1PodSpec pod) => pod.Containers.Concat(pod.InitContainers ?? []);
+
+    /// <summary>The first amount of each resource wins.</summary>
+    private static Dictionary<string, ResourceQuantity> Merge(IEnumerable<IDictionary<string, ResourceQuantity>?> sources) =>
+        sources.SelectMany(amounts => amounts?.AsEnumerable() ?? []).DistinctBy(amount => amount.Key).ToDictionary();
+}

@@ -1,0 +1,138 @@
+using GitOpsOperator.Drift.Cache;
+using GitOpsOperator.Reconcile.Admission;
+using GitOpsOperator.Reconcile.Deciding;
+using GitOpsOperator.Reconcile.Planning;
+using GitOpsOperator.Reconcile.Plans;
+using GitOpsOperator.Reconcile.Restarts;
+using GitOpsOperator.Reconcile.Steps;
+using k8s.Models;
+
+namespace GitOpsOperator.Reconcile.Modules;
+
+/// <summary>Rehearses the steps of one plan, including their trial pods, and sorts the problems by their effect on the change.</summary>
+internal sealed class PlanRehearsal
+{
+    private readonly WriteRehearsal _writes;
+    private readonly List<ObjectWrite> _trialWrites = [];
+    private List<QuotaPeak> _peaks = [];
+    private List<QuotaPeak> _peaksWithTrials = [];
+
+    private PlanRehearsal(PlanForecast plan, WriteRehearsal writes) => (Plan, _writes) = (plan, writes);
+
+    public PlanForecast Plan { get; }
+
+    /// <summary>The planned replacements of working pods, in order, each with the pod that it replaces.</summary>
+    public List<(PodReplacement Replacement, V1Pod? CurrentPod)> Restarts { get; } = [];
+
+    public IEnumerable<QuotaDemand> Demands => _peaksWithTrials.Select(peak => peak.Demand);
+
+    public PodProblem? RestartShortage => DescribeShortages(_peaks.Where(peak => peak.StopsPod)).FirstOrDefault();
+
+    /// <summary>The reasons why a step would fail or a new pod would not start, most severe first.</summary>
+    public IEnumerable<PodProblem> Problems =>
+        _writes
+            .FailingPods.Concat(_writes.RefusedWrites)
+            .Where(failure => !IsTrial(failure.Write))
+            .Select(failure => failure.Problem)
+            .Concat(DescribeShortages(_peaks))
+            .OrderBy(problem => problem.Verdict);
+
+    public static async Task<PlanRehearsal> RunAsync<TLive, TStep>(
+        PlanForecast plan,
+        Planner<TLive, TStep> planner,
+        KubernetesView view,
+        Surroundings surroundings
+    )
+        where TLive : LiveState
+        where TStep : class, IStep<TLive>
+    {
+        var rehearsal = new PlanRehearsal(plan, new(view, surroundings));
+        await rehearsal.ReleaseRunningTrialsAsync();
+        foreach (var (before, step) in plan.Trace)
+        {
+            if (planner.FindReplacement((TLive)before, (TStep)step) is { IsRepair: false } replacement)
+            {
+                await rehearsal.AddRestartAsync(replacement, surroundings);
+            }
+
+            foreach (var write in planner.ListWrites((TLive)before, (TStep)step))
+            {
+                await rehearsal._writes.RunAsync(write);
+            }
+        }
+
+        rehearsal._peaks = await rehearsal._writes.ListPeaksAsync(isIgnored: rehearsal.IsTrial);
+        rehearsal._peaksWithTrials = await rehearsal._writes.ListPeaksAsync(isIgnored: _ => false);
+        return rehearsal;
+    }
+
+    /// <summary>An expansion cannot be undone, so no volume grows unless the quota has room for all of them.</summary>
+    public IEnumerable<Refusal> ListRefusals() =>
+        [
+            .. _writes.RefusedWrites.Select(failure => Refusal.ForWrite(failure.Write, failure.Problem.ToBlocker())),
+            .. from peak in _peaks
+            where peak.Demand.IsShort && peak.Causes.TrueForAll(write => write is ObjectWrite.Expand or { Kind: V1Service.KubeKind })
+            from write in peak.Causes
+            select Refusal.ForWrite(write, QuotaDemand.Describe([peak.Demand]).ToBlocker()),
+        ];
+
+    /// <summary>Returns the reason why the plan certainly cannot start all its pods, or null.</summary>
+    public Blocker? FindPodRejection(IEnumerable<Refusal> refusals)
+    {
+        var workloadRefusals = refusals.Where(refusal =>
+            refusal.Write?.Kind is V1StatefulSet.KubeKind or V1DaemonSet.KubeKind
+            || refusal.Blocker.Kind == ReconcileBlockers.NamespaceMissing
+        );
+        return workloadRefusals.Select(refusal => refusal.Blocker).FirstOrDefault(blocker => blocker == Plan.Stop)
+            ?? Problems.FirstOrDefault(problem => problem.Verdict == PodVerdict.Fails)?.ToBlocker();
+    }
+
+    /// <summary>Returns the reason why a trial pod could not be created. An approval skips the trial.</summary>
+    public PodProblem? FindTrialProblem()
+    {
+        var problem =
+            _writes.FailingPods.Find(failure => IsTrial(failure.Write))?.Problem
+            ?? DescribeShortages(_peaksWithTrials.Where(peak => !_peaks.Exists(other => other.Demand == peak.Demand))).FirstOrDefault();
+        return problem is null ? null : new(PodVerdict.MayFail, $"cannot create a trial pod: {problem.Reason}", problem.Fix);
+    }
+
+    /// <summary>Lists the cluster's pods after the last step. The list is empty if the plan starts no server.</summary>
+    public List<V1Pod> ListFinalPods() =>
+        _writes.Objects.NewPods.FirstOrDefault(pod => pod.Spec.RestartPolicy != "Never") is { } newPod
+            ? [.. _writes.Objects.Pods.Where(pod => WriteRehearsal.BelongToSameCluster(newPod, pod))]
+            : [];
+
+    private bool IsTrial(ObjectWrite write) => _trialWrites.Exists(trialWrite => ReferenceEquals(trialWrite, write));
+
+    /// <summary>Returns one problem for all shortages, so that one edit of the quota fixes them.</summary>
+    private static IEnumerable<PodProblem> DescribeShortages(IEnumerable<QuotaPeak> peaks)
+    {
+        var shortages = peaks.Where(peak => peak.Demand.IsShort).Select(peak => peak.Demand).ToList();
+        return shortages.Count == 0 ? [] : [QuotaDemand.Describe(shortages)];
+    }
+
+    /// <summary>A trial ends before the restart that it protects, so its share of the quotas is available.</summary>
+    private async Task ReleaseRunningTrialsAsync()
+    {
+        foreach (var pod in _writes.Objects.LivePods.Where(pod => pod.GetAnnotation(TrialPod.ClusterAnnotation) == $"{Plan.Cluster}"))
+        {
+            await _writes.RunAsync(new ObjectWrite.Delete(V1Pod.KubeKind, pod.Name()));
+        }
+    }
+
+    private async Task AddRestartAsync(PodReplacement replacement, Surroundings surroundings)
+    {
+        await _writes.Objects.LoadForeignPodAsync(replacement.PodName);
+        var currentPod = _writes.Objects.Find(V1Pod.KubeKind, replacement.PodName) as V1Pod;
+        Restarts.Add((replacement, currentPod));
+        if (replacement.IsLastServing && !replacement.IsApproved)
+        {
+            var trialPod = await new PodPreflight(surroundings).RenderTrialAsync(replacement, currentPod);
+            foreach (var write in (ObjectWrite[])[new ObjectWrite.Apply(trialPod), new ObjectWrite.Delete(V1Pod.KubeKind, trialPod.Name())])
+            {
+                _trialWrites.Add(write);
+                await _writes.RunAsync(write);
+            }
+        }
+    }
+}

@@ -1,0 +1,81 @@
+using GitOpsOperator.Reconcile.Admission;
+using GitOpsOperator.Reconcile.Caching;
+using GitOpsOperator.Reconcile.Deciding;
+using GitOpsOperator.Reconcile.Planning;
+using GitOpsOperator.Reconcile.Restarts;
+using GitOpsOperator.Reconcile.Steps;
+
+namespace GitOpsOperator.Reconcile.Modules;
+
+/// <summary>
+/// Keeps one cluster's refusals current for its reconcile loop. Dry runs find them again, so a restarted operator needs no stored list.
+/// </summary>
+internal sealed class RefusalTracker<TDesired, TLive, TStep>(ClusterDomain<TDesired, TLive, TStep> domain)
+    where TDesired : class, IDesired
+    where TLive : LiveState
+    where TStep : class, IStep<TLive>
+{
+    /// <summary>A change can wait for days, and each dry run calls the admission webhooks.</summary>
+    private readonly BackgroundResults<CheckResult> _results = new(domain.Services.Time, lifetime: TimeSpan.FromSeconds(10));
+
+    private ImmutableArray<Refusal> _refusals = [];
+    private PassTarget<TDesired>? _lastTarget;
+    private int _generation;
+
+    public void RequestRetry() => Interlocked.Increment(ref _generation);
+
+    /// <summary>Checks the change only while it may be refused, so that other passes send no request.</summary>
+    /// <param name="isRequired">True to check the change even without a new manifest or a known refusal.</param>
+    public async Task<TLive> AddRefusalsAsync(
+        PassTarget<TDesired> target,
+        TLive observed,
+        bool isRequired,
+        CancellationToken cancellationToken
+    )
+    {
+        var desired = target.Desired;
+        var proposedPod = domain.CreatePlanner(desired, observed).FindProposedPod(observed);
+        if (proposedPod is null && _refusals.IsEmpty && !isRequired)
+        {
+            return observed;
+        }
+
+        if (_lastTarget != target.DeclaredTarget)
+        {
+            _lastTarget = target.DeclaredTarget;
+            RequestRetry();
+        }
+
+        var pendingCheck = proposedPod is null ? null : PodCheck.CreatePending("the API server or an admission webhook did not respond");
+        var podKey = proposedPod is null ? null : new ObjectWrite.Apply(proposedPod.Next.Set).ComputeKey();
+        var result = await _results.GetAsync(
+            $"{_generation} {podKey} {observed.PodCheck}",
+            () => CheckAsync(desired, observed),
+            domain.Services.Timing.CheckWait,
+            pendingValue: new(_refusals, pendingCheck),
+            cancellationToken
+        );
+        _refusals = result.Refusals;
+        return result.ApplyTo(observed);
+    }
+
+    private async Task<CheckResult> CheckAsync(TDesired desired, TLive observed)
+    {
+        try
+        {
+            var check = new ChangeCheck<TDesired, TLive, TStep>(
+                domain,
+                desired,
+                observed,
+                domain.Services.ReadSurroundings(desired.Cluster)
+            );
+            return await check.RunAsync() with { Rehearsal = null };
+        }
+        catch (Exception error) when (error is not OperationCanceledException)
+        {
+            // A bug in a prediction must not stop repairs. The restart gate still protects the working pods.
+            domain.Guard.LogAndDescribeFailure(desired, error);
+            return CheckResult.Empty;
+        }
+    }
+}

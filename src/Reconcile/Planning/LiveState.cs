@@ -1,0 +1,29 @@
+using System.Text.Json.Serialization;
+using GitOpsOperator.Drift.Comparison;
+using GitOpsOperator.Reconcile.Restarts;
+
+namespace GitOpsOperator.Reconcile.Planning;
+
+/// <summary>The inputs of a decision that the engine adds to every domain's observation.</summary>
+public abstract record LiveState
+{
+    public ImmutableArray<DriftFact> Drifts { get; init; } = [];
+
+    /// <summary>The obstacle to accepting a manifest that needs new pods. Null if there is none.</summary>
+    public PodCheck? PodCheck { get; init; }
+
+    [JsonIgnore]
+    public ImmutableArray<Refusal> Refusals { get; init; } = [];
+
+    /// <summary>The repository's policy. Set only if the manifest was read from Kubernetes, where it may have been edited.</summary>
+    [JsonIgnore]
+    public ManifestPolicy? Policy { get; init; }
+
+    /// <summary>The stored manifest's violations of the <see cref="Policy"/>.</summary>
+    [JsonIgnore]
+    public PolicyViolations? Violations { get; init; }
+
+    /// <summary>True in a simulation that must reach the steps of a change that is on hold because of its review.</summary>
+    [JsonIgnore]
+    public bool IgnoresReview { get; init; }
+}
