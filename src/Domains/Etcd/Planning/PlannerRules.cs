@@ -41,6 +41,9 @@ internal enum RuleTraits
 
     /// <summary>While the rule's step is refused, a running cluster is still repaired. Only rollouts wait for it.</summary>
     YieldsToRepairs = 256,
+
+    /// <summary>A scale-up waits for the rule's step, because the old PodDisruptionBudget cannot protect a larger quorum.</summary>
+    PrecedesScaleUp = 512,
 }
 
 /// <summary>The planner's rules in priority order. The first rule that returns a decision wins.</summary>
@@ -84,7 +87,7 @@ internal static class PlannerRules
         // These rules create the Kubernetes objects that etcd needs in order to run. They do not change etcd, so they need neither the
         // quorum safety checks nor the etcd member list. Members cannot find each other without the peer Service, and a missing pod may be
         // the reason that quorum is lost.
-        new("shared-objects", ObjectRules.DecideSharedObjectUpdate, RevertsDrift | YieldsToRepairs),
+        new("shared-objects", ObjectRules.DecideSharedObjectUpdate, RevertsDrift | YieldsToRepairs | PrecedesScaleUp),
         new("network-policy", ObjectRules.DecideNetworkPolicyUpdate, RevertsDrift | YieldsToRepairs),
         new(Certificates, CertificateRules.DecideCertificateIssuance, Routine | StopsRenewal),
         new("bootstrap", BootstrapRules.DecideBootstrapProgress),

@@ -34,22 +34,29 @@ internal sealed record SelectionMode(
     {
         // After a failed join, another attempt could delay the restarts when the window opens. Only a lost member justifies that.
         var record = context.Record;
-        var mayGrow = record.FailedJoins == 0 || context.Voters.Length < record.Voters;
+        var hasLostMember = context.Voters.Length < record.Voters;
+        var mayGrow = record.FailedJoins == 0 || hasLostMember;
         var allowedTraits = mayGrow ? RuleTraits.Routine | RuleTraits.Grows : RuleTraits.Routine;
-        var fallbackMode = record is { Intent: null, Successor: null }
-            ? new SelectionMode(
-                Allows: (rule, step) => rule.HasAnyTrait(allowedTraits) && mayRun(step),
-                AfterWithholding: (mode, _) => mode
-            )
-            : null;
         SelectionMode? ChooseNextMode(SelectionMode mode, PlannerRule withheldRule)
         {
             if (withheldRule.HasAnyTrait(RuleTraits.YieldsToRepairs) && record.ClusterId is not null)
             {
-                return mode with { Allows = (rule, step) => !rule.HasAnyTrait(RuleTraits.RollsOut) && mayRun(step) };
+                var holdsScaleUp = withheldRule.HasAnyTrait(RuleTraits.PrecedesScaleUp) && !hasLostMember;
+                var heldTraits = holdsScaleUp ? RuleTraits.RollsOut | RuleTraits.Grows : RuleTraits.RollsOut;
+                return mode with { Allows = (rule, step) => !rule.HasAnyTrait(heldTraits) && mode.Allows(rule, step) };
             }
 
-            return withheldRule.HasAnyTrait(RuleTraits.StopsCluster) ? mode : fallbackMode;
+            if (withheldRule.HasAnyTrait(RuleTraits.StopsCluster))
+            {
+                return mode;
+            }
+
+            return record is { Intent: null, Successor: null }
+                ? new SelectionMode(
+                    Allows: (rule, step) => rule.HasAnyTrait(allowedTraits) && mode.Allows(rule, step),
+                    AfterWithholding: (fallbackMode, _) => fallbackMode
+                )
+                : null;
         }
 
         return new(Allows: (_, step) => mayRun(step), ChooseNextMode);

@@ -13,7 +13,7 @@ namespace GitOpsOperator.Reconcile.Modules;
 
 /// <summary>A failed restart check. An annotation on the workload stores it for restarted operators and for plans.</summary>
 /// <param name="TrialKey">The replacement's check key if its trial has failed. Plans can repeat all other checks themselves.</param>
-internal sealed record FailedCheck(
+public sealed record FailedCheck(
     [property: JsonPropertyName("cluster")] string Cluster,
     [property: JsonPropertyName("specHash")] string SpecHash,
     [property: JsonPropertyName("trialKey")] string? TrialKey,
@@ -31,7 +31,7 @@ internal sealed record FailedCheck(
         RespectRequiredConstructorParameters = true,
     };
 
-    public static FailedCheck Create(PodReplacement replacement, PodProblem problem)
+    internal static FailedCheck Create(PodReplacement replacement, PodProblem problem)
     {
         var blocker = replacement.CreateBlocker(problem);
         var trialKey = problem is { IsFromTrial: true, IsProvisioning: false } ? replacement.CheckKey : null;

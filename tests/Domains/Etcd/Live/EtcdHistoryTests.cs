@@ -309,5 +309,5 @@ public sealed class EtcdHistoryTests
             is null;
 
     private static EtcdHistory New() =>
-        new() { Writers = new("us"), Refusals = new(new(TimeSpan.FromMinutes(1), TimeSpan.FromHours(1)), TimeProvider.System) };
+        new() { Writers = new("us"), Defragmentations = new(new(TimeSpan.FromMinutes(1), TimeSpan.FromHours(1)), TimeProvider.System) };
 }

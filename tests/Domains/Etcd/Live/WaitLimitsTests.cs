@@ -19,7 +19,7 @@ public sealed class WaitLimitsTests
     private readonly EtcdHistory _history = new()
     {
         Writers = new("us"),
-        Refusals = new(new(TimeSpan.FromMinutes(1), TimeSpan.FromHours(1)), TimeProvider.System),
+        Defragmentations = new(new(TimeSpan.FromMinutes(1), TimeSpan.FromHours(1)), TimeProvider.System),
     };
 
     [Fact]
