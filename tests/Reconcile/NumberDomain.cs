@@ -141,9 +141,11 @@ internal sealed class NumberDomain(DomainServices services)
     {
         BeforePlan();
         if (_decided is Decision<NumberStep>.Act(var next) && CreatePlanner(desired, live).FindRefusal(live, next) is { } refusal)
-{ return new(Cluster, "", "", [], [], default, [], PlanVerdict.Waits, refusal) { Noun = "number" }; }
+        {
+            return new(Cluster, "", "", [], [], default, [], PlanVerdict.Waits, refusal) { Noun = "number" };
+        }
 
-ImmutableArray<PlannedStep> steps = _decided is Decision<NumberStep>.Act(var step) ? [PlannedStep.FromStep(step, live, [])] : [];
+        ImmutableArray<PlannedStep> steps = _decided is Decision<NumberStep>.Act(var step) ? [PlannedStep.FromStep(step, live, [])] : [];
         var verdict = $"{live.Number}" == desired.Value ? PlanVerdict.NothingToDo : PlanVerdict.Changes;
         return new(Cluster, "", "", [], steps, default, [], verdict, null) { Noun = "number" };
     }

@@ -88,8 +88,19 @@ public sealed class RemainingStepsTests
     private string? Continue(NumberPass pass) => _remaining.AdvancePlan(pass) is { } steps ? string.Join(' ', steps) : null;
 
     private NumberPass Done(string step) =>
-        new(_target, 0, Live, new Decision<NumberStep>.Act(CreateStep(step))) { Planner = null!, Choice = null!, Observed = Live, Outcome = new StepOutcome.Done() };
+        new(_target, 0, Live, new Decision<NumberStep>.Act(CreateStep(step)))
+        {
+            Planner = null!,
+            Choice = null!,
+            Observed = Live,
+            Outcome = new StepOutcome.Done(),
+        };
 
     private NumberPass Waiting(WaitKind kind, string expected) =>
-        new(_target, 0, Live, new Decision<NumberStep>.Progress(kind, expected)) { Planner = null!, Choice = null!, Observed = Live };
+        new(_target, 0, Live, new Decision<NumberStep>.Progress(kind, expected))
+        {
+            Planner = null!,
+            Choice = null!,
+            Observed = Live,
+        };
 }

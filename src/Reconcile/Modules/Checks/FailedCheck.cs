@@ -60,9 +60,6 @@ public sealed record FailedCheck(
         where check.TrialKey is not null
         select new Refusal(check.TrialKey!, new(new(check.Rule), check.Reason, check.Remediation) { Approval = check.Approval });
 
-
-
-
     internal static IEnumerable<IKubernetesObject<V1ObjectMeta>> ListWorkloads(KubernetesView view, ClusterKey cluster) =>
         [
             .. view.StatefulSets.Objects.ListByPrefix(cluster.Namespace, "").Select(entry => entry.Value),

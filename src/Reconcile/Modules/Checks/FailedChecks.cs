@@ -1,12 +1,12 @@
-using Microsoft.Extensions.Logging;
-using GitOpsOperator.Reconcile.Reporting;
-using GitOpsOperator.Drift.Owners;
-using GitOpsOperator.Drift.Cache;
-using GitOpsOperator.Reconcile.Writing;
-using GitOpsOperator.Reconcile.Restarts;
 using System.Text.Json;
-using k8s.Models;
+using GitOpsOperator.Drift.Cache;
+using GitOpsOperator.Drift.Owners;
+using GitOpsOperator.Reconcile.Reporting;
+using GitOpsOperator.Reconcile.Restarts;
+using GitOpsOperator.Reconcile.Writing;
 using k8s;
+using k8s.Models;
+using Microsoft.Extensions.Logging;
 
 namespace GitOpsOperator.Reconcile.Modules;
 
@@ -20,12 +20,15 @@ internal sealed class FailedChecks(OwnedObjects objects, OwnerId owner, ILogger 
     private bool _mayBeStored = true;
 
     public bool Contains(PodReplacement replacement) =>
-        replacement.SpecHash == _failedSpecHash || FailedCheck.List(objects.View, replacement.Cluster).Any(stored => stored.Check.SpecHash == replacement.SpecHash);
+        replacement.SpecHash == _failedSpecHash
+        || FailedCheck.List(objects.View, replacement.Cluster).Any(stored => stored.Check.SpecHash == replacement.SpecHash);
 
     public async Task AddAsync(PodReplacement replacement, PodProblem problem, CancellationToken cancellationToken)
     {
         _failedSpecHash = replacement.SpecHash;
-        var workload = FailedCheck.ListWorkloads(objects.View, replacement.Cluster).FirstOrDefault(candidate => candidate.Name() == replacement.Next.Set.Name());
+        var workload = FailedCheck
+            .ListWorkloads(objects.View, replacement.Cluster)
+            .FirstOrDefault(candidate => candidate.Name() == replacement.Next.Set.Name());
 
         // A write to an unresponsive API server would delay repairs.
         var isApiSlow = problem is { Verdict: PodVerdict.Pending, IsFromTrial: false };
@@ -35,8 +38,10 @@ internal sealed class FailedChecks(OwnedObjects objects, OwnerId owner, ILogger 
         }
 
         var check = FailedCheck.Create(replacement, problem);
-        var isStored = FailedCheck.Parse(workload.GetAnnotation(FailedCheck.Annotation)) is { } stored
-            && (stored.SpecHash, stored.TrialKey) == (check.SpecHash, check.TrialKey) && VolatileText.EqualIgnoringVolatileParts(stored.Reason, check.Reason);
+        var isStored =
+            FailedCheck.Parse(workload.GetAnnotation(FailedCheck.Annotation)) is { } stored
+            && (stored.SpecHash, stored.TrialKey) == (check.SpecHash, check.TrialKey)
+            && VolatileText.EqualIgnoringVolatileParts(stored.Reason, check.Reason);
         _mayBeStored = true;
         if (!isStored)
         {
@@ -60,9 +65,11 @@ internal sealed class FailedChecks(OwnedObjects objects, OwnerId owner, ILogger 
         var patch = new { metadata = new { annotations = new Dictionary<string, string?> { [FailedCheck.Annotation] = value } } };
         try
         {
-            await (workload is V1DaemonSet
-                ? objects.PatchAsync(objects.Kinds.DaemonSets, key, owner, patch, cancellationToken)
-                : objects.PatchAsync(objects.Kinds.StatefulSets, key, owner, patch, cancellationToken));
+            await (
+                workload is V1DaemonSet
+                    ? objects.PatchAsync(objects.Kinds.DaemonSets, key, owner, patch, cancellationToken)
+                    : objects.PatchAsync(objects.Kinds.StatefulSets, key, owner, patch, cancellationToken)
+            );
         }
         catch (Exception error) when (ExpectedErrors.Includes(error))
         {

@@ -31,12 +31,11 @@ internal sealed class RestartGate
     private readonly DomainServices _services;
     private readonly OwnedObjects _objects;
     private readonly PodTrial _trial;
-private readonly FailedChecks _failures;
+    private readonly FailedChecks _failures;
     private readonly Action<ClusterEvent> _reportEvent;
     private Attempt? _attempt;
     private Task<List<PodProblem>>? _checks;
     private long _lastUsedAt;
-
 
     /// <summary>Initially true, because an earlier process may have left a trial pod.</summary>
     private bool _mayHaveTrial = true;
@@ -48,7 +47,7 @@ private readonly FailedChecks _failures;
         _reportEvent = reportEvent;
         _objects = new(services.Kubernetes, view, services.Leadership, services.Time);
         _failures = new(_objects, services.Owner, services.Loggers.CreateLogger<FailedChecks>());
-_trial = new(services.Kubernetes, view, _objects, services.Owner, services.Time);
+        _trial = new(services.Kubernetes, view, _objects, services.Owner, services.Time);
         _lastUsedAt = services.Time.GetTimestamp();
     }
 
@@ -65,7 +64,6 @@ _trial = new(services.Kubernetes, view, _objects, services.Owner, services.Time)
 
         return !replacement.IsRepair || _failures.Contains(replacement);
     }
-
 
     /// <summary>Returns null if the step may run, or otherwise the decision that replaces it.</summary>
     /// <param name="findShortageAsync">Compares the rest of the change with the quotas.</param>
@@ -89,22 +87,22 @@ _trial = new(services.Kubernetes, view, _objects, services.Owner, services.Time)
             return null;
         }
 
-        if (obstacle.IsProvisioning && attempt.Failure is null) {
-// A misspelled node label looks like a node that is starting, so a repair must not apply the template yet.
-await _failures.AddAsync(replacement, obstacle, cancellationToken);
-attempt.PendingSince = _lastUsedAt; }
+        if (obstacle.IsProvisioning && attempt.Failure is null)
+        {
+            // A misspelled node label looks like a node that is starting, so a repair must not apply the template yet.
+            await _failures.AddAsync(replacement, obstacle, cancellationToken);
+            attempt.PendingSince = _lastUsedAt;
+        }
 
-UpdateFailure(attempt, obstacle);
+        UpdateFailure(attempt, obstacle);
         if (attempt.Failure is not { } failure)
         {
             return new Decision<TStep>.Progress(WaitKind.Check, $"the checks before restarting {replacement.PodName} ({obstacle.Reason})");
         }
 
         await _failures.AddAsync(replacement, failure, cancellationToken);
-return new Decision<TStep>.Blocked(replacement.CreateBlocker(failure));
+        return new Decision<TStep>.Blocked(replacement.CreateBlocker(failure));
     }
-
-
 
     /// <summary>Deletes the trial pods of a change that has finished or was withdrawn.</summary>
     public async Task CleanUpIfChangeIsOverAsync(ClusterKey cluster, bool hasConverged, CancellationToken cancellationToken)

@@ -109,8 +109,8 @@ internal sealed class StepClearance<TDesired, TLive, TStep>(
     private Pass<TDesired, TLive, TStep> PostponeStep(Pass<TDesired, TLive, TStep> pass, TStep step, Denied denial)
     {
         // A refusal needs a person, so the wait for a window must not hide it.
-var refusal = pass.Choice.Refused?.Cause ?? pass.Live.Refusals.FirstOrDefault(known => known.FailedStep is not null)?.Blocker;
-bool MayRun(TStep candidate) =>
+        var refusal = pass.Choice.Refused?.Cause ?? pass.Live.Refusals.FirstOrDefault(known => known.FailedStep is not null)?.Blocker;
+        bool MayRun(TStep candidate) =>
             pass.Planner.FindRefusal(pass.Live, candidate) is null && FindChangeControlDenial(pass, candidate) is null;
 
         Pass<TDesired, TLive, TStep> CreateWaitingPass(Blocker? alternativeBlocker) =>
