@@ -42,7 +42,8 @@ internal sealed class PermissionsCheck(AccessReviews reviews, OperatorConfigurat
     }
 
     private static bool IsOptional(RbacPermission permission) =>
-        permission is { IsClusterScoped: true } or { Group: "gitops-operator.dev" } or { Resource: "controllerrevisions" };
+        permission.IsForQuotaCheck
+        || permission is { IsClusterScoped: true } or { Group: "gitops-operator.dev" } or { Resource: "controllerrevisions" };
 
     /// <summary>
     /// Returns the fix for a missing permission. A namespace-scoped operator needs the rules of the RBAC file in each namespace that it

@@ -16,6 +16,9 @@ internal sealed record RbacPermission(string Group, string Resource, string Verb
 
     public bool IsClusterScoped => Resource is "nodes" or "namespaces" or "persistentvolumes" or "storageclasses";
 
+    /// <summary>Without such a permission, the operator still works, and its plans name the check that did not run.</summary>
+    public bool IsForQuotaCheck => Resource is "resourcequotas" or "limitranges";
+
     /// <summary>The resource name with its API group, in the format that kubectl uses.</summary>
     public string FullResource => Group.Length > 0 ? $"{Resource}.{Group}" : Resource;
 }

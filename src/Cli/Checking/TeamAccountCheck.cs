@@ -195,7 +195,8 @@ internal sealed class TeamAccountCheck(
         var permissions = deniedPermissions
             .GroupBy(permission => permission.FullResource)
             .Select(group => AccessReviews.FormatVerbsAndResource(group, group.Key));
-        var severity = file == RoleFiles.CommonFile ? CheckSeverity.Error : CheckSeverity.Warning;
+        var isEssential = file == RoleFiles.CommonFile && deniedPermissions.Any(permission => !permission.IsForQuotaCheck);
+        var severity = isEssential ? CheckSeverity.Error : CheckSeverity.Warning;
         return new(
             severity,
             _checkName,
@@ -212,7 +213,7 @@ internal sealed class TeamAccountCheck(
     /// </summary>
     private static bool IsRequiredOfTeamAccount(RbacPermission permission)
     {
-        if (permission.Resource == "events")
+        if (permission.Resource == "events" || permission.IsForQuotaCheck)
         {
             return permission.Verb == "list";
         }

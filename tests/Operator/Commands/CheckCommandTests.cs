@@ -147,6 +147,34 @@ public sealed class CheckCommandTests(ITestOutputHelper output)
         Assert.EndsWith("cannot list statefulsets.apps in all namespaces", (string?)right["message"], StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task Missing_quota_permission_is_a_warning_for_the_operator_and_for_a_team()
+    {
+        await using var world = await OperatorWorld.StartAsync();
+        var roles = await File.ReadAllTextAsync(Checkout.File("deploy", "rbac.yaml"), Token);
+        await KubectlAsync("apply", "-k", Checkout.Deploy);
+        await KubectlAsync("apply", "-f", world.Write("rbac.yaml", roles.Replace(", resourcequotas", "", StringComparison.Ordinal)));
+        await KubectlAsync("create", "rolebinding", "deployer", "--clusterrole=gitops-operator", "--serviceaccount=default:deployer");
+        var configuration = world.Write(
+            "team.yaml",
+            $$"""repositories: [{name: shop, url: {{world.RepositoryUrl}}, impersonate: default/deployer, allow: {namespaces: ["*"]} }]"""
+        );
+
+        var (_, text) = await RunAsync(
+            "--kubeconfig",
+            world.Kubeconfig,
+            "--config",
+            configuration,
+            "--service-account",
+            $"{Namespace}/gitops-operator"
+        );
+
+        Assert.Matches("(?m)^warning +rights: .+ cannot list resourcequotas", text);
+        Assert.Matches("(?m)^warning +account of shop: .+ list resourcequotas", text);
+
+        Task KubectlAsync(params string[] arguments) => Kubectl.RunAsync(Token, ["--kubeconfig", world.Kubeconfig, .. arguments]);
+    }
+
     /// <summary>Without this file, the operator would wait for permission to access Secrets and never start.</summary>
     [Fact]
     public async Task Namespace_scoped_check_names_the_RBAC_file_to_apply_in_each_namespace()
