@@ -120,7 +120,7 @@ internal sealed class EtcdRun : IAsyncDisposable
 
     public ValueTask DisposeAsync() => Sandbox.DisposeAsync();
 
-    private static async Task<IReadOnlyList<string>> ConfigureReviewsAsync(
+    public static async Task<IReadOnlyList<string>> ConfigureReviewsAsync(
         FakeGitHub forge,
         string folder,
         CancellationToken cancellationToken

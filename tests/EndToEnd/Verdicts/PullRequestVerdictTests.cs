@@ -1,0 +1,76 @@
+using System.Text.RegularExpressions;
+using GitOpsOperator.TestKit.GitHub;
+using Xunit.Sdk;
+
+namespace GitOpsOperator.EndToEnd.Tests;
+
+/// <summary>
+/// Compares the verdict on a pull request with the result of its merge, under the quotas and the admission of a real kube-apiserver. A
+/// passing change must converge with the planned steps, and a refused change must not stop a pod.
+/// </summary>
+public sealed class PullRequestVerdictTests
+{
+    /// <summary>The servers of a finished case keep running, so a new sandbox limits the load.</summary>
+    private const int CasesPerSandbox = 7;
+
+    private static readonly string[] QuickCases =
+    [
+        "etcd-memory-short",
+        "valkey-memory-exact",
+        "prometheus-scale-short",
+        "agent-new-with-namespace",
+        "alertmanager-label-denied",
+    ];
+
+    [GitHubFact]
+    [Tier(Tier.Test)]
+    public Task One_change_of_each_kind_ends_as_its_verdict_predicts() =>
+        CheckAsync(new VerdictCases(TestSeed.Choose()).ListAll().FindAll(item => QuickCases.Contains(item.Name)));
+
+    /// <summary><c>TEST_CASES</c> replaces the sample with all cases whose names match that regular expression.</summary>
+    [GitHubFact]
+    public Task Seeded_changes_end_as_their_verdicts_predict()
+    {
+        var cases = new VerdictCases(TestSeed.Choose());
+        if (Environment.GetEnvironmentVariable("TEST_CASES") is { Length: > 0 } pattern)
+        {
+            return CheckAsync(cases.ListAll().FindAll(item => Regex.IsMatch(item.Name, pattern)));
+        }
+
+        var sample = cases.Sample(cases.ListAll().ExceptBy(QuickCases, item => item.Name));
+        Assert.True(sample.Count >= 40, $"The sample has only {sample.Count} cases");
+        return CheckAsync(sample);
+    }
+
+    private static async Task CheckAsync(List<VerdictCase> cases)
+    {
+        Assert.NotEmpty(cases);
+        List<string> failures = [];
+        foreach (var batch in cases.Chunk(CasesPerSandbox))
+        {
+            TestContext.Current.CancellationToken.ThrowIfCancellationRequested();
+            try
+            {
+                await CheckBatchAsync(batch, failures);
+            }
+            catch (Exception error) when (error is not SkipException)
+            {
+                failures.Add($"{error}");
+            }
+        }
+
+        Assert.True(failures.Count == 0, string.Join('\n', failures));
+    }
+
+    private static async Task CheckBatchAsync(VerdictCase[] cases, List<string> failures)
+    {
+        await using var forge = await FakeGitHub.StartAsync();
+        await using var run = await VerdictRun.StartAsync(forge);
+        TestContext.Current.TestOutputHelper?.WriteLine($"Comments, plans and logs: {run.Sandbox.Folder}");
+        await run.PrepareAsync(cases);
+        var checks = cases.Select(item => new VerdictCheck(run, item)).ToList();
+        await Task.WhenAll(checks.Select(check => check.RunAsync()));
+        await Task.WhenAll(checks.Select(check => check.CheckProtectedPodsAsync()));
+        failures.AddRange([.. checks.SelectMany(check => check.Failures), .. forge.Faults]);
+    }
+}
