@@ -44,6 +44,9 @@ internal enum RuleTraits
 
     /// <summary>A scale-up waits for the rule's step, because the old PodDisruptionBudget cannot protect a larger quorum.</summary>
     PrecedesScaleUp = 512,
+
+    /// <summary>The rule must not overtake a withheld addition of a member.</summary>
+    NeedsAllMembers = 1024,
 }
 
 /// <summary>The planner's rules in priority order. The first rule that returns a decision wins.</summary>
@@ -139,7 +142,7 @@ internal static class PlannerRules
         new("foreign-members-leave", ForeignMemberRules.DecideForeignMemberRemoval),
         new("voters-answer", RepairRules.DecideHealthyVoterWait),
         new(EtcdBlockers.AuthorityUnusable.Id, AuthorityRules.DecideUnissuableCertificateBlocker),
-        new("release-volume", RetentionRules.DecideRetainedVolumeDeletion, Routine),
+        new("release-volume", RetentionRules.DecideRetainedVolumeDeletion, Routine | NeedsAllMembers),
         new("maintain", MaintenanceRules.DecideScheduledMaintenance, Routine),
         new("certificate-of-nobody", CertificateRules.DecideOrphanedCertificateDeletion, Routine),
         new("certificate-not-shown", CertificateRules.DecideCertificateReloadWait),

@@ -59,7 +59,9 @@ internal sealed record SelectionMode(
                 : null;
         }
 
-        return new(Allows: (_, step) => mayRun(step), ChooseNextMode);
+        bool LacksMembersFor(PlannerRule rule) => rule.HasAnyTrait(RuleTraits.NeedsAllMembers) && context.Voters.Length < context.Size;
+
+        return new(Allows: (rule, step) => !LacksMembersFor(rule) && mayRun(step), ChooseNextMode);
     }
 
     /// <summary>Evaluates the rules in order, until a rule waits, blocks or returns a step that this mode allows.</summary>
