@@ -24,6 +24,8 @@ internal abstract class ServerDesiredModel(char name, bool isRefused)
 
     public abstract Decision<ServerStep> Decide(ServersLive live);
 
+    public abstract Decision<ServerStep> Decide(ServersLive live, ServerRefusal refusal);
+
     /// <summary>
     /// Whether a volume preserves a process's work across restarts. This is true for silences, but not for discovered targets.
     /// </summary>

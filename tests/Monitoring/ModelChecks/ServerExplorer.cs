@@ -28,6 +28,9 @@ internal sealed class ServerExplorer(
     /// </summary>
     public bool InOrder { get; init; }
 
+    /// <summary>The writes that the API server may refuse. If set, the only other faults are losses during the refusal.</summary>
+    public ServerRefusal? Refusal { get; init; }
+
     /// <summary>The flags of all work that the replicas must perform after convergence.</summary>
     public required int AllWork { get; init; }
 
@@ -66,17 +69,17 @@ internal sealed class ServerExplorer(
 
         if (_worlds.FindCycle() is { } round)
         {
-            Broken.TryAdd(
-                "no-cycle",
-                string.Join("\n  ", round.Select(id => $"{_worlds[id]}  {next(_worlds[id].Wish, _worlds[id].Live)}"))
-            );
+            Broken.TryAdd("no-cycle", string.Join("\n  ", round.Select(id => $"{_worlds[id]}  {Decide(_worlds[id])}")));
         }
     }
+
+    private Decision<ServerStep> Decide(ServerWorld world) =>
+        world.RefusesWrites ? world.Wish.Decide(world.Live, Refusal!) : next(world.Wish, world.Live);
 
     private void Expand(int at)
     {
         var world = _worlds[at];
-        var decision = next(world.Wish, world.Live);
+        var decision = Decide(world);
         if (decision is Decision<ServerStep>.Act { Step: var step })
         {
             Carry(at, step);
@@ -109,7 +112,8 @@ internal sealed class ServerExplorer(
         }
 
         var others = ServerTransitions
-            .Faults(world, WithSilence, WithLosses)
+            .Faults(world, WithSilence && Refusal is null, WithLosses && (Refusal is null || world.RefusesWrites))
+            .Concat(Refusal?.ListEvents(world, decision) ?? [])
             .Concat(ServerTransitions.Recoveries(world))
             .Concat(moves.Commits(world));
         foreach (var (description, to) in others)
@@ -127,7 +131,7 @@ internal sealed class ServerExplorer(
         // only those details would look like a cycle, so the next step is applied too. If the key is still unchanged, the cycle is real.
         if (step is ServerStep.Suspect && after.Key() == world.Key())
         {
-            if (next(after.Wish, after.Live) is not Decision<ServerStep>.Act following)
+            if (Decide(after) is not Decision<ServerStep>.Act following)
             {
                 return;
             }
@@ -163,7 +167,8 @@ internal sealed class ServerExplorer(
             Broken.TryAdd("waits-end", $"{_worlds.Way(at)}\n  waits for ever for {progress.Expected}");
         }
 
-        foreach (var property in ServerProperties.BrokenAtRest(_worlds[at], decision, AllWork))
+        var brokenByRefusal = Refusal?.BrokenAtRest(_worlds[at], decision, AllWork) ?? [];
+        foreach (var property in ServerProperties.BrokenAtRest(_worlds[at], decision, AllWork).Concat(brokenByRefusal))
         {
             Broken.TryAdd(property, _worlds.Way(at));
         }

@@ -144,7 +144,7 @@ internal static class ServerProperties
         && shard.Index < files.ShardCount
         && !context.FilePlan.WouldDropTargets(shard, replica);
 
-    private static bool IsAsDesired(ServerWorld world, int all)
+    public static bool IsAsDesired(ServerWorld world, int all)
     {
         var context = world.Wish.Model.Compare(world.Live);
         return (world.Done & all) == all

@@ -111,6 +111,20 @@ internal abstract class ServerTransitions(ImmutableArray<ServerDesiredModel> wis
         }
     }
 
+    /// <summary>Returns the faults in which a replica keeps failing until its pod has the desired template.</summary>
+    public static IEnumerable<(string Description, ServerWorld To)> ListLastingFailures(ServerWorld world) =>
+        from shard in world.Live.Shards
+        from replica in shard.Replicas
+        where !world.Disturbed && world.IsOutdated(shard, replica)
+        let failing = replica with
+        {
+            Running = false,
+            Ready = false,
+            Server = null,
+            IsFailing = true,
+        }
+        select ($"{replica.PodUid} keeps failing", Put(world with { Disturbed = true }, shard, failing));
+
     public IEnumerable<(string Description, ServerWorld To)> Commits(ServerWorld world) =>
         world.Live.Confirmed is null && !world.Wish.IsRefused
             ? []
@@ -226,7 +240,8 @@ internal abstract class ServerTransitions(ImmutableArray<ServerDesiredModel> wis
                 PodIp = $"pod-{shard.Index}-{ordinal}",
                 Arguments = shard.Set.Arguments,
             };
-        if (replica.Server is not null || world.Unresponsive.ContainsKey(replica.PodUid))
+        var keepsFailing = replica.IsFailing && world.IsOutdated(shard, replica);
+        if (keepsFailing || replica.Server is not null || world.Unresponsive.ContainsKey(replica.PodUid))
         {
             return null;
         }
@@ -279,6 +294,7 @@ internal abstract class ServerTransitions(ImmutableArray<ServerDesiredModel> wis
             Running = true,
             Ready = true,
             IsPodReady = true,
+            IsFailing = false,
             NotReadyReason = null,
             Refusal = null,
             StartError = null,

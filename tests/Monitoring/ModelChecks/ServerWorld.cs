@@ -25,6 +25,8 @@ internal sealed record ServerWorld(
     bool Disturbed
 )
 {
+    public bool RefusesWrites { get; init; }
+
     public static ServerWorld Beginning(ServerDesiredModel wish) =>
         new(
             wish,
@@ -43,6 +45,8 @@ internal sealed record ServerWorld(
 
     /// <summary>Returns whether a replica is actually serving, even if the operator cannot reach it.</summary>
     public bool Serves(ReplicaLive replica) => ProcessComparison.IsServing(replica) || Unresponsive.ContainsKey(replica.PodUid);
+
+    public bool IsOutdated(ShardLive shard, ReplicaLive replica) => replica.TemplateHash != Wish.TemplateHash(shard.Index);
 
     public IEnumerable<ReplicaLive> Replicas => Live.Shards.SelectMany(shard => shard.Replicas);
 
@@ -69,6 +73,7 @@ internal sealed record ServerWorld(
         var key = new StringBuilder(160);
         key.Append(Wish.Name)
             .Append(Disturbed ? '!' : ' ')
+            .Append(RefusesWrites ? "refusing " : "")
             .Append(Short(Live.Confirmed?.Digest))
             .Append(Short(Live.Rejected?.Digest))
             .Append(Short(Live.Rejected?.TemplateHash))
@@ -119,6 +124,7 @@ internal sealed record ServerWorld(
         key.Append(CultureInfo.InvariantCulture, $" {replica.Ordinal}{Short(replica.TemplateHash)}")
             .Append(ProcessComparison.IsServing(replica) ? 'u' : 'd')
             .Append(replica.IsPodReady ? ' ' : '!')
+            .Append(replica.IsFailing ? "F" : "")
             .Append(replica.StartError is null ? ' ' : '?')
             .Append(replica.CreatedAfterFiles ? 'n' : ' ')
             .Append(replica.Server is { } server ? Wish.GetKey(server) : "-")

@@ -71,6 +71,9 @@ internal sealed class AlertmanagerDesiredModel : ServerDesiredModel
     public override Decision<ServerStep> Decide(ServersLive live) =>
         AlertmanagerPlanner.Decide(_desired, (AlertmanagerLive)live, _hashes).Decision;
 
+    public override Decision<ServerStep> Decide(ServersLive live, ServerRefusal refusal) =>
+        refusal.Decide(AlertmanagerPlanner.Create(_desired, _hashes), (AlertmanagerLive)live);
+
     public override bool HasWritten(ShardLive shard) => shard.ConfigurationDigest == _rendered.Files!.Digest;
 
     public override string GetKey(ServerLive server) => $"{((AlertmanagerProcess)server).LoadedHash % 1000}";

@@ -42,6 +42,38 @@ public sealed class AlertmanagerModelCheckTests(ITestOutputHelper output)
     {
         var explorer = await ExploreAsync(desired, (wish, live) => wish.Decide(live));
 
+        AssertSafe(explorer, desired);
+    }
+
+    [Theory]
+    [InlineData(RefusedWrite.Budget, "ac")]
+    [InlineData(RefusedWrite.Service, "ac", Traits = [Tier.Trait, Tier.Long])]
+    [InlineData(RefusedWrite.Update, "ac", Traits = [Tier.Trait, Tier.Long])]
+    [InlineData(RefusedWrite.Eviction, "ac", Traits = [Tier.Trait, Tier.Long])]
+    [InlineData(RefusedWrite.State, "ac", Traits = [Tier.Trait, Tier.Long])]
+    [InlineData(RefusedWrite.Service, "ab", Traits = [Tier.Trait, Tier.Long])]
+    [InlineData(RefusedWrite.State, "ab", Traits = [Tier.Trait, Tier.Long])]
+    public async Task Refused_write_blocks_no_repair_and_no_revert(RefusedWrite write, string desired)
+    {
+        var explorer = await ExploreAsync(desired, (wish, live) => wish.Decide(live), refusal: new(write));
+
+        AssertSafe(explorer, desired);
+        Assert.Contains("Blocked write-refused", explorer.Ends.Keys);
+    }
+
+    [Fact]
+    public async Task Refused_write_blocks_a_repair_if_the_planner_skips_other_work()
+    {
+        const string Property = "refusal-blocks-no-repair";
+        var mutant = new ServerRefusal(RefusedWrite.Service, SkipsOtherWork: true);
+
+        var explorer = await ExploreAsync("ac", (wish, live) => wish.Decide(live), Property, mutant);
+
+        Assert.Contains(Property, explorer.Broken.Keys);
+    }
+
+    private void AssertSafe(ServerExplorer explorer, string desired)
+    {
         output.WriteLine($"states explored: {explorer.States}, transitions: {explorer.Transitions} (Alertmanager, wishes {desired})");
         foreach (var (end, times) in explorer.Ends)
         {
@@ -74,7 +106,8 @@ public sealed class AlertmanagerModelCheckTests(ITestOutputHelper output)
     private static async Task<ServerExplorer> ExploreAsync(
         string desired,
         Func<ServerDesiredModel, ServersLive, Decision<ServerStep>> next,
-        string? until = null
+        string? until = null,
+        ServerRefusal? refusal = null
     )
     {
         var wishes = ImmutableArray.CreateBuilder<ServerDesiredModel>();
@@ -83,7 +116,11 @@ public sealed class AlertmanagerModelCheckTests(ITestOutputHelper output)
             wishes.Add(await AlertmanagerDesiredModel.OfAsync(name, Wishes[name].Spec, Wishes[name].Text, Wishes[name].IsRefused));
         }
 
-        var explorer = new ServerExplorer(wishes[0], new AlertmanagerTransitions(wishes.ToImmutable()), next) { AllWork = 0 };
+        var explorer = new ServerExplorer(wishes[0], new AlertmanagerTransitions(wishes.ToImmutable()), next)
+        {
+            Refusal = refusal,
+            AllWork = 0,
+        };
         explorer.Explore(TooMany, until, TestContext.Current.CancellationToken);
         return explorer;
     }

@@ -103,9 +103,10 @@ internal sealed record EtcdRefusal(RefusedWrite Write, bool BeginsAnyTime = fals
             yield return "refused-work-is-not-converged";
         }
 
+        // An upgrade cannot be reverted once all remaining members have the new version.
         var hasOtherBlocker =
             world.Truth is { Record.FailedJoins: > 0 } or { Snapshot.State: SnapshotState.Failed }
-            || decision is Decision<EtcdStep>.Refused;
+            || decision.Blocker?.Rule == "version-downgrade";
         if (world.Refusal == RefusalStage.Lifted && !isConverged && !hasOtherBlocker)
         {
             yield return "converges-after-refusal";

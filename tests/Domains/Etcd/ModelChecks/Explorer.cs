@@ -28,7 +28,7 @@ internal sealed class Explorer(Func<EtcdDesired, EtcdLive, Decision<EtcdStep>> n
     {
         for (var size = scope.Resizing ? 1 : scope.Largest; size <= scope.Largest; size++)
         {
-            _worlds.Visit(World.Beginning(size, ephemeral, scope), -1, "the beginning");
+            _worlds.Visit(scope.Refusal?.CreateStart() ?? World.Beginning(size, ephemeral, scope), -1, "the beginning");
         }
 
         for (var at = 0; at < _worlds.Count && _worlds.Count <= atMost; at++)
@@ -50,11 +50,14 @@ internal sealed class Explorer(Func<EtcdDesired, EtcdLive, Decision<EtcdStep>> n
         FindCycle();
     }
 
+    private Decision<EtcdStep> Decide(World world, EtcdLive seen) =>
+        world.Refusal == RefusalStage.Active ? scope.Refusal!.Decide(world.Desired, seen) : next(world.Desired, seen);
+
     private void Expand(int at)
     {
         var world = _worlds[at];
         var seen = world.Observed;
-        var decision = next(world.Desired, seen);
+        var decision = Decide(world, seen);
         if (decision is Decision<EtcdStep>.Act { Step: var step })
         {
             Operate(at, seen, step, $"operator: {step.GetType().Name}", undisturbed: true);
@@ -80,7 +83,7 @@ internal sealed class Explorer(Func<EtcdDesired, EtcdLive, Decision<EtcdStep>> n
             Rests(at, decision);
         }
 
-        foreach (var (description, misled) in EtcdTransitions.Misperceptions(world))
+        foreach (var (description, misled) in scope.Refusal is null ? EtcdTransitions.Misperceptions(world) : [])
         {
             if (
                 next(world.Desired, misled) is Decision<EtcdStep>.Act { Step: var wrong }
@@ -91,12 +94,10 @@ internal sealed class Explorer(Func<EtcdDesired, EtcdLive, Decision<EtcdStep>> n
             }
         }
 
-        foreach (
-            var (description, to) in EtcdTransitions
-                .Faults(world, scope)
-                .Concat(EtcdTransitions.Commits(world, scope))
-                .Concat(EtcdTransitions.Nodes(world))
-        )
+        var events =
+            scope.Refusal?.ListEvents(world, decision, scope)
+            ?? EtcdTransitions.Faults(world, scope).Concat(EtcdTransitions.Commits(world, scope));
+        foreach (var (description, to) in events.Concat(EtcdTransitions.Nodes(world)))
         {
             _worlds.Visit(to, at, description);
         }
@@ -129,6 +130,11 @@ internal sealed class Explorer(Func<EtcdDesired, EtcdLive, Decision<EtcdStep>> n
             _ => "Converged",
         };
         Ends[end] = Ends.GetValueOrDefault(end) + 1;
+        foreach (var property in scope.Refusal?.BrokenAtRest(_worlds[at], decision) ?? [])
+        {
+            Broken.TryAdd(property, $"{_worlds.Way(at)}\n  {end}");
+        }
+
         if (scope.Faults == 1 && decision is Decision<EtcdStep>.Blocked { Cause.Rule: "quorum-lost" } && _worlds[at].Voters.Length > 2)
         {
             Broken.TryAdd("one-fault-costs-no-quorum-of-three", _worlds.Way(at));
@@ -184,7 +190,7 @@ internal sealed class Explorer(Func<EtcdDesired, EtcdLive, Decision<EtcdStep>> n
         {
             Broken.TryAdd(
                 "no-cycle",
-                string.Join("\n  ", round.Select(id => $"{_worlds[id]}  {Describe(next(_worlds[id].Desired, _worlds[id].Observed))}"))
+                string.Join("\n  ", round.Select(id => $"{_worlds[id]}  {Describe(Decide(_worlds[id], _worlds[id].Observed))}"))
             );
         }
     }

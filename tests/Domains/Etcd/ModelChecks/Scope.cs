@@ -13,4 +13,7 @@ internal sealed record Scope(int Largest, int Versions, bool Resizing, int Fault
 {
     /// <summary>The versions that commits can request, from oldest to newest.</summary>
     public ImmutableArray<string> Requested { get; } = World.Versions.Slice(First, Versions);
+
+    /// <summary>If set, the refusal determines the initial state, the commits and the faults.</summary>
+    public EtcdRefusal? Refusal { get; init; }
 }

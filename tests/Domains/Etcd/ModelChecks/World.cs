@@ -35,6 +35,9 @@ internal sealed record World(
     /// </summary>
     public static readonly ImmutableArray<string> Versions = ["3.4.23", "3.5.32", "3.6.12"];
 
+    /// <summary>Null in a model check without refused writes.</summary>
+    public RefusalStage? Refusal { get; init; }
+
     public bool Disturbed => Wrong > 0;
 
     public ImmutableArray<MemberLive> Voters => [.. Truth.Members.Where(m => m.Entry is { IsLearner: false })];
@@ -258,7 +261,7 @@ internal sealed record World(
             }
         }
 
-        return key.ToString();
+        return key.Append(Refusal is null ? "" : EtcdRefusal.GetKey(this)).ToString();
 
         static char Letter(object? version) =>
             version?.ToString() is not { } text

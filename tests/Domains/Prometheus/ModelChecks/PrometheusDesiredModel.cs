@@ -84,6 +84,9 @@ internal sealed class PrometheusDesiredModel : ServerDesiredModel
     public override Decision<ServerStep> Decide(ServersLive live) =>
         PrometheusPlanner.Decide(_desired, (PrometheusLive)live, _hashes).Decision;
 
+    public override Decision<ServerStep> Decide(ServersLive live, ServerRefusal refusal) =>
+        refusal.Decide(PrometheusPlanner.Create(_desired, _hashes), (PrometheusLive)live);
+
     public override bool HasWritten(ShardLive shard) =>
         (CountTargets(0, shard.ConfigurationDigest!) ?? CountTargets(1, shard.ConfigurationDigest!)) is > 0;
 

@@ -64,6 +64,39 @@ public sealed class PrometheusModelCheckTests(ITestOutputHelper output)
     {
         var explorer = await ExploreAsync(desired, (wish, live) => wish.Decide(live));
 
+        AssertSafe(explorer, desired);
+    }
+
+    [Theory]
+    [InlineData(RefusedWrite.Service, "AC")]
+    [InlineData(RefusedWrite.Update, "AC")]
+    [InlineData(RefusedWrite.Eviction, "AC")]
+    [InlineData(RefusedWrite.Service, "ac", Traits = [Tier.Trait, Tier.Long])]
+    [InlineData(RefusedWrite.Budget, "ac", Traits = [Tier.Trait, Tier.Long])]
+    [InlineData(RefusedWrite.Update, "ac", Traits = [Tier.Trait, Tier.Long])]
+    [InlineData(RefusedWrite.Eviction, "ac", Traits = [Tier.Trait, Tier.Long])]
+    [InlineData(RefusedWrite.State, "ac", Traits = [Tier.Trait, Tier.Long])]
+    public async Task Refused_write_blocks_no_repair_and_no_revert(RefusedWrite write, string desired)
+    {
+        var explorer = await ExploreAsync(desired, (wish, live) => wish.Decide(live), refusal: new(write));
+
+        AssertSafe(explorer, desired);
+        Assert.Contains("Blocked write-refused", explorer.Ends.Keys);
+    }
+
+    [Fact]
+    public async Task Refused_write_blocks_a_repair_if_the_planner_skips_other_work()
+    {
+        const string Property = "refusal-blocks-no-repair";
+        var mutant = new ServerRefusal(RefusedWrite.Service, SkipsOtherWork: true);
+
+        var explorer = await ExploreAsync("AC", (wish, live) => wish.Decide(live), Property, mutant);
+
+        Assert.Contains(Property, explorer.Broken.Keys);
+    }
+
+    private void AssertSafe(ServerExplorer explorer, string desired)
+    {
         output.WriteLine($"states explored: {explorer.States}, transitions: {explorer.Transitions} (Prometheus, wishes {desired})");
         foreach (var (end, times) in explorer.Ends)
         {
@@ -126,7 +159,8 @@ public sealed class PrometheusModelCheckTests(ITestOutputHelper output)
     private static async Task<ServerExplorer> ExploreAsync(
         string desired,
         Func<ServerDesiredModel, ServersLive, Decision<ServerStep>> next,
-        string? until = null
+        string? until = null,
+        ServerRefusal? refusal = null
     )
     {
         var wishes = ImmutableArray.CreateBuilder<PrometheusDesiredModel>();
@@ -139,6 +173,7 @@ public sealed class PrometheusModelCheckTests(ITestOutputHelper output)
         var isLarge = desired.IndexOfAny(['p', 'q']) >= 0;
         var explorer = new ServerExplorer(wishes[0], new PrometheusTransitions(wishes.ToImmutable()), next)
         {
+            Refusal = refusal,
             AllWork = PrometheusDesiredModel.BothTargets,
             BrokenByStep = PrometheusTransitions.BrokenBy,
             WithSilence = desired.Length < 3 || !desired.Contains('2', StringComparison.Ordinal),

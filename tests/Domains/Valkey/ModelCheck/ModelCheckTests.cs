@@ -23,14 +23,38 @@ public sealed class ModelCheckTests(ITestOutputHelper output)
     [InlineData(Safeguard.UnknownIsNotStale, "a write was lost")]
     public void Check_fails_without_a_safeguard(Safeguard removed, string violation) => Assert.Equal(violation, Search(removed, faults: 1));
 
+    [Theory]
+    [Tier(Tier.Test)]
+    [InlineData(RefusedWrite.PodDisruptionBudget, true)]
+    [InlineData(RefusedWrite.PersistentVolumeClaim, true, Traits = [Tier.Trait, Tier.Long])]
+    [InlineData(RefusedWrite.PersistentVolumeClaim, false, Traits = [Tier.Trait, Tier.Long])]
+    [InlineData(RefusedWrite.PodDisruptionBudget, false, Traits = [Tier.Trait, Tier.Long])]
+    [InlineData(RefusedWrite.StatefulSet, false, Traits = [Tier.Trait, Tier.Long])]
+    [InlineData(RefusedWrite.Pod, false, Traits = [Tier.Trait, Tier.Long])]
+    [InlineData(RefusedWrite.Service, false, Traits = [Tier.Trait, Tier.Long])]
+    [InlineData(RefusedWrite.ConfigMap, false, Traits = [Tier.Trait, Tier.Long])]
+    public void Refused_write_blocks_no_repair_and_no_revert(RefusedWrite kind, bool isPredicted) =>
+        Assert.Null(Search(Safeguard.None, faults: 1, new(kind, isPredicted)));
+
+    [Fact]
+    public void Refused_write_blocks_a_repair_if_the_planner_skips_other_work()
+    {
+        var mutant = new ValkeyRefusal(RefusedWrite.PodDisruptionBudget, IsPredicted: true, SkipsOtherWork: true);
+
+        Assert.Equal("a refusal blocks a repair", Search(Safeguard.None, faults: 1, mutant));
+    }
+
     private void AssertSafe(int faults) => Assert.Null(Search(Safeguard.None, faults));
 
     /// <returns>The first violation, or null. The test's output shows the path to it.</returns>
-    private string? Search(Safeguard removed, int faults)
+    private string? Search(Safeguard removed, int faults, ValkeyRefusal? refusal = null)
     {
-        var reconciler = new ModeledOperator(removed);
+        var reconciler = new ModeledOperator(removed, refusal);
         var replica = new Node(0, 0) { IsOutdated = true };
-        var start = new World(new(null, null) { IsOutdated = true }, replica, replica, Record: 0, faults);
+        var start = new World(new(null, null) { IsOutdated = true }, replica, replica, Record: 0, faults)
+        {
+            HasOutdatedObject = refusal is { NeedsOutdatedObject: true },
+        };
         var visits = new Dictionary<World, SearchNode> { [start] = new(start, "start", null) };
         var queue = new Queue<SearchNode>(visits.Values);
         while (queue.TryDequeue(out var visit))
@@ -40,7 +64,7 @@ public sealed class ModelCheckTests(ITestOutputHelper output)
                 (
                     world is { HasApproved: true, HasFailed: false }
                         ? "an approval is needed without a fault"
-                        : world.FindViolation(removed)
+                        : world.FindViolation(removed) ?? reconciler.FindViolation(world)
                 ) is
                 { } violation
             )
@@ -56,6 +80,12 @@ public sealed class ModelCheckTests(ITestOutputHelper output)
             foreach (var move in ListDisturbances(world, removed))
             {
                 Reach(move, visit);
+            }
+
+            // A refusal that begins within a step has the same effect as a crash.
+            if (refusal is not null && world.Pending == 0 && world.HasOutdatedObject == refusal.NeedsOutdatedObject)
+            {
+                Reach(("refuse", world with { RefusesWrites = true }), visit);
             }
         }
 
@@ -77,6 +107,11 @@ public sealed class ModelCheckTests(ITestOutputHelper output)
     private static IEnumerable<(object, World)> ListProgress(World world, ModeledOperator reconciler)
     {
         yield return reconciler.Proceed(world);
+        if (world is { RefusesWrites: true, Pending: 0 })
+        {
+            yield return ("lift", world with { RefusesWrites = false });
+        }
+
         foreach (var index in World.Indexes)
         {
             if (!world[index].IsReachable)

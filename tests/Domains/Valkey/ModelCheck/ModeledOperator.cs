@@ -5,20 +5,23 @@ using GitOpsOperator.Reconcile.Deciding;
 namespace GitOpsOperator.Domains.Valkey.Tests.ModelCheck;
 
 /// <summary>Runs the real planner and the writes of the real steps on a <see cref="World"/>.</summary>
-internal sealed class ModeledOperator(Safeguard removed)
+internal sealed class ModeledOperator(Safeguard removed, ValkeyRefusal? refusal)
 {
     private static readonly ValkeyDesired Desired = ValkeyTestStates.Desire();
     private static readonly ValkeyLive Healthy = ValkeyTestStates.Converge(Desired);
 
     private readonly List<ValkeyRecord> _records = [Healthy.Record!];
     private readonly List<(Write Write, int Next)> _pending = [default];
-    private readonly Dictionary<World, (int Pending, bool IsApproved, bool IsConverged)> _decisions = [];
+    private readonly Dictionary<World, Outcome> _decisions = [];
     private readonly Dictionary<Write, int> _recordNumbers = new(ReferenceEqualityComparer.Instance);
     private readonly Dictionary<(Write, int), int> _pendingNumbers = [];
 
+    public string? FindViolation(World world) => world.Pending == 0 ? Decide(world).Violation : null;
+
     public int FindPrimary(World world) => _records[world.Record].Primary;
 
-    public bool IsConverged(World world) => world.Pending == 0 && Decide(world).IsConverged && world.IsWritable(world.Routed, removed);
+    public bool IsConverged(World world) =>
+        world is { Pending: 0, HasOutdatedObject: false } && Decide(world).IsConverged && world.IsWritable(world.Routed, removed);
 
     /// <summary>Renumbers the IDs, because the planner only compares them. Process IDs matter only during an operation.</summary>
     public World Normalize(World world)
@@ -38,7 +41,7 @@ internal sealed class ModeledOperator(Safeguard removed)
     {
         if (world.Pending == 0)
         {
-            var (pending, isApproved, _) = Decide(world);
+            var (pending, isApproved, _, _) = Decide(world);
             return (isApproved ? "approve" : "decide", world with { Pending = pending, HasApproved = world.HasApproved || isApproved });
         }
 
@@ -51,6 +54,8 @@ internal sealed class ModeledOperator(Safeguard removed)
     private World? Send(World world, Write write) =>
         write switch
         {
+            _ when world.RefusesWrites && refusal!.Refuses(write) => null,
+            Write.ExpandClaim or Write.Apply({ Type: ObjectType.DisruptionBudget }) => world with { HasOutdatedObject = false },
             Write.Store => world with { Record = _recordNumbers[write] },
             Write.Route => Route(world, FindPrimary(world)),
             Write.Apply => world,
@@ -90,15 +95,20 @@ internal sealed class ModeledOperator(Safeguard removed)
         return world.With(target, world[target] with { HasClients = !world[target].IsDown }) with { Routed = target };
     }
 
-    private (int Pending, bool IsApproved, bool IsConverged) Decide(World world)
+    private Outcome Decide(World world)
     {
-        var key = new World(world.First, world.Second, world.Third, world.Record, FaultsLeft: 0) { Routed = world.Routed };
+        var key = new World(world.First, world.Second, world.Third, world.Record, FaultsLeft: 0)
+        {
+            Routed = world.Routed,
+            RefusesWrites = world.RefusesWrites,
+            HasOutdatedObject = world.HasOutdatedObject,
+        };
         if (_decisions.TryGetValue(key, out var known))
         {
             return known;
         }
 
-        var live = World.Indexes.Aggregate(
+        var reference = World.Indexes.Aggregate(
             Healthy with
             {
                 Record = _records[world.Record],
@@ -106,14 +116,24 @@ internal sealed class ModeledOperator(Safeguard removed)
             },
             (next, index) => next.WithMember(index, member => Observe(member, world))
         );
-        var decision = Desired.Decide(live);
+        var live = world.HasOutdatedObject ? refusal!.AddOutdatedObject(reference) : reference;
+        Decision<ValkeyStep> DecideFor(ValkeyDesired desired) =>
+            world.RefusesWrites ? refusal!.Decide(desired, live) : desired.Decide(live);
+
+        var decision = DecideFor(Desired);
+        var violation = world.RefusesWrites ? refusal!.FindViolation(Desired, live, reference, decision) : null;
         var digest = decision.Blocker.FindChoice();
         var writes =
-            ((digest is null ? decision : Desired.Approve(digest).Decide(live)) as Decision<ValkeyStep>.Act)?.Step.ListWrites(live) ?? [];
+            ((digest is null ? decision : DecideFor(Desired.Approve(digest))) as Decision<ValkeyStep>.Act)?.Step.ListWrites(live) ?? [];
         var sent = writes.Where(write =>
             removed != Safeguard.RecordChangesFirst || write is not Write.Store { Record.Operation: not null }
         );
-        return _decisions[key] = (sent.Reverse().Aggregate(0, Prepend), digest is not null, decision is Decision<ValkeyStep>.Converged);
+        return _decisions[key] = new(
+            sent.Reverse().Aggregate(0, Prepend),
+            digest is not null,
+            decision is Decision<ValkeyStep>.Converged,
+            violation
+        );
     }
 
     private int Prepend(int rest, Write write)
@@ -153,6 +173,7 @@ internal sealed class ModeledOperator(Safeguard removed)
         return member with
         {
             Server = node.IsReachable ? server : null,
+            IsOverdue = world.RefusesWrites && node is { IsDown: true, IsOutdated: true },
             Pod = member.Pod! with
             {
                 IsRunning = !node.IsDown,
@@ -161,4 +182,6 @@ internal sealed class ModeledOperator(Safeguard removed)
             },
         };
     }
+
+    private sealed record Outcome(int Pending, bool IsApproved, bool IsConverged, string? Violation);
 }

@@ -42,6 +42,8 @@ internal sealed record World(Node First, Node Second, Node Third, int Record, in
     /// <summary>The number that the search has assigned to the unsent writes of the current step, or 0 if there are none.</summary>
     public int Pending { get; init; }
 
+    public bool RefusesWrites { get; init; }
+    public bool HasOutdatedObject { get; init; }
     public bool HasWritten { get; init; }
     public bool HasFailed { get; init; }
     public bool HasApproved { get; init; }
