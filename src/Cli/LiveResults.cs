@@ -6,7 +6,6 @@ using GitOpsOperator.Operator.Outputs.Answers;
 using GitOpsOperator.Operator.Planning;
 using GitOpsOperator.Preview;
 using GitOpsOperator.Reconcile.Commands;
-using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Modules;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Reporting;
@@ -169,8 +168,8 @@ internal sealed class LiveResults(LiveClusterSession session, CommandResult resu
         }
 
         var isForOtherCommit = report.Revision != manifestRevision.Commit;
-        var isPredictable = blocker.Kind == ReconcileBlockers.WriteRefused || blocker.Kind == ReconcileBlockers.ReplacementCannotStart;
-        if (isForOtherCommit || isPredictable || forecast.Verdict == PlanVerdict.Unknown || ChangeControlBlockers.Contains(blocker.Rule))
+        var isPredicted = forecast.Stop?.Kind == blocker.Kind && !forecast.Steps.IsEmpty;
+        if (isForOtherCommit || isPredicted || forecast.Verdict == PlanVerdict.Unknown || ChangeControlBlockers.Contains(blocker.Rule))
         {
             return forecast;
         }

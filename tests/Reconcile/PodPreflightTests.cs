@@ -4,6 +4,7 @@ using GitOpsOperator.Reconcile.Admission;
 using GitOpsOperator.Reconcile.Caching;
 using GitOpsOperator.Reconcile.References;
 using GitOpsOperator.Reconcile.Restarts;
+using GitOpsOperator.Specs.Kubernetes;
 using k8s;
 using k8s.Models;
 using Microsoft.Extensions.Time.Testing;
@@ -59,6 +60,45 @@ public sealed class PodPreflightTests
         var (rejection, problems) = await CheckAsync(status, message, CreateSet(), Propose(name));
         Assert.Null(rejection);
         Assert.Equal($"admission: the {kind} of this change is not applied yet", Assert.Single(problems).SkippedCheck);
+    }
+
+    [Theory]
+    [InlineData("restricted", true)]
+    [InlineData("baseline", false)]
+    public async Task Proposed_Namespace_excuses_Pod_Security_only_with_another_level(string level, bool isRejected)
+    {
+        var manifest =
+            $"apiVersion: v1\nkind: Namespace\nmetadata: {{name: shop, labels: {{pod-security.kubernetes.io/enforce: {level}}}}}";
+
+        var check = await CheckAsync(
+            HttpStatusCode.Forbidden,
+            "violates PodSecurity \"restricted:latest\"",
+            CreateSet(),
+            ProposedObjects.None.With(Prerequisite.Read(manifest))
+        );
+
+        Assert.Equal(isRejected, check.Rejection is not null);
+    }
+
+    [Theory]
+    [InlineData("pass", true)]
+    [InlineData("password", false)]
+    public async Task Proposed_Secret_must_have_the_referenced_key(string key, bool isMissing)
+    {
+        var manifest = $"apiVersion: v1\nkind: Secret\nmetadata: {{name: login, namespace: shop}}\nstringData: {{{key}: a}}";
+        var set = CreateSet();
+        set.Spec.Template.Spec = KubernetesYaml.Deserialize<V1PodSpec>(
+            "volumes: [{secret: {secretName: login, items: [{key: password}]}}]"
+        );
+
+        var check = await CheckAsync(
+            HttpStatusCode.Forbidden,
+            MissingPermission,
+            set,
+            ProposedObjects.None.With(Prerequisite.Read(manifest))
+        );
+
+        Assert.Equal(isMissing, check.Problems.Exists(problem => problem.Verdict == PodVerdict.Fails));
     }
 
     [Fact]

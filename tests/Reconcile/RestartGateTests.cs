@@ -332,7 +332,7 @@ public sealed class RestartGateTests : IAsyncLifetime
     private void RestartOperator() => _gate = new(_services, _kubernetes.View, _events.Add);
 
     private Task<Decision<string>?> CheckAsync() =>
-        _gate.DecideWaitAfterChecksAsync<string>(_replacement, () => Task.FromResult(_shortage), Token);
+        _gate.DecideWaitAfterChecksAsync<string>(_replacement, _ => Task.FromResult(_shortage), Token);
 
     private async Task<Decision<string>?> KeepCheckingAsync(int minutes)
     {

@@ -14,7 +14,6 @@ using GitOpsOperator.Reconcile.Modules;
 using GitOpsOperator.Reconcile.Planning;
 using GitOpsOperator.Reconcile.References;
 using GitOpsOperator.Reconcile.Reporting;
-using GitOpsOperator.Reconcile.Restarts;
 using GitOpsOperator.Reconcile.Steps;
 using Microsoft.Extensions.Logging;
 

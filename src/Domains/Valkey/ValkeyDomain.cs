@@ -7,7 +7,6 @@ using GitOpsOperator.Domains.Valkey.Planning;
 using GitOpsOperator.Domains.Valkey.Rendering;
 using GitOpsOperator.Domains.Valkey.Spec;
 using GitOpsOperator.Domains.Valkey.Steps;
-using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Drift.Comparison;
 using GitOpsOperator.Drift.Ledger;
 using GitOpsOperator.Reconcile.Deciding;
@@ -16,7 +15,6 @@ using GitOpsOperator.Reconcile.Modules;
 using GitOpsOperator.Reconcile.Planning;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Reporting;
-using GitOpsOperator.Reconcile.Restarts;
 using GitOpsOperator.Reconcile.Steps;
 
 namespace GitOpsOperator.Domains.Valkey;

@@ -2,7 +2,6 @@ using GitOpsOperator.Drift.Comparison;
 using GitOpsOperator.Reconcile.Modules;
 using GitOpsOperator.Reconcile.Planning;
 using GitOpsOperator.Reconcile.References;
-using GitOpsOperator.Reconcile.Restarts;
 
 namespace GitOpsOperator.Monitoring.Live;
 

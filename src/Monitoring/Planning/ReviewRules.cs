@@ -12,7 +12,8 @@ internal static class ReviewRules
 {
     public static Decision<ServerStep>? DecideHoldIfWorseThanReviewed(ServerComparison context, Func<PlanForecast> computePlan)
     {
-        if (context.Live.IgnoresReview || HasChangeStarted(context) || IsChangeApplied(context))
+        // A later rule stops a manifest whose pods have not passed their checks, and reports the actual cause.
+        if (context.Live is { IgnoresReview: true } or { PodCheck: not null } || HasChangeStarted(context) || IsChangeApplied(context))
         {
             return null;
         }

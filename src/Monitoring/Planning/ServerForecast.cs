@@ -5,7 +5,6 @@ using GitOpsOperator.Reconcile.Planning;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Recording;
 using GitOpsOperator.Reconcile.References;
-using GitOpsOperator.Reconcile.Restarts;
 
 namespace GitOpsOperator.Monitoring.Planning;
 

@@ -11,16 +11,17 @@ internal static class SetRules
     /// <summary>A new cluster whose pods cannot start gets no objects at all.</summary>
     public static Decision<ServerStep>? DecideCreationRefusal(ServerComparison context)
     {
-        if (context.Live is not { Shards.IsEmpty: true, Confirmed: null, PodCheck.Rejection: { } rejection })
+        if (context.Live is not { Shards.IsEmpty: true, Confirmed: null, PodCheck: { } check })
         {
             return null;
         }
 
+        var rejection = check.ToBlocker();
         return rejection.Kind == ReconcileBlockers.NamespaceMissing ? new Blocked(rejection) : new Refused(rejection);
     }
 
     public static Refused? DecideInvalidPodRefusal(ServerComparison context) =>
-        context.Live.PodCheck?.Rejection is { } rejection ? new(rejection) : null;
+        context.Live.PodCheck?.ToBlocker() is { } rejection ? new(rejection) : null;
 
     public static Act? DecideGoverningServiceUpdate(ServerComparison context)
     {

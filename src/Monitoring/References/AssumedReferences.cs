@@ -83,6 +83,7 @@ public sealed class AssumedReferences(ClusterManifest manifest, ProposedObjects 
         return plan with
         {
             Assumptions = plan.Assumptions.AddRange(objects.Select(entry => $"another tool applies {entry.Key} from the same change")),
+            HasPrerequisites = plan.HasPrerequisites || objects.Count > 0,
             NotChecked = plan.NotChecked.AddRange(uncheckedValues),
         };
     }

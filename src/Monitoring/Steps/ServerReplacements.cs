@@ -25,7 +25,8 @@ public sealed class ServerReplacements(ServerComparison context, ServerRendering
     /// <summary>The first shard represents all shards, because their templates differ only in the shard number.</summary>
     public ProposedPod? FindProposedPod()
     {
-        if (context.Pods.IsRolledOut)
+        // A lost workload is recreated even if only some of its pods can start.
+        if (context.Pods.IsRolledOut || context.Live.Shards.Any(context.HasLostWorkload))
         {
             return null;
         }
@@ -40,10 +41,9 @@ public sealed class ServerReplacements(ServerComparison context, ServerRendering
         return ProposedPod.Replacing(CreateNewPod(context.Desired, rendering.RenderStatefulSet(shard: 0, replicas: 1)), view);
     }
 
-    /// <summary>A pending scale-up must not hold back the repair of a lost workload or of a failing replica.</summary>
+    /// <summary>A pending scale-up must not hold back the repair of a failing replica.</summary>
     private bool AddsReplicas() =>
         !context.Desired.OnEachNode
-        && !context.Live.Shards.Any(context.HasLostWorkload)
         && !context.Pods.OutdatedReplicas.Any(outdated => outdated.Replica.IsFailing)
         && context.Pods.DesiredShardIndexes.Any(index => (context.Live.FindShard(index)?.Set?.Replicas ?? 0) < context.Desired.Replicas);
 

@@ -168,7 +168,7 @@ internal sealed class Progress(GitMirror mirror, Proposals proposals, ILiveClust
         var clusterReview = review?.Clusters.FirstOrDefault(cluster => cluster.Cluster == change.Cluster);
         var stage = report.Phase == ClusterPhase.Progressing ? ProgressStage.Underway : ProgressStage.Stopped;
         var isPredicted = clusterReview?.Plan is { StopsAtExistingBlocker: true, Stop: { } stop } && stop.Kind == report.Blocker?.Kind;
-        var mayStop = isPredicted || review is { HasPrerequisites: true };
+        var mayStop = isPredicted || clusterReview?.Plan is { HasPrerequisites: true };
         var isUnexpected = stage == ProgressStage.Stopped && !mayStop && clusterReview is not null && clusterReview.Verdict.AllowsMerge();
         return new(
             change.Cluster,

@@ -1,3 +1,4 @@
+using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Reviews;
 using GitOpsOperator.Sync.Forges;
@@ -40,8 +41,7 @@ internal static class PullOutcome
             var reviewedPlan = clusterReview switch
             {
                 { Verdict: ReviewVerdict.Unknown } or { Plan.Verdict: PlanVerdict.Unknown } => findEarlierPlan(manifest),
-                // This plan omits the steps of the blocked change, so it would hold that change after the blocker clears.
-                { Plan: { StopsAtExistingBlocker: true, Stop.HeldPart: null } } => null,
+                { Plan: { } plan } when OmitsBlockedSteps(plan) => null,
                 { Plan: { } plan } => PlanReview.Summarize(plan, $"pull request {number}"),
                 _ => null,
             };
@@ -52,5 +52,17 @@ internal static class PullOutcome
         }
 
         return plans.ToImmutable();
+    }
+
+    /// <summary>Such a plan would hold the change after a user has removed the blocker, for example by raising a quota.</summary>
+    private static bool OmitsBlockedSteps(PlanForecast plan)
+    {
+        if (plan.StopsAtExistingBlocker)
+        {
+            return plan.Stop?.HeldPart is null;
+        }
+
+        var isManifestRejected = plan.Stop?.Kind == ReconcileBlockers.WriteForbidden || plan.Stop?.Kind == ReconcileBlockers.WriteRefused;
+        return isManifestRejected || (plan.IsStopped && !plan.RefusalKeys.IsEmpty);
     }
 }

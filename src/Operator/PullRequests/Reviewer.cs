@@ -37,7 +37,6 @@ internal sealed partial class Reviewer(
             Head = proposal.Head,
             TotalClusterCount = proposal.TotalClusters,
             Clusters = [.. changes.Select(change => DescribeChange(change, plannedClusters.GetValueOrDefault(change.Cluster)))],
-            HasPrerequisites = !proposal.Prerequisites.IsEmpty,
             Findings = ListFindings(proposal, outcome),
             HoldReason = outcome.BulkRefusal?.Reason ?? rolloutForecast.BlockedReason,
             Waves = rolloutForecast.Lines,

@@ -119,12 +119,12 @@ internal sealed partial class DryRun(Surroundings surroundings)
     )
         where T : class
     {
-        var canReadQuotas = await surroundings.ListAsync<V1ResourceQuota>(subject: null) is not null;
+        var quotas = await surroundings.ListAsync<V1ResourceQuota>(subject: null) ?? [];
         var (admitted, error) = await surroundings.SendCachedAsync(
             operation,
             inputs,
             requestAsync,
-            failure => ChooseLifetime(failure, canReadQuotas)
+            failure => ChooseLifetime(failure, quotas)
         );
         if (error is null)
         {
@@ -134,10 +134,11 @@ internal sealed partial class DryRun(Surroundings surroundings)
         // Quotas are checked last, and still count the objects that the change removes first.
         if (QuotaError.Parse(error.Message) is { } quotaError)
         {
+            surroundings.ReportedQuotas.Add(quotaError.Quota);
             return new(Admitted: null) { QuotaError = quotaError };
         }
 
-        var problem = AssumePrerequisite(error, item) is { } prerequisite
+        var problem = await AssumePrerequisiteAsync(error, item) is { } prerequisite
             ? PodProblem.Skip(Subject, $"the {prerequisite} of this change is not applied yet")
             : Classify(error, isOwnWrite);
         if (problem.Verdict < PodVerdict.Pending)
@@ -149,9 +150,9 @@ internal sealed partial class DryRun(Surroundings surroundings)
         return new(Admitted: null);
     }
 
-    private TimeSpan ChooseLifetime(Exception? error, bool canReadQuotas)
+    private TimeSpan ChooseLifetime(Exception? error, IList<V1ResourceQuota> listedQuotas)
     {
-        if (error is null || (canReadQuotas && QuotaError.Parse(error.Message) is not null))
+        if (error is null || listedQuotas.Any(quota => quota.Name() == QuotaError.Parse(error.Message)?.Quota.Name()))
         {
             return PassLifetime;
         }
@@ -200,13 +201,18 @@ internal sealed partial class DryRun(Surroundings surroundings)
     }
 
     /// <summary>Returns the kind of the proposed object that addresses the error of an admission plugin, or null if there is none.</summary>
-    private string? AssumePrerequisite(Exception error, IKubernetesObject<V1ObjectMeta> item)
+    private async Task<string?> AssumePrerequisiteAsync(Exception error, IKubernetesObject<V1ObjectMeta> item)
     {
+        if (PodProblem.IsMissingPermission(error) && !surroundings.RunsSteps)
+        {
+            return null;
+        }
+
         var cause = MissingPrerequisite().Match(error.Message).Groups.Values.Skip(1).FirstOrDefault(group => group.Success);
         var name = cause?.Name switch
         {
-            V1Namespace.KubeKind => surroundings.Namespace,
-            V1LimitRange.KubeKind => surroundings.ListProposed<V1LimitRange>().FirstOrDefault()?.Name(),
+            V1Namespace.KubeKind => KeepsPodSecurityLevel(error) ? null : surroundings.Namespace,
+            V1LimitRange.KubeKind => (await surroundings.FindChangedLimitRangeAsync())?.Name(),
             V1StorageClass.KubeKind => surroundings
                 .ListProposed<V1StorageClass>()
                 .Where(storageClass => storageClass.AllowVolumeExpansion == true)
@@ -216,6 +222,15 @@ internal sealed partial class DryRun(Surroundings surroundings)
         };
         var isNamespaced = cause?.Name is V1LimitRange.KubeKind or V1ServiceAccount.KubeKind;
         return name is not null && surroundings.TryAssume(cause!.Name, name, isNamespaced) ? cause.Name : null;
+    }
+
+    private bool KeepsPodSecurityLevel(Exception error)
+    {
+        var proposed = surroundings
+            .Proposed.Prerequisites.OfType<V1Namespace>()
+            .FirstOrDefault(item => item.Name() == surroundings.Namespace);
+        var level = proposed?.GetLabel("pod-security.kubernetes.io/enforce");
+        return error.Message.Contains($"violates PodSecurity \"{level}:", StringComparison.Ordinal);
     }
 
     /// <summary>Each group is named after the kind that the message concerns. A new namespace may also lack its RoleBinding.</summary>

@@ -8,11 +8,13 @@ internal sealed class NewVolumeCheck(Surroundings surroundings)
 {
     private const string Subject = "storage classes";
 
+    private readonly HashSet<string> _reservedVolumes = [];
+
     public async Task<string?> FindDefaultClassAsync() =>
         (await surroundings.ListAfterChangeAsync<V1StorageClass>(Subject))?.Find(IsDefault)?.Name();
 
     /// <param name="className">Null for the default class. An empty name requests a volume without a class.</param>
-    public async Task<PodProblem?> FindProblemAsync(string? className)
+    public async Task<PodProblem?> ReserveOrFindProblemAsync(string? className)
     {
         className ??= await FindDefaultClassAsync();
         if (className is "" || surroundings.TryAssume(V1StorageClass.KubeKind, className ?? "", isNamespaced: false))
@@ -21,15 +23,31 @@ internal sealed class NewVolumeCheck(Surroundings surroundings)
         }
 
         var classes = await surroundings.ListAsync<V1StorageClass>(Subject);
-        if (classes is null || classes.Any(storageClass => storageClass.Name() == className))
+        var provisioner = classes?.FirstOrDefault(storageClass => storageClass.Name() == className)?.Provisioner;
+        if (classes is null || provisioner is not (null or "kubernetes.io/no-provisioner"))
         {
             return null;
         }
 
-        var volumes = await surroundings.ListAsync<V1PersistentVolume>("static volumes") ?? [];
-        if (volumes.Any(volume => volume.Status?.Phase == "Available" && (volume.Spec.StorageClassName ?? "") == (className ?? "")))
+        var volumes = await surroundings.ListAsync<V1PersistentVolume>("static volumes");
+        var freeVolume = volumes
+            ?.Where(volume => volume.Status?.Phase == "Available" && !_reservedVolumes.Contains(volume.Name()))
+            .FirstOrDefault(volume => (volume.Spec.StorageClassName ?? "") == (className ?? ""));
+        if (freeVolume is not null)
         {
+            _reservedVolumes.Add(freeVolume.Name());
             return null;
+        }
+
+        if (provisioner is not null)
+        {
+            return volumes is null
+                ? null
+                : new(
+                    PodVerdict.MayFail,
+                    $"StorageClass {className} has too few available PersistentVolumes",
+                    "Create a PersistentVolume for each new PVC"
+                );
         }
 
         var requirement = className is null ? "a default StorageClass, but there is none" : $"the missing StorageClass {className}";

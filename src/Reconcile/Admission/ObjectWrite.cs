@@ -37,6 +37,9 @@ public abstract record ObjectWrite(string Kind, string Name)
     /// <summary>Deletes an object. A StatefulSet's pods are deleted with it.</summary>
     public sealed record Delete(string Kind, string Name) : ObjectWrite(Kind, Name);
 
+    /// <summary>Passes the content of a user's Secret to the servers, so the Secret must exist.</summary>
+    public sealed record UseSecret(string Name, string? Key = null) : ObjectWrite(V1Secret.KubeKind, Name);
+
     /// <summary>Sends settings to a running server. No dry run can predict the response.</summary>
     public sealed record Configure(string Name, string Settings) : ObjectWrite("Server", Name)
     {

@@ -15,6 +15,10 @@ internal sealed class PlannedObjects(KubernetesView view, Surroundings surroundi
 
     public IEnumerable<V1Pod> LivePods => view.Pods.Objects.ListByPrefix(surroundings.Namespace, "").Select(entry => entry.Value);
 
+    /// <summary>The pods and PVCs of the namespace that the operator knows.</summary>
+    public IEnumerable<IKubernetesObject<V1ObjectMeta>> LiveObjects =>
+        [.. LivePods, .. view.Claims.Objects.ListByPrefix(surroundings.Namespace, "").Select(entry => entry.Value)];
+
     public IEnumerable<V1Pod> Pods =>
         _written.Values.OfType<V1Pod>().Concat(LivePods.Where(pod => !_written.ContainsKey((V1Pod.KubeKind, pod.Name()))));
 

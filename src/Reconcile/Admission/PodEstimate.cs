@@ -9,20 +9,9 @@ internal static class PodEstimate
     /// <param name="siblingTemplate">The template of that pod's workload.</param>
     public static void AddAdmissionDefaults(V1PodSpec pod, IEnumerable<V1LimitRange> ranges, V1PodSpec? sibling, V1PodSpec? siblingTemplate)
     {
-        var defaults = ranges.SelectMany(range => range.Spec?.Limits ?? []).Where(limit => limit?.Type == "Container").ToList();
         foreach (var container in ListContainers(pod))
         {
-            var stated = container.Resources;
-            // The API server derives a LimitRange's missing defaults in this order. A proposed LimitRange does not have them yet.
-            container.Resources = new()
-            {
-                Limits = Merge([stated?.Limits, .. defaults.Select(limit => Merge([limit.DefaultProperty, limit.Max]))]),
-                Requests = Merge([
-                    stated?.Requests,
-                    stated?.Limits,
-                    .. defaults.Select(limit => Merge([limit.DefaultRequest, limit.DefaultProperty, limit.Max, limit.Min])),
-                ]),
-            };
+            container.Resources = LimitRanges.AddDefaults(container.Resources, ranges);
         }
 
         if (sibling is null)
@@ -45,8 +34,4 @@ internal static class PodEstimate
     }
 
     private static IEnumerable<V1Container> ListContainers(V1PodSpec pod) => pod.Containers.Concat(pod.InitContainers ?? []);
-
-    /// <summary>The first amount of each resource wins.</summary>
-    private static Dictionary<string, ResourceQuantity> Merge(IEnumerable<IDictionary<string, ResourceQuantity>?> sources) =>
-        sources.SelectMany(amounts => amounts?.AsEnumerable() ?? []).DistinctBy(amount => amount.Key).ToDictionary();
 }

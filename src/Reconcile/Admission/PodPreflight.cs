@@ -38,7 +38,7 @@ internal sealed class PodPreflight(Surroundings surroundings)
         {
             foreach (var className in NewVolumeCheck.ListNewStorageClassNames(replacement.Next.Set, currentSpec))
             {
-                problems.Add(await new NewVolumeCheck(surroundings).FindProblemAsync(className));
+                problems.Add(await new NewVolumeCheck(surroundings).ReserveOrFindProblemAsync(className));
             }
         }
 

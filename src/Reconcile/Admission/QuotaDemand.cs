@@ -16,6 +16,9 @@ public sealed record QuotaDemand(string Quota, string Resource, decimal Needed, 
         ("M", 1_000_000),
     ];
 
+    /// <summary>The part of the needed amount that is free again after the change.</summary>
+    public decimal Temporary { get; init; }
+
     public bool IsShort => Needed > Available;
 
     internal static PodProblem Describe(IReadOnlyList<QuotaDemand> shortages, string subject = "the change")

@@ -33,12 +33,17 @@ internal sealed class QuotaLedger
         _entries.Add(new(cause, refund, charge));
     }
 
+    /// <param name="liveObjects">Stand in for the usage of a resource that Kubernetes has not counted yet.</param>
     /// <param name="isIgnored">Selects the writes that do not count.</param>
-    public List<QuotaPeak> ListPeaks(IEnumerable<V1ResourceQuota> quotas, Predicate<ObjectWrite> isIgnored) =>
+    public List<QuotaPeak> ListPeaks(
+        IEnumerable<V1ResourceQuota> quotas,
+        IEnumerable<IKubernetesObject<V1ObjectMeta>> liveObjects,
+        Predicate<ObjectWrite> isIgnored
+    ) =>
         [
             .. from quota in quotas
             from resource in quota.Spec.Hard.Keys.Order(StringComparer.Ordinal)
-            let peak = FindPeak(quota, resource, _entries.Where(entry => !isIgnored(entry.Cause)))
+            let peak = FindPeak(quota, resource, liveObjects, _entries.Where(entry => !isIgnored(entry.Cause)))
             where peak is not null
             select peak,
         ];
@@ -47,7 +52,12 @@ internal sealed class QuotaLedger
         _entries.Find(entry => ReferenceEquals(entry.Charge?.Item, item))?.Charge;
 
     /// <summary>The API server compares the usage with a quota only for a write that raises the usage.</summary>
-    private static QuotaPeak? FindPeak(V1ResourceQuota quota, string resource, IEnumerable<Entry> entries)
+    private static QuotaPeak? FindPeak(
+        V1ResourceQuota quota,
+        string resource,
+        IEnumerable<IKubernetesObject<V1ObjectMeta>> liveObjects,
+        IEnumerable<Entry> entries
+    )
     {
         decimal GetAmount(Charge? charge) =>
             charge is not null && QuotaUsage.IsInScope(quota, charge.Item) ? charge.Usage.GetValueOrDefault(resource) : 0;
@@ -69,10 +79,16 @@ internal sealed class QuotaLedger
             return null;
         }
 
-        var used = quota.Status?.Used?.TryGetValue(resource, out var amount) == true ? amount.ToDecimal() : 0;
+        var used =
+            quota.Status?.Used?.TryGetValue(resource, out var amount) == true
+                ? amount.ToDecimal()
+                : liveObjects.Sum(item => GetAmount(new(item, QuotaUsage.Measure(item))));
         var available = quota.Spec.Hard[resource].ToDecimal() - used;
         return new(
-            new(quota.Name(), resource, Needed: increases.Max(increase => increase.Total), available),
+            new(quota.Name(), resource, Needed: increases.Max(increase => increase.Total), available)
+            {
+                Temporary = increases.Max(increase => increase.Total) - Math.Max(0, total),
+            },
             Causes: [.. increases.Select(increase => increase.Cause)],
             StopsPod: increases.Exists(increase => increase.Cause is ObjectWrite.Restart && increase.Total > available)
         );

@@ -40,12 +40,23 @@ internal sealed class RequiredObjects(Surroundings surroundings)
         where !string.IsNullOrEmpty(secret.Name)
         select new PodReference(PodReference.Secret, secret.Name);
 
-    private async Task<PodProblem?> FindObjectProblemAsync(string namespaceName, PodReference[] references, PodVerdict verdictIfMissing)
+    public async Task<PodProblem?> FindObjectProblemAsync(
+        string namespaceName,
+        PodReference[] references,
+        PodVerdict verdictIfMissing,
+        string user = "the new pod"
+    )
     {
         var (kind, name, _) = references[0];
         var subject = $"{kind} {name}";
-        var hasProposedKeys = surroundings.Proposed.Contents.ContainsKey(new(IsSecret: kind == PodReference.Secret, namespaceName, name));
-        if (surroundings.TryAssume(kind == PodReference.Claim ? V1PersistentVolumeClaim.KubeKind : kind, name) && !hasProposedKeys)
+        PodProblem CreateMissingProblem(string missing) =>
+            new(verdictIfMissing, $"{user} needs the missing {missing}", $"Create {missing}, or correct the name in the manifest");
+
+        var target = new ReferencedObject(IsSecret: kind == PodReference.Secret, namespaceName, name);
+        if (
+            references.All(reference => surroundings.Proposed.MayHaveKey(target, reference.Key))
+            && surroundings.TryAssume(kind == PodReference.Claim ? V1PersistentVolumeClaim.KubeKind : kind, name)
+        )
         {
             return null;
         }
@@ -56,27 +67,18 @@ internal sealed class RequiredObjects(Surroundings surroundings)
             () => RequireObjectAndListKeysAsync(namespaceName, kind, name),
             keys => keys.ToList()
         );
+        existingKeys = surroundings.Proposed.DeclaredData.GetValueOrDefault(target)?.Keys.ToList() ?? existingKeys;
         if (existingKeys is null)
         {
-            return error is null ? CreateMissingProblem(subject, verdictIfMissing) : null;
+            return error is null ? CreateMissingProblem(subject) : null;
         }
 
         var missingKey = references.Select(reference => reference.Key).OfType<string>().Except(existingKeys).FirstOrDefault();
-        return missingKey is null ? null : CreateMissingProblem($"key {missingKey} of {subject}", verdictIfMissing);
+        return missingKey is null ? null : CreateMissingProblem($"key {missingKey} of {subject}");
     }
-
-    private static PodProblem CreateMissingProblem(string subject, PodVerdict verdict) =>
-        new(verdict, $"the new pod needs the missing {subject}", $"Create {subject}, or correct the name in the manifest");
 
     private async Task<IEnumerable<string>> RequireObjectAndListKeysAsync(string namespaceName, string kind, string name)
     {
-        var hasData = kind is PodReference.Secret or PodReference.ConfigMap;
-        var referencedObject = new ReferencedObject(IsSecret: kind == PodReference.Secret, namespaceName, name);
-        if (hasData && surroundings.Proposed.Contents.TryGetValue(referencedObject, out var proposedData))
-        {
-            return proposedData.Keys;
-        }
-
         // The client inserts the name into the request's path without escaping it.
         var escapedName = Uri.EscapeDataString(name);
         var client = surroundings.Client;

@@ -40,6 +40,9 @@ internal sealed class Surroundings(IKubernetes client, string namespaceName, Req
     /// <summary>The proposed objects on which the result depends, each as its kind and name.</summary>
     public SortedSet<string> Assumed { get; } = new(StringComparer.Ordinal);
 
+    /// <summary>The parts of quotas that errors have revealed. No list contains an OpenShift ClusterResourceQuota.</summary>
+    public List<V1ResourceQuota> ReportedQuotas { get; } = [];
+
     /// <summary>Returns true, and records the assumption, if the same change adds or edits the object.</summary>
     public bool TryAssume(string kind, string name, bool isNamespaced = true)
     {
@@ -47,6 +50,10 @@ internal sealed class Surroundings(IKubernetes client, string namespaceName, Req
         if (isProposed)
         {
             Assumed.Add($"{kind} {name}");
+            if (Proposed.OutsidePaths.TryGetValue((kind, isNamespaced ? namespaceName : null, name), out var path))
+            {
+                Gaps.Add(PodProblem.Skip($"whether {path} is applied to this Kubernetes cluster", "it is outside the repository's path"));
+            }
         }
 
         return isProposed;
@@ -57,10 +64,12 @@ internal sealed class Surroundings(IKubernetes client, string namespaceName, Req
         Proposed.Prerequisites.OfType<T>().Where(item => item is V1StorageClass || item.Namespace() == namespaceName);
 
     /// <summary>Lists the quotas with their proposed limits and their current usage.</summary>
-    /// <param name="reportedQuotas">The parts of quotas that errors have revealed, which stand in for an unreadable list.</param>
-    public async Task<List<V1ResourceQuota>> ListQuotasAsync(IEnumerable<V1ResourceQuota> reportedQuotas)
+    public async Task<List<V1ResourceQuota>> ListQuotasAsync()
     {
-        var liveQuotas = await ListAsync<V1ResourceQuota>("quotas") ?? [.. reportedQuotas];
+        var listedQuotas = await ListAsync<V1ResourceQuota>("quotas") ?? [];
+        var liveQuotas = listedQuotas
+            .Concat(ReportedQuotas.Where(quota => !listedQuotas.Any(listed => listed.Name() == quota.Name())))
+            .ToList();
         var proposedQuotas = ListProposed<V1ResourceQuota>()
             .Select(quota => new V1ResourceQuota
             {
@@ -70,6 +79,14 @@ internal sealed class Surroundings(IKubernetes client, string namespaceName, Req
             });
         var unchangedQuotas = liveQuotas.Where(quota => !Proposed.Contains(V1ResourceQuota.KubeKind, namespaceName, quota.Name()));
         return [.. proposedQuotas.Concat(unchangedQuotas).Where(quota => quota.Spec?.Hard is not null)];
+    }
+
+    /// <summary>A folder proposes all its objects, so only a LimitRange with other values than the live one counts as changed.</summary>
+    public async Task<V1LimitRange?> FindChangedLimitRangeAsync()
+    {
+        var liveRanges = await ListAsync<V1LimitRange>(subject: null) ?? [];
+        return ListProposed<V1LimitRange>()
+            .FirstOrDefault(range => !liveRanges.Any(live => live.Name() == range.Name() && LimitRanges.AreEquivalent(live, range)));
     }
 
     /// <summary>Like <see cref="ListAsync"/>, but the proposed objects replace the live ones.</summary>

@@ -14,7 +14,7 @@ internal sealed class WriteRehearsal(KubernetesView view, Surroundings surroundi
 {
     private readonly DryRun _dryRun = new(surroundings);
     private readonly HashSet<string> _recreatedTargets = [];
-    private readonly List<V1ResourceQuota> _reportedQuotas = [];
+    private readonly NewVolumeCheck _volumes = new(surroundings);
 
     public PlannedObjects Objects { get; } = new(view, surroundings);
 
@@ -51,6 +51,21 @@ internal sealed class WriteRehearsal(KubernetesView view, Surroundings surroundi
                 await Objects.LoadForeignPodAsync(write.Name);
                 await CreateReplicaAsync(write, write.Name, restart.Set);
                 break;
+            case ObjectWrite.UseSecret(var name, var key):
+                if (
+                    await new RequiredObjects(surroundings).FindObjectProblemAsync(
+                        surroundings.Namespace,
+                        [new(PodReference.Secret, name, key)],
+                        PodVerdict.MayFail,
+                        "the change"
+                    ) is
+                    { } problem
+                )
+                {
+                    FailingPods.Add(new(write, problem with { Rule = ReconcileBlockers.Waiting }));
+                }
+
+                break;
             case ObjectWrite.Delete:
                 DeleteReplicas(write, remainingCount: 0);
                 Objects.Write(write, write.Kind, write.Name, item: null);
@@ -66,8 +81,11 @@ internal sealed class WriteRehearsal(KubernetesView view, Surroundings surroundi
             return [];
         }
 
-        var quotas = await surroundings.ListQuotasAsync(_reportedQuotas);
-        var peaks = Objects.Ledger.ListPeaks(quotas, isIgnored).DistinctBy(peak => (peak.Demand.Quota, peak.Demand.Resource)).ToList();
+        var quotas = await surroundings.ListQuotasAsync();
+        var peaks = Objects
+            .Ledger.ListPeaks(quotas, Objects.LiveObjects, isIgnored)
+            .DistinctBy(peak => (peak.Demand.Quota, peak.Demand.Resource))
+            .ToList();
         foreach (var demand in peaks.Select(peak => peak.Demand))
         {
             surroundings.TryAssume(V1ResourceQuota.KubeKind, demand.Quota);
@@ -184,12 +202,18 @@ internal sealed class WriteRehearsal(KubernetesView view, Surroundings surroundi
         var result = await _dryRun.CreateAsync(rendered);
         Record(FailingPods, cause, result);
 
-        var volumes = new NewVolumeCheck(surroundings);
         var claim = ObjectCopy.Rename(result.Admitted ?? rendered, name);
-        claim.Spec.StorageClassName ??= await volumes.FindDefaultClassAsync();
-        if (await volumes.FindProblemAsync(claim.Spec.StorageClassName) is { } problem)
+        claim.Spec.StorageClassName ??= await _volumes.FindDefaultClassAsync();
+        if (await _volumes.ReserveOrFindProblemAsync(claim.Spec.StorageClassName) is { } problem)
         {
-            FailingPods.Add(new(cause, problem));
+            // The class of a PVC cannot be corrected later. For a restart, the gate decides, and offers an approval.
+            var isCertain =
+                cause is ObjectWrite.Apply
+                && claim.Spec.StorageClassName is not null
+                && await surroundings.ListAsync<V1PersistentVolume>(subject: null) is not null;
+            FailingPods.Add(
+                new(cause, isCertain ? problem with { Verdict = PodVerdict.Fails, Rule = ReconcileBlockers.WriteRefused } : problem)
+            );
         }
 
         Objects.Write(cause, V1PersistentVolumeClaim.KubeKind, name, claim, result.QuotaError);
@@ -200,7 +224,12 @@ internal sealed class WriteRehearsal(KubernetesView view, Surroundings surroundi
         var result = await _dryRun.CreateAsync(rendered);
         Record(FailingPods, cause, result);
 
-        var changesDefaults = surroundings.ListProposed<V1LimitRange>().Any();
+        var changesDefaults = await surroundings.FindChangedLimitRangeAsync() is not null;
+        if (changesDefaults && result.Admitted is not null)
+        {
+            surroundings.Gaps.Add(PodProblem.Skip("admission", "the LimitRange of this change is not applied yet"));
+        }
+
         var pod =
             result.Admitted is { Spec: not null } admitted && !changesDefaults
                 ? ObjectCopy.Rename(admitted, name)
@@ -244,17 +273,12 @@ internal sealed class WriteRehearsal(KubernetesView view, Surroundings surroundi
         && pod.GetLabel(ObjectLabels.Cluster) == other.GetLabel(ObjectLabels.Cluster)
         && pod.GetLabel(ObjectLabels.Application) == other.GetLabel(ObjectLabels.Application);
 
-    private void Record<T>(List<WriteProblem> problems, ObjectWrite cause, DryRunResult<T> result)
+    private static void Record<T>(List<WriteProblem> problems, ObjectWrite cause, DryRunResult<T> result)
         where T : class
     {
         if (result.Rejection is { } rejection)
         {
             problems.Add(new(cause, rejection));
-        }
-
-        if (result.QuotaError is { } error)
-        {
-            _reportedQuotas.Add(error.Quota);
         }
     }
 }

@@ -44,7 +44,7 @@ public sealed record Blocker(BlockerRule Kind, string Reason, string Remediation
 
     /// <summary>
     /// Identifies the only part of the manifest that this blocker holds, such as a volume size. All other changes are applied. Null if the
-    /// blocker may hold other changes too.
+    /// blocker may hold other changes too. Empty if it holds only refused writes, which the plan identifies.
     /// </summary>
     [JsonIgnore]
     public string? HeldPart { get; init; }

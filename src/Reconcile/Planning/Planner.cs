@@ -35,6 +35,11 @@ public sealed class Planner<TLive, TStep>(Func<TLive, (Decision<TStep> Decision,
     public Choice<TStep> Next(TLive live)
     {
         var (decision, rule) = decide(live);
+        if (live.PodCheck?.Warning is { } reason && decision.Blocker?.Kind == ReconcileBlockers.Waiting)
+        {
+            return new(new Decision<TStep>.Progress(WaitKind.Check, $"a result, because {reason}"), rule);
+        }
+
         if (decision is not Decision<TStep>.Act(var step) || FindRefusal(live, step) is not { } refusal)
         {
             return new(decision, rule);
@@ -46,16 +51,30 @@ public sealed class Planner<TLive, TStep>(Func<TLive, (Decision<TStep> Decision,
         return DecideInstead(live, MayRun) switch
         {
             (Decision<TStep>.Act other, var otherRule) when MayRun(other.Step) => blocked with { Decision = other, Rule = otherRule },
-            // A refused manifest may be the attempted fix, and a missing approval may keep the cluster down.
-            ({ } stop, _) when stop is Decision<TStep>.Refused || stop.Blocker?.NeedsApproval() == true => blocked with { Decision = stop },
+            ({ } stop, _) when IsMoreUrgent(stop) => blocked with { Decision = stop },
             (Decision<TStep>.Progress, _) => blocked with { AwaitsOtherWork = true },
-            (Decision<TStep>.Converged, _) => blocked with
+            (Decision<TStep>.Converged, _) when !live.Refusals.IsEmpty => blocked with
             {
-                Decision = new Decision<TStep>.Blocked(refusal with { HeldPart = refusal.Rule }),
+                Decision = new Decision<TStep>.Blocked(refusal with { HeldPart = "" }),
+            },
+            ({ Blocker: { } other }, _) when other.Kind != ReconcileBlockers.Waiting => blocked with
+            {
+                Decision = new Decision<TStep>.Blocked(
+                    refusal with
+                    {
+                        Remediation = $"{refusal.Remediation}. In addition, {other.Reason}. {other.Remediation}",
+                    }
+                ),
             },
             _ => blocked,
         };
     }
+
+    /// <summary>A refused manifest may be the attempted fix, and a missing approval may keep the cluster down.</summary>
+    private static bool IsMoreUrgent(Decision<TStep> stop) =>
+        stop.Blocker is { } blocker
+        && blocker.Kind != ReconcileBlockers.Waiting
+        && (stop is Decision<TStep>.Refused || blocker.NeedsApproval());
 
     public Blocker? FindRefusal(TLive live, TStep step)
     {

@@ -72,6 +72,14 @@ public sealed record PlanForecast(
     [JsonIgnore]
     public ImmutableArray<QuotaDemand> QuotaDemands { get; init; } = [];
 
+    /// <summary>Identifies all refused writes. The <see cref="Stop"/> names only the first.</summary>
+    [JsonIgnore]
+    public ImmutableArray<string> RefusalKeys { get; init; } = [];
+
+    /// <summary>True if the change waits after its merge until another tool has applied an object from the same change.</summary>
+    [JsonIgnore]
+    public bool HasPrerequisites { get; init; }
+
     public IEnumerable<PlannedStep> MajorSteps => Steps.Where(step => !step.Minor);
 
     /// <summary>

@@ -15,7 +15,12 @@ public static class SharedQuotas
                 .SelectMany(other => other.QuotaDemands)
                 .Where(other => (other.Quota, other.Resource) == (demand.Quota, demand.Resource) && other.Needed > 0)
                 .ToList();
-            var total = demand with { Needed = demands.Sum(other => other.Needed) };
+
+            // A cluster that lacks room for a temporary pod waits until another cluster has finished.
+            var total = demand with
+            {
+                Needed = demands.Sum(other => other.Needed - other.Temporary) + demands.Max(other => other.Temporary),
+            };
             if (total.IsShort)
             {
                 return plan.WithObstacle(QuotaDemand.Describe([total], $"the change of {demands.Count} clusters").ToBlocker());

@@ -18,7 +18,7 @@ public sealed record ProposedObjects(
     public static readonly ProposedObjects None = new(ImmutableDictionary<ReferencedObject, IReadOnlyDictionary<string, string>>.Empty, []);
 
     /// <summary>
-    /// The objects that pods and volumes depend on, such as Namespaces and quotas. A ResourceQuota, LimitRange or StorageClass has its
+    /// The objects that pods and volumes depend on, such as quotas. A Namespace, ResourceQuota, LimitRange or StorageClass has its
     /// typed model. For other kinds, only the kind, the namespace and the name are needed.
     /// </summary>
     public ImmutableArray<IKubernetesObject<V1ObjectMeta>> Prerequisites { get; init; } = [];
@@ -29,6 +29,9 @@ public sealed record ProposedObjects(
 
     /// <summary>The prerequisites that plans ignore because they are invalid, each as <c>subject: reason</c>.</summary>
     public ImmutableArray<string> NotChecked { get; private init; } = [];
+
+    /// <summary>The <see cref="Prerequisite.OutsidePath"/> of each prerequisite that has one.</summary>
+    public ImmutableDictionary<(string Kind, string? Namespace, string Name), string> OutsidePaths { get; private init; } = [];
 
     /// <summary>Adds prerequisites. If an object occurs more than once, its first definition is used.</summary>
     public ProposedObjects With(IEnumerable<Prerequisite> prerequisites) =>
@@ -45,6 +48,7 @@ public sealed record ProposedObjects(
             IKubernetesObject<V1ObjectMeta> model = item.Kind switch
             {
                 V1ResourceQuota.KubeKind => KubernetesJson.Deserialize<V1ResourceQuota>(item.Json),
+                V1Namespace.KubeKind => KubernetesJson.Deserialize<V1Namespace>(item.Json),
                 V1LimitRange.KubeKind => KubernetesJson.Deserialize<V1LimitRange>(item.Json),
                 V1StorageClass.KubeKind => KubernetesJson.Deserialize<V1StorageClass>(item.Json),
                 _ => new CustomObject
@@ -59,6 +63,7 @@ public sealed record ProposedObjects(
             return this with
             {
                 Prerequisites = Prerequisites.Add(model),
+                OutsidePaths = item.OutsidePath is { } path ? OutsidePaths.SetItem(item.Key, path) : OutsidePaths,
                 DeclaredData = hasData ? DeclaredData.SetItem(reference, item.Data) : DeclaredData,
             };
         }
@@ -68,6 +73,10 @@ public sealed record ProposedObjects(
             return this with { NotChecked = NotChecked.Add($"{item.Kind} {item.Name} in Git: the manifest has an invalid value") };
         }
     }
+
+    /// <summary>Returns false if the change lists the keys of the object, and omits this key.</summary>
+    public bool MayHaveKey(ReferencedObject reference, string? key) =>
+        key is null || DeclaredData.GetValueOrDefault(reference)?.ContainsKey(key) != false;
 
     /// <param name="namespaceName">Null for a cluster-scoped kind.</param>
     public bool Contains(string kind, string? namespaceName, string name) =>

@@ -14,6 +14,19 @@ public sealed record NewPod(V1StatefulSet Set, Predicate<string> IsGenerated)
         pod.Metadata.Name = $"{statefulSet.Name()}-dry-run";
         pod.Metadata.NamespaceProperty = statefulSet.Namespace();
 
+        // A common policy rejects pods without a controller.
+        pod.Metadata.OwnerReferences =
+        [
+            new()
+            {
+                ApiVersion = "apps/v1",
+                Kind = V1StatefulSet.KubeKind,
+                Name = statefulSet.Name(),
+                Uid = $"{Guid.Empty}",
+                Controller = true,
+            },
+        ];
+
         var claimTemplateNames = (statefulSet.Spec.VolumeClaimTemplates ?? []).Select(claim => claim.Name()).ToArray();
         var volumes = (pod.Spec.Volumes ?? []).Where(volume => !claimTemplateNames.Contains(volume.Name)).ToList();
         foreach (var templateName in claimTemplateNames)

@@ -7,5 +7,8 @@ namespace GitOpsOperator.Reconcile.Restarts;
 /// <param name="Warning">The reason why a check has no result yet.</param>
 public sealed record PodCheck(Blocker? Rejection, string? Warning)
 {
+    /// <summary>A check without a result holds the manifest too. The engine reports that as progress instead of a refusal.</summary>
+    public Blocker ToBlocker() => Rejection ?? new(ReconcileBlockers.Waiting, Warning!, PodProblem.RequestFix);
+
     public static PodCheck CreatePending(string reason) => new(null, $"the new pod was not checked: {reason}");
 }

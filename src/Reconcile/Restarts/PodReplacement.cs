@@ -32,8 +32,8 @@ public sealed record PodReplacement(ClusterKey Cluster, string PodName, NewPod N
 
     public bool IsApproved => Approvals.Contains(Approval);
 
-    /// <summary>Identifies everything in Git on which the result of the restart checks depends.</summary>
-    public string CheckKey => $"restart {SpecHash} {Test?.FilesDigest} {IsApproved}";
+    /// <summary>Identifies the checks that a restart needs, and their inputs from Git.</summary>
+    public string CheckKey => $"restart {SpecHash} {Test?.FilesDigest} {IsApproved} {IsLastServing}";
 
     internal PodProblem? FindBlockingProblem(IEnumerable<PodProblem> problems)
     {

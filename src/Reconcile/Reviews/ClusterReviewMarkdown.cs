@@ -27,6 +27,7 @@ internal static class ClusterReviewMarkdown
         var othersSuffix = group.Others.Length == 0 ? "" : $" and {Plural.Format(group.Others.Length, "other")}";
         var title = $"{review.Cluster}{othersSuffix}: {Summarize(review)}";
         var text = new StringBuilder();
+        WriteBlocker(text, review.Plan, $"{review.Cluster}{othersSuffix}");
         WriteWarnings(text, review.Plan, $"{review.Cluster}{othersSuffix}");
         text.Append($"\n<details><summary>{EscapeHtml(title)}</summary>\n");
         WriteOtherClusterNames(text, group);
@@ -138,6 +139,15 @@ internal static class ClusterReviewMarkdown
         && review.Fields.All(field => IsShortValue(field.OldValue) && IsShortValue(field.NewValue));
 
     private static bool IsShortValue(string? fieldValue) => fieldValue is null || fieldValue.Length <= MaxValueLengthInRow;
+
+    /// <summary>The reason for a failing check must be readable without opening a section.</summary>
+    private static void WriteBlocker(StringBuilder text, PlanForecast? plan, string clusters)
+    {
+        if (plan is { IsStopped: true, StopsAtExistingBlocker: false, Stop: { Approval: null } stop })
+        {
+            text.Append($"\n**Cannot complete** {Escape(clusters)}: {Escape(stop.Reason, MaxWarningLength)}.\n");
+        }
+    }
 
     private static void WriteWarnings(StringBuilder text, PlanForecast? plan, string clusters)
     {

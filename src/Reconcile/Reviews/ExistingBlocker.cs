@@ -13,8 +13,10 @@ public static class ExistingBlocker
             return plan;
         }
 
-        var isSameBlocker = (stop.Kind, stop.HeldPart, stop.Approval) == (previousStop.Kind, previousStop.HeldPart, previousStop.Approval);
-        if (!isSameBlocker || (stop.HeldPart is null && !changes.All(change => IsApplied(change, plan))))
+        var holdsNothingNew = stop.HeldPart is { } part
+            ? (part.Length == 0 || part == previousStop.HeldPart) && plan.RefusalKeys.All(baseline.RefusalKeys.Contains)
+            : (stop.Kind, stop.Approval) == (previousStop.Kind, previousStop.Approval) && changes.All(change => IsApplied(change, plan));
+        if (!holdsNothingNew)
         {
             return plan;
         }

@@ -46,9 +46,6 @@ public sealed record Review
     /// <summary>The skipped checks of the review and of its plans.</summary>
     public ImmutableArray<string> NotChecked => [.. SkippedChecks.Union(Clusters.SelectMany(cluster => cluster.Plan?.NotChecked ?? []))];
 
-    /// <summary>True if the plans may rely on objects of the pull request that another tool applies.</summary>
-    public bool HasPrerequisites { get; init; }
-
     /// <summary>The effect of the merge on alerts. It has no influence on the verdict.</summary>
     public AlertPreview Alerts { get; init; } = AlertPreview.Empty;
 

@@ -13,11 +13,14 @@ public sealed partial record Prerequisite(string Kind, string? Namespace, string
 {
     public (string Kind, string? Namespace, string Name) Key => (Kind, Namespace, Name);
 
-    /// <summary>The manifest of a ResourceQuota, LimitRange or StorageClass. Empty for other kinds.</summary>
+    /// <summary>The manifest of a Namespace, ResourceQuota, LimitRange or StorageClass. Empty for other kinds.</summary>
     public string Json { get; init; } = "";
 
     /// <summary>The data of a Secret or ConfigMap, with null for an unknown value. Null if the keys are unknown too.</summary>
     public IReadOnlyDictionary<string, string?>? Data { get; init; }
+
+    /// <summary>The file, if it is outside the repository's path and may therefore belong to another environment.</summary>
+    public string? OutsidePath { get; init; }
 
     public static bool MayBeIn(string text) => KindPattern().IsMatch(text);
 
@@ -55,8 +58,8 @@ public sealed partial record Prerequisite(string Kind, string? Namespace, string
 
         return (GetText(root, "apiVersion").Split('/')[0], kind) switch
         {
-            ("v1", "Namespace") or ("scheduling.k8s.io", "PriorityClass") => item with { Namespace = null },
-            ("storage.k8s.io", "StorageClass") => item with { Namespace = null, Json = json },
+            ("scheduling.k8s.io", "PriorityClass") => item with { Namespace = null },
+            ("v1", "Namespace") or ("storage.k8s.io", "StorageClass") => item with { Namespace = null, Json = json },
             ("v1", "ResourceQuota" or "LimitRange") => item with { Json = json },
             ("v1", "ServiceAccount" or "PersistentVolumeClaim") => item,
             ("v1", "Secret" or "ConfigMap") => item with { Data = ReadData(root, isSecret: kind == "Secret") },
@@ -75,12 +78,12 @@ public sealed partial record Prerequisite(string Kind, string? Namespace, string
     private static Dictionary<string, string?> ReadData(YamlNode root, bool isSecret)
     {
         var data = new Dictionary<string, string?>();
-        foreach (var section in (string[])["data", "stringData"])
+        foreach (var section in (string[])["data", "stringData", "binaryData"])
         {
             foreach (var (key, node) in GetEntries(root, section))
             {
                 var text = GetText(node);
-                var value = isSecret && section == "data" ? DecodeBase64(text) : text;
+                var value = section == (isSecret ? "data" : "binaryData") ? DecodeBase64(text) : text;
 
                 // Flux decrypts SOPS values and substitutes variables when it applies the manifest.
                 var isUnknown = text.StartsWith("ENC[", StringComparison.Ordinal) || text.Contains("${", StringComparison.Ordinal);

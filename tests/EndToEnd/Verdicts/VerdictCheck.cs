@@ -38,6 +38,11 @@ internal sealed partial class VerdictCheck(VerdictRun run, VerdictCase item)
             {
                 await CheckPullAsync(pull);
             }
+
+            if (item.Scenario is "mixed-short" or "volume-short")
+            {
+                await CheckSuggestedFixAsync();
+            }
         }
         catch (Exception error) when (error is TimeoutException or XunitException or DemoFailedException)
         {
@@ -63,8 +68,29 @@ internal sealed partial class VerdictCheck(VerdictRun run, VerdictCase item)
         var review = await run.ReviewAndMergeAsync(item, pull);
         CheckComment(pull, review);
         CheckCommand("plan --revision", review.Revision, review);
-        CheckCommand("plan PATH", review.Folder, review);
+        if (pull.Outcome == ExpectedOutcome.CompletesDespiteBlocker)
+        {
+            Expect(
+                $"{review.Folder.Cluster?["notChecked"]}".Contains("target branch", StringComparison.Ordinal),
+                "plan PATH does not name its missing baseline"
+            );
+        }
+        else
+        {
+            CheckCommand("plan PATH", review.Folder, review);
+        }
+
         await (pull.Passes ? CheckCompletionAsync(pull, review, earlierEvents) : CheckRefusalAsync(pull, review));
+    }
+
+    /// <summary>The refusal promises that the change continues once the quota is large enough.</summary>
+    private async Task CheckSuggestedFixAsync()
+    {
+        await CheckProtectedPodsAsync();
+        _protectedPods = [];
+        var patch = new V1Patch(new { spec = new { hard = item.Pulls[^1].Shape.ComputeUsage() } }, V1Patch.PatchType.MergePatch);
+        await run.Client.CoreV1.PatchNamespacedResourceQuotaAsync(patch, VerdictCase.QuotaName, item.Name, cancellationToken: Token);
+        await WaitForStatusAsync("the change under the larger quota", status => status.Phase == "Converged");
     }
 
     private void CheckComment(ProposedShape pull, MergedReview review)
@@ -132,7 +158,7 @@ internal sealed partial class VerdictCheck(VerdictRun run, VerdictCase item)
         var isReported =
             pull.Outcome == ExpectedOutcome.Rejected
                 ? _status.Blocked?.Rule is "write-refused" or "write-forbidden"
-                : _status.Phase != "Converged";
+                : _status.Phase != "Converged" && _status.Blocked?.Rule != "worse-than-reviewed";
         Expect(isReported, $"the expected outcome is {pull.Outcome}, but the status is {StatusText}");
     }
 

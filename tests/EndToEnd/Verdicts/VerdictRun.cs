@@ -106,13 +106,24 @@ internal sealed class VerdictRun(SandboxRun sandbox, FakeGitHub forge) : IAsyncD
         await sandbox.Clone.PushAsAsync(forge.HeadRef(number), Token);
         forge.Open(number, head);
         var plans = await Task.WhenAll(PlanAsync("--revision", $"refs/heads/pull-{number}"), PlanAsync(GetPath(item.Name)));
-        await sandbox.Watchdog.UntilAsync(
+
+        // An early review can include the previous merge, and a comment is updated before its status.
+        var (comment, state, _) = await sandbox.Watchdog.PollAsync(
             "the review",
-            _ => Task.FromResult(forge.OwnComments(number).Count > 0 && forge.Statuses.Any(status => status.Commit == head)),
+            _ =>
+                Task.FromResult(
+                    (
+                        Comment: string.Concat(forge.OwnComments(number)),
+                        forge.Statuses.LastOrDefault(status => status.Commit == head).State,
+                        Headline: forge.Statuses.LastOrDefault(status => status.Commit == head).Description
+                    )
+                ),
+            review =>
+                review.Headline is { } headline
+                && review.Comment.Contains($"**{headline.Split(':')[0]}", StringComparison.Ordinal)
+                && review.Comment.Split("\n| [").Length == 2,
             Token
         );
-        var state = forge.Statuses.Last(status => status.Commit == head).State;
-        var comment = forge.OwnComments(number)[0];
         await File.WriteAllLinesAsync(
             Path.Combine(sandbox.Folder, $"{item.Name}-{number}.txt"),
             [state, comment, .. plans.Select(plan => $"{plan.Json}")],

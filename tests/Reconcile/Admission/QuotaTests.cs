@@ -110,6 +110,42 @@ public sealed class QuotaTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task New_quota_counts_the_running_pods()
+    {
+        _api.Lists["resourcequotas"] = new V1ResourceQuota
+        {
+            Metadata = new() { Name = "team" },
+            Spec = new(),
+        };
+
+        var peaks = await RehearseAsync(CreateSet("memory: 2Gi"), ProposedObjects.None with { Prerequisites = [CreateQuota("4Gi")] });
+
+        Assert.Equal(Gibibyte, Assert.Single(peaks).Demand.Available);
+    }
+
+    [Fact]
+    public async Task Quota_that_no_list_contains_counts_through_its_error()
+    {
+        _api.Lists["resourcequotas"] = ObjectCopy.Rename(CreateQuota("9Gi"), "other");
+        _api.Error = "requested: limits.memory=2Gi, used: limits.memory=3Gi, limited: limits.memory=4Gi";
+
+        Assert.Equal("team", Assert.Single(await RehearseAsync(CreateSet("memory: 2Gi")), peak => peak.StopsPod).Demand.Quota);
+    }
+
+    [Fact]
+    public async Task Static_volume_serves_only_one_claim()
+    {
+        _api.Lists["storageclasses"] = new { metadata = new { name = "local" }, provisioner = "kubernetes.io/no-provisioner" };
+        _api.Lists["persistentvolumes"] = KubernetesYaml.Deserialize<V1PersistentVolume>(
+            "{metadata: {name: disk}, spec: {storageClassName: local}, status: {phase: Available}}"
+        );
+        var check = new NewVolumeCheck(new(_client, "default", _cache));
+
+        Assert.Null(await check.ReserveOrFindProblemAsync("local"));
+        Assert.NotNull(await check.ReserveOrFindProblemAsync("local"));
+    }
+
+    [Fact]
     public async Task Dry_runs_repeat_only_after_an_input_has_changed()
     {
         _api.Lists["resourcequotas"] = CreateQuota("6Gi");

@@ -2,7 +2,6 @@ using GitOpsOperator.Domains.Alertmanager.Live;
 using GitOpsOperator.Domains.Alertmanager.Rendering;
 using GitOpsOperator.Domains.Alertmanager.Steps;
 using GitOpsOperator.Drift.Cache;
-using GitOpsOperator.Monitoring.Live;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Planning;
 

@@ -1,8 +1,6 @@
 using System.Text.Json.Serialization;
-using GitOpsOperator.Drift.Comparison;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Planning;
-using GitOpsOperator.Reconcile.Restarts;
 
 namespace GitOpsOperator.Domains.Etcd.Live;
 

@@ -88,6 +88,13 @@ public static class EtcdPlanner
             return (renewal, PlannerRules.Certificates);
         }
 
+        // Under a full quota, a replacement's certificate needs the place of the lost member's Secret.
+        var lacksSecret = live.Membership is not null && live.Refusals.Any(refusal => refusal.FailedStep is EtcdStep.IssueCertificate);
+        if (lacksSecret && CertificateRules.DecideOrphanedCertificateDeletion(context) is { } deletion && mayRun(deletion.Step))
+        {
+            return (deletion, PlannerRules.Certificates);
+        }
+
         var mode = SelectionMode.ForPostponedStep(context, mayRun);
         var selection = mode.SelectDecision(context, PlannerRules.All);
         var isRestoreWithheld = selection is { Decision: null, Rule.Traits: RuleTraits.Restores };

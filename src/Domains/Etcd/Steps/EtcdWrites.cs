@@ -40,6 +40,12 @@ internal sealed class EtcdWrites(EtcdTarget accepted, EtcdLive live, EtcdHashes 
             ],
             EtcdStep.ApplyShared shared => ListSharedWrites(shared),
             EtcdStep.ApplyNetworkPolicy => [new ObjectWrite.Apply(EtcdRendering.RenderNetworkPolicy(accepted))],
+            EtcdStep.ApplyUser { User.Password: { } password } => [new ObjectWrite.UseSecret(password.Secret, password.Key)],
+            EtcdStep.IssueCertificate(var holder) when accepted.Spec.Tls?.ExternalSecret is { } source =>
+            [
+                new ObjectWrite.UseSecret(source),
+                new ObjectWrite.Store(V1Secret.KubeKind, holder.GetSecretName(_names)),
+            ],
             EtcdStep.CreateAuthority => [new ObjectWrite.Store(V1Secret.KubeKind, _names.Authority)],
             EtcdStep.IssueCertificate(var holder) => [new ObjectWrite.Store(V1Secret.KubeKind, holder.GetSecretName(_names))],
             EtcdStep.DeleteCertificate(var holder) => [new ObjectWrite.Delete(V1Secret.KubeKind, holder.GetSecretName(_names))],

@@ -3,7 +3,6 @@ using GitOpsOperator.Domains.Prometheus.Rendering;
 using GitOpsOperator.Domains.Prometheus.Steps;
 using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Monitoring.Health;
-using GitOpsOperator.Monitoring.Live;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Planning;
 

@@ -1,10 +1,8 @@
 using GitOpsOperator.Domains.Valkey.Spec;
-using GitOpsOperator.Drift.Comparison;
 using GitOpsOperator.Reconcile.Backups;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Members;
 using GitOpsOperator.Reconcile.Planning;
-using GitOpsOperator.Reconcile.Restarts;
 
 namespace GitOpsOperator.Domains.Valkey.Live;
 

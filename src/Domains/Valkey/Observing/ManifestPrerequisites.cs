@@ -1,15 +1,12 @@
 using GitOpsOperator.Domains.Valkey.Access;
 using GitOpsOperator.Domains.Valkey.Live;
 using GitOpsOperator.Domains.Valkey.Planning;
-using GitOpsOperator.Domains.Valkey.Rendering;
 using GitOpsOperator.Domains.Valkey.Spec;
 using GitOpsOperator.Domains.Valkey.Steps;
 using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Reconcile.Deciding;
-using GitOpsOperator.Reconcile.Members;
 using GitOpsOperator.Reconcile.Modules;
 using GitOpsOperator.Reconcile.Restarts;
-using GitOpsOperator.Reconcile.Writing;
 using k8s.Models;
 
 namespace GitOpsOperator.Domains.Valkey.Observing;
@@ -71,7 +68,7 @@ internal sealed class ManifestPrerequisites(DomainServices services, KubernetesV
         var users = ValkeyUser
             .List(desired.Spec with { Metrics = null }, names)
             .Where(user => user.Name != ValkeyUser.DefaultName || desired.Spec.PasswordSecret is not null)
-            .Where(user => !IsProposed(desired, user.Secret));
+            .Where(user => !IsProposed(desired, user.Secret, user.Key));
         var passwordReads = await secrets.ReadPasswordsOrErrorsAsync(users, cancellationToken);
         var failedRead = Array.Find(passwordReads, passwordRead => passwordRead.Passwords is null);
         return failedRead switch
@@ -108,6 +105,7 @@ internal sealed class ManifestPrerequisites(DomainServices services, KubernetesV
         }
     }
 
-    private static bool IsProposed(ValkeyDesired desired, string secretName) =>
-        desired.ManifestRevision.ProposedObjects.Contains(V1Secret.KubeKind, desired.Cluster.Namespace, secretName);
+    private static bool IsProposed(ValkeyDesired desired, string secretName, string? key = null) =>
+        desired.ManifestRevision.ProposedObjects.MayHaveKey(new(IsSecret: true, desired.Cluster.Namespace, secretName), key)
+        && desired.ManifestRevision.ProposedObjects.Contains(V1Secret.KubeKind, desired.Cluster.Namespace, secretName);
 }

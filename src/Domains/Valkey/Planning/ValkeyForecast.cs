@@ -3,7 +3,6 @@ using GitOpsOperator.Domains.Valkey.Spec;
 using GitOpsOperator.Domains.Valkey.Steps;
 using GitOpsOperator.Reconcile.Members;
 using GitOpsOperator.Reconcile.Plans;
-using GitOpsOperator.Reconcile.Restarts;
 
 namespace GitOpsOperator.Domains.Valkey.Planning;
 

@@ -1,9 +1,9 @@
 using GitOpsOperator.Reconcile.Admission;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Planning;
+using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Restarts;
 using GitOpsOperator.Reconcile.Steps;
-using k8s.Models;
 
 namespace GitOpsOperator.Reconcile.Modules;
 
@@ -35,6 +35,7 @@ internal sealed class ChangeCheck<TDesired, TLive, TStep>(
         }
 
         var result = await RehearseUntilSettledAsync();
+        result = result with { PendingReason = surroundings.Gaps.FirstOrDefault(gap => gap.Verdict == PodVerdict.Pending)?.Reason };
         if (proposedPod is null)
         {
             return result;
@@ -46,21 +47,31 @@ internal sealed class ChangeCheck<TDesired, TLive, TStep>(
             return new(result.Refusals, new(rejection, Warning: null));
         }
 
-        var pendingCheck = surroundings.Gaps.FirstOrDefault(gap => gap.Verdict == PodVerdict.Pending);
-        return result with { PodCheck = pendingCheck is null ? null : new(Rejection: null, pendingCheck.Reason) };
+        return result with
+        {
+            PodCheck = result.PendingReason is null ? null : new(Rejection: null, result.PendingReason),
+        };
     }
 
     /// <summary>Returns the quota that would keep a restarted pod from returning, at any point of the remaining change.</summary>
-    public async Task<PodProblem?> FindRestartShortageAsync()
+    public async Task<PodProblem?> FindRestartShortageAsync(PodReplacement replacement)
     {
-        var hasNoQuota = await surroundings.ListAsync<V1ResourceQuota>("quotas") is null or [] && surroundings.Gaps.Count == 0;
-        if (hasNoQuota)
+        if (await surroundings.ListQuotasAsync() is [])
         {
             return null;
         }
 
         var rehearsal = await RehearseAsync(observed);
-        return rehearsal.RestartShortage ?? surroundings.Gaps.FirstOrDefault(gap => gap.Verdict == PodVerdict.Pending);
+        if (rehearsal.Plan.Verdict != PlanVerdict.Unknown)
+        {
+            return rehearsal.RestartShortage;
+        }
+
+        // Without a plan, at least the next pod must fit.
+        var restart = new WriteRehearsal(domain.View, surroundings);
+        await restart.RunAsync(new ObjectWrite.Restart(replacement.PodName, replacement.Next.Set));
+        var shortage = (await restart.ListPeaksAsync(isIgnored: _ => false)).Find(peak => peak.StopsPod);
+        return shortage is null ? null : QuotaDemand.Describe([shortage.Demand]);
     }
 
     private async Task<CheckResult> RehearseUntilSettledAsync()
@@ -99,6 +110,9 @@ internal sealed record CheckResult(ImmutableArray<Refusal> Refusals, PodCheck? P
 
     /// <summary>The rehearsal of the steps that remain. Null if the manifest is refused.</summary>
     public PlanRehearsal? Rehearsal { get; init; }
+
+    /// <summary>The reason why the result is incomplete, or null.</summary>
+    public string? PendingReason { get; init; }
 
     public TLive ApplyTo<TLive>(TLive live)
         where TLive : LiveState =>

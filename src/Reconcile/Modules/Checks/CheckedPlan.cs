@@ -90,6 +90,7 @@ internal sealed class CheckedPlan<TDesired, TLive, TStep>(
     private PlanForecast AddNotes(PlanForecast plan) =>
         plan with
         {
+            HasPrerequisites = surroundings.Assumed.Count > 0,
             Warnings = [.. plan.Warnings.Union(_warnings)],
             NotChecked = [.. plan.NotChecked, .. surroundings.Gaps.Select(gap => gap.SkippedCheck).OfType<string>()],
             Assumptions =

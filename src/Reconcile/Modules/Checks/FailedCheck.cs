@@ -1,11 +1,8 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using GitOpsOperator.Drift.Cache;
-using GitOpsOperator.Drift.Owners;
 using GitOpsOperator.Reconcile.Planning;
-using GitOpsOperator.Reconcile.Reporting;
 using GitOpsOperator.Reconcile.Restarts;
-using GitOpsOperator.Reconcile.Writing;
 using k8s;
 using k8s.Models;
 

@@ -83,7 +83,7 @@ internal sealed class PlanRehearsal
             refusal.Write?.Kind is V1StatefulSet.KubeKind or V1DaemonSet.KubeKind
             || refusal.Blocker.Kind == ReconcileBlockers.NamespaceMissing
         );
-        return workloadRefusals.Select(refusal => refusal.Blocker).FirstOrDefault(blocker => blocker == Plan.Stop)
+        return workloadRefusals.Select(refusal => refusal.Blocker).FirstOrDefault(blocker => blocker.Reason == Plan.Stop?.Reason)
             ?? Problems.FirstOrDefault(problem => problem.Verdict == PodVerdict.Fails)?.ToBlocker();
     }
 

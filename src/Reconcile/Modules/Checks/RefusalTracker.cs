@@ -22,6 +22,9 @@ internal sealed class RefusalTracker<TDesired, TLive, TStep>(ClusterDomain<TDesi
     private PassTarget<TDesired>? _lastTarget;
     private int _generation;
 
+    /// <summary>The reason why the last check is incomplete, or null.</summary>
+    public string? PendingReason { get; private set; }
+
     public void RequestRetry() => Interlocked.Increment(ref _generation);
 
     /// <summary>Checks the change only while it may be refused, so that other passes send no request.</summary>
@@ -46,20 +49,22 @@ internal sealed class RefusalTracker<TDesired, TLive, TStep>(ClusterDomain<TDesi
             RequestRetry();
         }
 
-        var pendingCheck = proposedPod is null ? null : PodCheck.CreatePending("the API server or an admission webhook did not respond");
+        CheckResult CreatePending(string reason) =>
+            new(_refusals, proposedPod is null ? null : PodCheck.CreatePending(reason)) { PendingReason = reason };
+
         var podKey = proposedPod is null ? null : new ObjectWrite.Apply(proposedPod.Next.Set).ComputeKey();
         var result = await _results.GetAsync(
             $"{_generation} {podKey} {observed.PodCheck}",
-            () => CheckAsync(desired, observed),
+            () => CheckAsync(desired, observed, CreatePending),
             domain.Services.Timing.CheckWait,
-            pendingValue: new(_refusals, pendingCheck),
+            pendingValue: CreatePending("the API server or an admission webhook did not respond"),
             cancellationToken
         );
-        _refusals = result.Refusals;
+        (_refusals, PendingReason) = (result.Refusals, result.PendingReason);
         return result.ApplyTo(observed);
     }
 
-    private async Task<CheckResult> CheckAsync(TDesired desired, TLive observed)
+    private async Task<CheckResult> CheckAsync(TDesired desired, TLive observed, Func<string, CheckResult> createPending)
     {
         try
         {
@@ -73,9 +78,8 @@ internal sealed class RefusalTracker<TDesired, TLive, TStep>(ClusterDomain<TDesi
         }
         catch (Exception error) when (error is not OperationCanceledException)
         {
-            // A bug in a prediction must not stop repairs. The restart gate still protects the working pods.
-            domain.Guard.LogAndDescribeFailure(desired, error);
-            return CheckResult.Empty;
+            // A bug in a prediction must not stop repairs.
+            return createPending($"the check failed with {domain.Guard.LogAndDescribeFailure(desired, error)}");
         }
     }
 }

@@ -151,15 +151,24 @@ internal sealed class PassRunner<TDesired, TLive, TStep>
         }
 
         var pass = await DecideAsync(needsCheck: failures.Any(failure => failure.Write is ObjectWrite.Apply or ObjectWrite.Expand));
-        if (pass.Decision is Decision<TStep>.Act(var step) && planner.ListWrites(pass.Live, step).Any(write => write is ObjectWrite.Expand))
+        if (ExpandsVolume(pass))
         {
             // An expansion cannot be undone, so all volumes are checked before the first one grows.
             pass = await DecideAsync(needsCheck: true);
         }
 
         RecordChoice(pass);
-        return pass;
+        return _refusals.PendingReason is { } reason && ExpandsVolume(pass)
+            ? pass with
+            {
+                Decision = new Decision<TStep>.Progress(WaitKind.Check, $"the checks before expanding the volumes ({reason})"),
+            }
+            : pass;
     }
+
+    private static bool ExpandsVolume(Pass<TDesired, TLive, TStep> pass) =>
+        pass.Decision is Decision<TStep>.Act(var step)
+        && pass.Planner.ListWrites(pass.Live, step).Any(write => write is ObjectWrite.Expand);
 
     private void RecordChoice(Pass<TDesired, TLive, TStep> pass)
     {

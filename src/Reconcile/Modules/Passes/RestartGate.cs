@@ -69,7 +69,7 @@ internal sealed class RestartGate
     /// <param name="findShortageAsync">Compares the rest of the change with the quotas.</param>
     public async Task<Decision<TStep>?> DecideWaitAfterChecksAsync<TStep>(
         PodReplacement replacement,
-        Func<Task<PodProblem?>> findShortageAsync,
+        Func<Surroundings, Task<PodProblem?>> findShortageAsync,
         CancellationToken cancellationToken
     )
     {
@@ -136,7 +136,7 @@ internal sealed class RestartGate
 
     private Attempt FindOrStartAttempt(PodReplacement replacement)
     {
-        var attemptKey = $"{replacement.PodName} {replacement.CheckKey} {replacement.IsLastServing}";
+        var attemptKey = $"{replacement.PodName} {replacement.CheckKey}";
         if (_attempt?.Key != attemptKey || IsIdle)
         {
             _attempt = new(attemptKey) { PendingSince = _services.Time.GetTimestamp() };
@@ -191,7 +191,7 @@ internal sealed class RestartGate
 
     private async Task<List<PodProblem>> RunChecksAsync(
         PodReplacement replacement,
-        Func<Task<PodProblem?>> findShortageAsync,
+        Func<Surroundings, Task<PodProblem?>> findShortageAsync,
         CancellationToken cancellationToken
     )
     {
@@ -202,12 +202,12 @@ internal sealed class RestartGate
         );
         var surroundings = _services.ReadSurroundings(replacement.Cluster);
         var preflightProblems = await new PodPreflight(surroundings).ListProblemsAsync(replacement, currentPod);
-        preflightProblems.AddRange(surroundings.Gaps);
-        if (await findShortageAsync() is { } shortage)
+        if (await findShortageAsync(surroundings) is { } shortage)
         {
             preflightProblems.Add(shortage);
         }
 
+        preflightProblems.AddRange(surroundings.Gaps);
         var needsTrial = replacement.IsLastServing && replacement.FindBlockingProblem(preflightProblems) is null;
         if (!needsTrial)
         {

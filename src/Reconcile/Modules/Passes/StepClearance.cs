@@ -1,7 +1,8 @@
-using GitOpsOperator.Drift.Ledger;
+using GitOpsOperator.Reconcile.Admission;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Loop;
 using GitOpsOperator.Reconcile.Planning;
+using GitOpsOperator.Reconcile.Restarts;
 using GitOpsOperator.Reconcile.Steps;
 
 namespace GitOpsOperator.Reconcile.Modules;
@@ -36,7 +37,7 @@ internal sealed class StepClearance<TDesired, TLive, TStep>(
         {
             _services.ChangeControl.RenewSlot(cluster);
         }
-        else if (pass.Decision is Decision<TStep>.Converged or Decision<TStep>.Blocked or Decision<TStep>.Refused)
+        else if (pass.Decision is Decision<TStep>.Converged or { Blocker: not null } && !pass.Choice.AwaitsOtherWork)
         {
             _services.ChangeControl.ReleaseSlot(cluster);
         }
@@ -77,8 +78,12 @@ internal sealed class StepClearance<TDesired, TLive, TStep>(
             return pass;
         }
 
-        var check = new ChangeCheck<TDesired, TLive, TStep>(domain, pass.Target.Desired, pass.Live, _services.ReadSurroundings(cluster));
-        return await restartGate.DecideWaitAfterChecksAsync<TStep>(replacement, check.FindRestartShortageAsync, cancellationToken) switch
+        Task<PodProblem?> FindShortageAsync(Surroundings surroundings) =>
+            new ChangeCheck<TDesired, TLive, TStep>(domain, pass.Target.Desired, pass.Live, surroundings).FindRestartShortageAsync(
+                replacement
+            );
+
+        return await restartGate.DecideWaitAfterChecksAsync<TStep>(replacement, FindShortageAsync, cancellationToken) switch
         {
             null => pass,
             { Blocker: { } blocker } => DecideAfterFailedCheck(pass, new(replacement.CheckKey, blocker)),
@@ -102,7 +107,7 @@ internal sealed class StepClearance<TDesired, TLive, TStep>(
             return pass;
         }
 
-        return choice.Decision is Decision<TStep>.Refused ? pass : pass with { Decision = new Decision<TStep>.Blocked(refusal.Blocker) };
+        return choice.Decision.Blocker is not null ? pass : pass with { Decision = new Decision<TStep>.Blocked(refusal.Blocker) };
     }
 
     /// <summary>Returns the pass with an alternative step that may run now, or with the reason why the original step must wait.</summary>

@@ -69,25 +69,13 @@ internal sealed class ClusterForecaster<TDesired, TLive, TStep>(ClusterDomain<TD
         }
     }
 
-    /// <summary>A plan stops at its first refusal, but every refused write is part of what the stop holds.</summary>
-    private static Blocker? IncludeAllRefusals(Blocker? stop, TLive live) =>
-        stop is { HeldPart: { } part }
-            ? stop with
-            {
-                HeldPart = string.Join(
-                    ' ',
-                    live.Refusals.Select(refusal => refusal.Key).Distinct().Order(StringComparer.Ordinal).Prepend(part)
-                ),
-            }
-            : stop;
-
     public PlanForecast AddAnalysis(TDesired desired, TLive live, PlanForecast simulatedPlan)
     {
         var planWithEstimates = domain.StepTimes.WithEstimates(
             simulatedPlan with
             {
                 Trace = [],
-                Stop = IncludeAllRefusals(simulatedPlan.Stop, live),
+                RefusalKeys = [.. live.Refusals.Select(refusal => refusal.Key)],
                 Assumptions = [.. simulatedPlan.Assumptions, .. ListTrialAssumptions(desired, live, simulatedPlan)],
             }
         );
@@ -96,7 +84,7 @@ internal sealed class ClusterForecaster<TDesired, TLive, TStep>(ClusterDomain<TD
         return domain.DescribeUnresponsiveMembers(live) is { } note ? detailedPlan.WithWarning(note) : detailedPlan;
     }
 
-    private PlanForecast WarnOfSettingsAddedOutsideGit(TLive live, PlanForecast plan)
+    private static PlanForecast WarnOfSettingsAddedOutsideGit(TLive live, PlanForecast plan)
     {
         if (plan.Summary.Restart > 0 && live.Drifts.FirstOrDefault(fact => fact.IsAddition) is { } addition)
         {

@@ -44,11 +44,16 @@ public sealed partial class GitMirror
                 {
                     var kustomization = Kustomization.FindFileName(folder) is { } name ? ReadText(folder.FindChild(name)) : "";
                     var namespaceName = YamlTrees.Parse(path, new(kustomization, 1)).Root.GetText("namespace");
-                    prerequisites.AddRange(Prerequisite.Read(text).Select(item => item.WithNamespace(namespaceName)));
+                    prerequisites.AddRange(
+                        Prerequisite.Read(text).Select(item => item.WithNamespace(namespaceName) with { OutsidePath = path })
+                    );
                 }
             }
 
-            return remainingBytes < 0 ? null : prerequisites;
+            // The first definition of an object is used. For the path apps/production, infrastructure/production is the likeliest source.
+            return remainingBytes < 0
+                ? null
+                : prerequisites.OrderByDescending(item => item.OutsidePath!.Split('/').Intersect(Options.Path.Split('/')).Count()).ToList();
         });
 
     private IEnumerable<(string Path, Tree Parent)> ListChangedOutsideFiles(Tree? before, Tree after, string folder) =>

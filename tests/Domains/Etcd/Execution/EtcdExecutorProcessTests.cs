@@ -81,9 +81,10 @@ public sealed class EtcdExecutorProcessTests
         await LookAsync(suspend: true);
         Assert.Equal([], world.Calls.Since(before));
 
-        // Before it creates a cluster, the operator checks the namespace and the pod.
+        // Before it creates a cluster, the operator only reads and sends dry runs.
         await LookAsync(suspend: false);
-        Assert.Equal([true, true], world.Calls.Since(before).Select(call => call.Contains("dryRun=All", StringComparison.Ordinal)));
+        Assert.NotEmpty(world.Calls.Since(before));
+        Assert.All(world.Calls.Since(before), call => Assert.Matches("^GET |dryRun=All", call));
 
         Task LookAsync(bool suspend) =>
             domain.ExplainAsync(

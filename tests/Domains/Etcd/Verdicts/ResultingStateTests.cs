@@ -137,7 +137,7 @@ public sealed class ResultingStateTests : IDisposable
 
         _cluster.Commit(new("{resources: {requests: {cpu: 200m}}}"));
 
-        Assert.Contains(Plan.Assumptions, line => line.Contains("has passed a dry run", StringComparison.Ordinal));
+        Assert.Empty(Plan.NotChecked);
         Assert.Equal(hasTrial, Plan.Assumptions.Any(line => line.Contains("trial pod", StringComparison.Ordinal)));
     }
 

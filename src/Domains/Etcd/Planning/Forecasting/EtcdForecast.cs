@@ -5,7 +5,6 @@ using GitOpsOperator.Domains.Etcd.Steps;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Reporting;
-using GitOpsOperator.Reconcile.Restarts;
 using GitOpsOperator.Reconcile.Steps;
 
 namespace GitOpsOperator.Domains.Etcd.Planning;
@@ -220,7 +219,7 @@ public static class EtcdForecast
 
         if (actions.Any(step => step is EtcdStep.ApplyUser { User.Password: not null }))
         {
-            yield return "each password Secret exists and is valid (a plan does not read new Secrets). Otherwise, the operator does not "
+            yield return "each password Secret holds a valid password. Otherwise, the operator does not "
                 + "set the password, and does not enable authentication on a cluster that has data";
         }
     }

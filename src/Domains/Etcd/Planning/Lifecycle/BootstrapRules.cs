@@ -4,7 +4,6 @@ using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Domains.Etcd.Steps;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Plans;
-using GitOpsOperator.Reconcile.Writing;
 using static GitOpsOperator.Domains.Etcd.Planning.CommonDecisions;
 using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.Etcd.Steps.EtcdStep>;
 
@@ -29,7 +28,7 @@ internal static class BootstrapRules
 
     public static Decision<EtcdStep> DecideBootstrapStart(EtcdPlanningContext context, string reason)
     {
-        if (context.Live.PodCheck?.Rejection is { } rejection)
+        if (context.Live.PodCheck?.ToBlocker() is { } rejection)
         {
             return new Refused(rejection);
         }

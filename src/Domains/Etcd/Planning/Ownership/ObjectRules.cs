@@ -39,7 +39,7 @@ internal static class ObjectRules
     /// Reports that the client Service cannot be applied. This rule runs late, so that repairs and certificate renewals are not blocked.
     /// </summary>
     public static Blocked? DecideRefusedServiceBlocker(EtcdPlanningContext context) =>
-        FindServiceRefusal(context) is { } refusal ? new(refusal.Reason with { HeldPart = $"Service {refusal.Hash}" }) : null;
+        FindServiceRefusal(context) is { } refusal ? new(refusal.Reason with { HeldPart = "" }) : null;
 
     private static RefusedService? FindServiceRefusal(EtcdPlanningContext context)
     {

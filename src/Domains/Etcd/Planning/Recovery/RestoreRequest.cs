@@ -127,7 +127,7 @@ internal static class RestoreRequest
         return FindSnapshotVersionBlocker(context, restore, desiredSpec)
             ?? AuthenticationRules.DecideLockoutRefusal(context, previousSpec, desiredSpec)?.Cause
             ?? QuotaCheck.FindRestoreBlocker(context, restore, desiredSpec)
-            ?? context.Live.PodCheck?.Rejection;
+            ?? context.Live.PodCheck?.ToBlocker();
     }
 
     private static Blocker? FindSnapshotVersionBlocker(EtcdPlanningContext context, EtcdRestore restore, EtcdSpec desiredSpec)

@@ -32,7 +32,7 @@ internal static class VersionChangeRules
         previous == desired ? null : ToCommitRefusal(FindVersionBlocker(context, desired));
 
     private static Refused? DecidePodRefusal(EtcdPlanningContext context, EtcdSpec previousSpec, EtcdSpec desired) =>
-        previousSpec == desired ? null : ToCommitRefusal(context.Live.PodCheck?.Rejection);
+        previousSpec == desired ? null : ToCommitRefusal(context.Live.PodCheck?.ToBlocker());
 
     private static Refused? ToCommitRefusal(Blocker? blocker) =>
         blocker is null ? null : new(blocker with { Reason = $"{blocker.Reason}. No changes from this commit are applied" });

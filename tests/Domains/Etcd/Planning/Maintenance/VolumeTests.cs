@@ -4,6 +4,7 @@ using GitOpsOperator.Domains.Etcd.Rendering;
 using GitOpsOperator.Domains.Etcd.Steps;
 using GitOpsOperator.Reconcile.Members;
 using GitOpsOperator.Reconcile.Plans;
+using GitOpsOperator.Reconcile.Restarts;
 using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Planning;
@@ -255,6 +256,14 @@ public sealed class VolumeTests
         var plan = EtcdForecast.ComputePlan(Of("2Gi", "expandable"), blocked, EtcdHashes.Rendered);
 
         Assert.Equal((3, null), (plan.Summary.Replace, plan.Stop));
+    }
+
+    [Fact]
+    public void Manifest_waits_for_a_check_without_a_result()
+    {
+        var plan = EtcdForecast.ComputePlan(Of("2Gi"), Running with { PodCheck = PodCheck.CreatePending("timeout") }, EtcdHashes.Rendered);
+
+        Assert.Equal((PlanVerdict.Waits, 0), (plan.Verdict, plan.Steps.Length));
     }
 
     private static EtcdLive Refusing(EtcdLive live, string size) =>
