@@ -61,7 +61,7 @@ public sealed class RestartGateTests : IAsyncLifetime
         var set = KubernetesYaml.Deserialize<V1StatefulSet>(Set.Replace("OWNER", _services.Owner.Label, StringComparison.Ordinal));
         _replacement = new(new("test", "default", "db"), "db-0", new(set, _ => false), "hash", []) { IsLastServing = true };
         var current = NewPod.Render(set);
-        (current.Metadata.Name, current.Spec.NodeName) = ("db-0", "node-1");
+        (current.Metadata.Name, current.Metadata.OwnerReferences, current.Spec.NodeName) = ("db-0", null, "node-1");
         current.Spec.Containers[0].Resources.Limits["memory"] = new("3Gi");
         await client.CoreV1.CreateNamespacedPodAsync(current, "default", cancellationToken: Token);
         RestartOperator();

@@ -184,7 +184,15 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
         ValkeyTimers.EstimateTimedFacts(live, Services.Time.GetUtcNow().UtcDateTime - Services.GracePeriod);
 
     protected override Planner<ValkeyLive, ValkeyStep> CreatePlanner(ValkeyDesired desired, ValkeyLive observed) =>
-        ValkeyPlanner.Create(desired, live => Plan(desired, live), (live, decision) => BackupRules.Decide(desired, live, decision), View);
+        ValkeyPlanner.Create(
+            desired,
+            live => Plan(desired, live),
+            (live, decision) => BackupRules.Decide(desired, live, decision),
+            View
+        ) with
+        {
+            ListBackupWrites = live => BackupRules.ListWrites(desired, live),
+        };
 
     protected override ValkeyLive WithRestrictions(ValkeyDesired desired, ValkeyLive live) =>
         live.Policy is null ? live : live with { Violations = ValkeyPlanner.CheckPolicy(desired, live) };

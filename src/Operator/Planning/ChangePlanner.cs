@@ -21,13 +21,7 @@ internal sealed class ChangePlanner(
     /// <returns>One result for each request, in the same order.</returns>
     public async Task<List<ClusterReview>> PlanAsync(IReadOnlyList<PlanRequest> requests, CancellationToken cancellationToken)
     {
-        List<ClusterReview> reviews = [];
-        foreach (var request in requests)
-        {
-            var review = new ClusterReview(request.Manifest.Key, ManifestChangeKind.Changed, Fields: []);
-            reviews.Add(await RunOrRecordErrorAsync(review, () => AddPlanAsync(review, request, cancellationToken)));
-        }
-
+        var reviews = await PlanWithSharedRoomAsync(requests, cancellationToken);
         ImmutableArray<PlanForecast> plans = [.. reviews.Select(review => review.Plan).OfType<PlanForecast>()];
         var plannedIndexes = Enumerable.Range(0, reviews.Count).Where(index => reviews[index].Plan is not null).ToList();
         foreach (var (index, plan) in plannedIndexes.Zip(plans))
@@ -37,6 +31,38 @@ internal sealed class ChangePlanner(
                 review,
                 () => CompareWithBaselineAsync(review, requests[index], cancellationToken)
             );
+        }
+
+        return reviews;
+    }
+
+    /// <summary>Plans each cluster, and plans it again if another cluster frees a part of their quota.</summary>
+    private async Task<List<ClusterReview>> PlanWithSharedRoomAsync(
+        IReadOnlyList<PlanRequest> requests,
+        CancellationToken cancellationToken
+    )
+    {
+        Task<ClusterReview> ReviewAsync(PlanRequest request)
+        {
+            var review = new ClusterReview(request.Manifest.Key, ManifestChangeKind.Changed, Fields: []);
+            return RunOrRecordErrorAsync(review, () => AddPlanAsync(review, request, cancellationToken));
+        }
+
+        List<ClusterReview> reviews = [];
+        foreach (var request in requests)
+        {
+            reviews.Add(await ReviewAsync(request));
+        }
+
+        var independentPlans = reviews.Select(review => review.Plan).OfType<PlanForecast>().ToList();
+        foreach (var (index, request) in requests.Index())
+        {
+            var needsRoom = reviews[index].Plan is { } plan && (plan.IsStopped || plan.QuotaDemands.Any(demand => demand.Needed > 0));
+            if (needsRoom && SharedQuotas.ListFreedByOthers(request.Manifest.Key, independentPlans) is [_, ..] freed)
+            {
+                var objects = request.Inputs.Objects with { Value = request.Revision.ProposedObjects with { Freed = freed } };
+                reviews[index] = await ReviewAsync(request with { Inputs = request.Inputs with { Objects = objects } });
+            }
         }
 
         return reviews;

@@ -30,6 +30,9 @@ internal sealed record Proposal(
     /// <summary>Why <see cref="Prerequisites"/> is incomplete, or null if it is complete.</summary>
     public string? UnreadPrerequisitesReason { get; init; }
 
+    /// <summary>The changed quotas and LimitRanges that also apply to unchanged clusters, which get no plan.</summary>
+    public ImmutableArray<string> UnplannedLimits { get; init; } = [];
+
     /// <summary>The estimated memory use of the proposal, in bytes.</summary>
     public long Bytes { get; init; }
 

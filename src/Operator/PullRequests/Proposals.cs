@@ -116,7 +116,25 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<ManifestKind> k
             InvalidClusters = ProposedChanges.FindInvalidClusters(targetState, reviewedState, pathsByCluster),
             Bytes = mergedState.Bytes,
         };
-        return changes.IsEmpty ? proposal : AddPrerequisites(proposal, tree, content);
+        proposal = AddPrerequisites(proposal, tree, content);
+        var unchangedClusters = mergedState.Manifests.Select(manifest => manifest.Key).Except(changes.Select(change => change.Cluster));
+        return proposal with
+        {
+            UnplannedLimits = ListLimits(proposal.Prerequisites, unchangedClusters),
+            Prerequisites = changes.IsEmpty ? [] : proposal.Prerequisites,
+        };
+    }
+
+    private static ImmutableArray<string> ListLimits(ImmutableArray<Prerequisite> items, IEnumerable<ClusterKey> clusters)
+    {
+        var namespaces = clusters.Select(cluster => cluster.Namespace).ToHashSet<string?>();
+        return
+        [
+            .. items
+                .Select(item => item.WithDefaultNamespace("default"))
+                .Where(item => item.Kind is "ResourceQuota" or "LimitRange" && namespaces.Contains(item.Namespace))
+                .Select(item => $"{item.Kind} {item.Namespace}/{item.Name}"),
+        ];
     }
 
     private Proposal AddPrerequisites(Proposal proposal, string mergedTree, RevisionFiles.Read mergedFiles)

@@ -90,7 +90,8 @@ internal sealed partial class ReviewPublisher(
         CancellationToken cancellationToken
     )
     {
-        var needsComment = !review.Clusters.IsEmpty || !review.Findings.IsEmpty || review.Blocker is not null;
+        var needsComment =
+            !review.Clusters.IsEmpty || !review.Findings.IsEmpty || !review.SkippedChecks.IsEmpty || review.Blocker is not null;
         var wasAlreadyRejected = cache.IsCommentRejected;
         await _commentAttempts.RunWithBackoffAsync(
             pull.Number,

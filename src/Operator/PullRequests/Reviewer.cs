@@ -40,7 +40,11 @@ internal sealed partial class Reviewer(
             Findings = ListFindings(proposal, outcome),
             HoldReason = outcome.BulkRefusal?.Reason ?? rolloutForecast.BlockedReason,
             Waves = rolloutForecast.Lines,
-            SkippedChecks = canUseLiveState ? DescribeOtherShards(proposal) : [],
+            SkippedChecks =
+            [
+                .. canUseLiveState ? DescribeOtherShards(proposal) : [],
+                .. proposal.UnplannedLimits.Select(name => $"whether the pods of unchanged clusters can still restart under {name}"),
+            ],
             ExistingErrorCount = proposal.ErrorsBefore,
             Blocker = proposal.Blocker,
             MissingLiveStateReason = offlineReason,

@@ -73,6 +73,12 @@ internal sealed partial class DryRun(Surroundings surroundings)
 
     public async Task<DryRunResult<object>> ExpandAsync(V1PersistentVolumeClaim claim, Quantity size)
     {
+        if (claim.Status?.Phase == "Pending")
+        {
+            surroundings.Gaps.Add(PodProblem.Skip($"the expansion of PVC {claim.Name()}", "it has no volume yet"));
+            return new(Admitted: null);
+        }
+
         var classes = await surroundings.ListAsync<V1StorageClass>(subject: null);
         var storageClass = classes?.FirstOrDefault(candidate => candidate.Name() == claim.Spec.StorageClassName);
         var patch = KubernetesJson.Serialize(new { spec = new { resources = new { requests = new { storage = size.ToString() } } } });

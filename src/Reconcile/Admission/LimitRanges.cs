@@ -32,7 +32,7 @@ internal static class LimitRanges
         from amount in Merge([amounts.Item])
         select (limit.Type, amounts.Index, amount.Key, amount.Value?.ToDecimal());
 
-    private static IEnumerable<V1LimitRangeItem> ListLimits(V1LimitRange range) => range.Spec?.Limits?.OfType<V1LimitRangeItem>() ?? [];
+    public static IEnumerable<V1LimitRangeItem> ListLimits(V1LimitRange range) => range.Spec?.Limits?.OfType<V1LimitRangeItem>() ?? [];
 
     private static Dictionary<string, ResourceQuantity> GetDefaultLimits(V1LimitRangeItem limit) =>
         Merge([limit.DefaultProperty, limit.Max]);

@@ -9,7 +9,7 @@ internal sealed class PlannedObjects(KubernetesView view, Surroundings surroundi
 {
     private readonly Dictionary<(string Kind, string Name), IKubernetesObject<V1ObjectMeta>?> _written = [];
 
-    public QuotaLedger Ledger { get; } = new();
+    public QuotaLedger Ledger { get; } = new(surroundings.Proposed.Freed);
 
     public IEnumerable<V1Pod> NewPods => _written.Values.OfType<V1Pod>().Where(pod => pod.Uid() is null);
 

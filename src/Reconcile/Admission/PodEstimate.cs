@@ -33,5 +33,5 @@ internal static class PodEstimate
         }
     }
 
-    private static IEnumerable<V1Container> ListContainers(V1PodSpec pod) => pod.Containers.Concat(pod.InitContainers ?? []);
+    public static IEnumerable<V1Container> ListContainers(V1PodSpec pod) => pod.Containers.Concat(pod.InitContainers ?? []);
 }

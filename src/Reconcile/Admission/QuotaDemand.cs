@@ -16,8 +16,11 @@ public sealed record QuotaDemand(string Quota, string Resource, decimal Needed, 
         ("M", 1_000_000),
     ];
 
+    /// <summary>The difference in usage after the change. Negative if the change frees a part of the quota.</summary>
+    public decimal Lasting { get; init; } = Needed;
+
     /// <summary>The part of the needed amount that is free again after the change.</summary>
-    public decimal Temporary { get; init; }
+    public decimal Temporary => Needed - Math.Max(0, Lasting);
 
     public bool IsShort => Needed > Available;
 

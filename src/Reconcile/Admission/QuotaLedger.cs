@@ -1,12 +1,15 @@
+using GitOpsOperator.Reconcile.References;
 using k8s;
 using k8s.Models;
 
 namespace GitOpsOperator.Reconcile.Admission;
 
 /// <summary>Records the objects that a change adds and removes, in order, and compares their peak usage with the quotas.</summary>
-internal sealed class QuotaLedger
+internal sealed class QuotaLedger(ImmutableArray<FreedQuota> freedByOthers)
 {
     private readonly List<Entry> _entries = [];
+
+    public bool IsEmpty => _entries.Count == 0;
 
     public bool RaisesUsage =>
         _entries.Exists(entry =>
@@ -52,7 +55,7 @@ internal sealed class QuotaLedger
         _entries.Find(entry => ReferenceEquals(entry.Charge?.Item, item))?.Charge;
 
     /// <summary>The API server compares the usage with a quota only for a write that raises the usage.</summary>
-    private static QuotaPeak? FindPeak(
+    private QuotaPeak? FindPeak(
         V1ResourceQuota quota,
         string resource,
         IEnumerable<IKubernetesObject<V1ObjectMeta>> liveObjects,
@@ -74,7 +77,7 @@ internal sealed class QuotaLedger
             }
         }
 
-        if (increases.Count == 0)
+        if (increases.Count == 0 && total == 0)
         {
             return null;
         }
@@ -83,12 +86,11 @@ internal sealed class QuotaLedger
             quota.Status?.Used?.TryGetValue(resource, out var amount) == true
                 ? amount.ToDecimal()
                 : liveObjects.Sum(item => GetAmount(new(item, QuotaUsage.Measure(item))));
-        var available = quota.Spec.Hard[resource].ToDecimal() - used;
+        var freed = freedByOthers.Where(part => (part.Quota, part.Resource) == (quota.Name(), resource)).Sum(part => part.Amount);
+        var available = quota.Spec.Hard[resource].ToDecimal() - used + freed;
+        var needed = increases.Count == 0 ? Math.Min(total, available) : increases.Max(increase => increase.Total);
         return new(
-            new(quota.Name(), resource, Needed: increases.Max(increase => increase.Total), available)
-            {
-                Temporary = increases.Max(increase => increase.Total) - Math.Max(0, total),
-            },
+            new(quota.Name(), resource, needed, available) { Lasting = total },
             Causes: [.. increases.Select(increase => increase.Cause)],
             StopsPod: increases.Exists(increase => increase.Cause is ObjectWrite.Restart && increase.Total > available)
         );

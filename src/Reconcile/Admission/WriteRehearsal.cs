@@ -45,6 +45,7 @@ internal sealed class WriteRehearsal(KubernetesView view, Surroundings surroundi
                 Record(RefusedWrites, write, await _dryRun.ExpandAsync(claim, expansion.Size));
                 var largerClaim = ObjectCopy.Rename(claim, write.Name);
                 largerClaim.Spec.Resources.Requests["storage"] = new(expansion.Size.ToString());
+                RecordProposedViolations(write, largerClaim);
                 Objects.Write(write, write.Kind, write.Name, largerClaim);
                 break;
             case ObjectWrite.Restart restart:
@@ -76,7 +77,8 @@ internal sealed class WriteRehearsal(KubernetesView view, Surroundings surroundi
     /// <param name="isIgnored">Selects the writes that do not count.</param>
     public async Task<List<QuotaPeak>> ListPeaksAsync(Predicate<ObjectWrite> isIgnored)
     {
-        if (!Objects.Ledger.RaisesUsage)
+        // A change that only frees resources needs no quota check, but other clusters may need the room.
+        if (Objects.Ledger.IsEmpty || (!Objects.Ledger.RaisesUsage && await surroundings.ListAsync<V1ResourceQuota>(subject: null) is null))
         {
             return [];
         }
@@ -184,6 +186,8 @@ internal sealed class WriteRehearsal(KubernetesView view, Surroundings surroundi
                 claim.SetLabel(label, value);
             }
 
+            // The policy in deploy/admission lets the operator create only objects with this label.
+            claim.SetLabel(ObjectLabels.Owner, set.GetLabel(ObjectLabels.Owner));
             await CreateClaimIfMissingAsync(cause, $"{template.Name()}-{podName}", claim);
         }
 
@@ -216,6 +220,7 @@ internal sealed class WriteRehearsal(KubernetesView view, Surroundings surroundi
             );
         }
 
+        RecordProposedViolations(cause, claim);
         Objects.Write(cause, V1PersistentVolumeClaim.KubeKind, name, claim, result.QuotaError);
     }
 
@@ -225,7 +230,7 @@ internal sealed class WriteRehearsal(KubernetesView view, Surroundings surroundi
         Record(FailingPods, cause, result);
 
         var changesDefaults = await surroundings.FindChangedLimitRangeAsync() is not null;
-        if (changesDefaults && result.Admitted is not null)
+        if (changesDefaults && result.Rejection is null)
         {
             surroundings.Gaps.Add(PodProblem.Skip("admission", "the LimitRange of this change is not applied yet"));
         }
@@ -235,15 +240,7 @@ internal sealed class WriteRehearsal(KubernetesView view, Surroundings surroundi
                 ? ObjectCopy.Rename(admitted, name)
                 : await EstimateAsync(rendered, name);
         pod.Metadata.Uid = null;
-        foreach (var quota in surroundings.ListProposed<V1ResourceQuota>().Where(quota => quota.Spec?.Hard is not null))
-        {
-            if (QuotaUsage.FindUnspecifiedResource(quota, pod) is { } resource)
-            {
-                var reason = $"quota {quota.Name()} requires {resource} for every container of pod {name}";
-                const string Fix = "Set that amount in the manifest, or add a LimitRange with a default";
-                FailingPods.Add(new(cause, new(PodVerdict.Fails, reason, Fix) { Rule = ReconcileBlockers.WriteRefused }));
-            }
-        }
+        RecordProposedViolations(cause, pod);
 
         // The new pod must fit the quota as a whole, even if it is no larger than the old one.
         Objects.Write(cause, V1Pod.KubeKind, name, item: null);
@@ -272,6 +269,9 @@ internal sealed class WriteRehearsal(KubernetesView view, Surroundings surroundi
         (pod.Spec.RestartPolicy, other.Spec.RestartPolicy) is (not "Never", not "Never")
         && pod.GetLabel(ObjectLabels.Cluster) == other.GetLabel(ObjectLabels.Cluster)
         && pod.GetLabel(ObjectLabels.Application) == other.GetLabel(ObjectLabels.Application);
+
+    private void RecordProposedViolations(ObjectWrite cause, IKubernetesObject<V1ObjectMeta> item) =>
+        FailingPods.AddRange(ProposedLimits.ListViolations(surroundings, item).Select(problem => new WriteProblem(cause, problem)));
 
     private static void Record<T>(List<WriteProblem> problems, ObjectWrite cause, DryRunResult<T> result)
         where T : class

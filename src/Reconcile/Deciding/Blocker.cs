@@ -26,6 +26,10 @@ public sealed record Blocker(BlockerRule Kind, string Reason, string Remediation
     /// </summary>
     public string? Approval { get; init; }
 
+    /// <summary>True if the approval only skips a restart check, instead of accepting a loss of data.</summary>
+    [JsonIgnore]
+    public bool ApprovalSkipsCheck { get; init; }
+
     /// <summary>
     /// Returns true if the only way to clear this blocker is to approve the change or edit the manifest. The method checks the rule as well
     /// as the approval digest, because reports from older operator releases contain no digest.

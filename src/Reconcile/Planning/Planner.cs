@@ -8,8 +8,8 @@ namespace GitOpsOperator.Reconcile.Planning;
 /// <summary>
 /// A domain's pure functions for one desired state. The reconcile loop and every plan get their steps from <see cref="Next"/>.
 /// </summary>
-/// <param name="decide">Returns the decision of the domain's rules, and the ID of the deciding rule.</param>
-public sealed class Planner<TLive, TStep>(Func<TLive, (Decision<TStep> Decision, string Rule)> decide)
+/// <param name="Decide">Returns the decision of the domain's rules, and the ID of the deciding rule.</param>
+public sealed record Planner<TLive, TStep>(Func<TLive, (Decision<TStep> Decision, string Rule)> Decide)
     where TLive : LiveState
     where TStep : class, IStep<TLive>
 {
@@ -21,6 +21,9 @@ public sealed class Planner<TLive, TStep>(Func<TLive, (Decision<TStep> Decision,
 
     /// <summary>Lists the objects that a step creates, changes or deletes.</summary>
     public Func<TLive, TStep, IEnumerable<ObjectWrite>> ListWrites { get; init; } = (_, _) => [];
+
+    /// <summary>Lists the objects that a scheduled backup creates once the manifest is applied.</summary>
+    public Func<TLive, IEnumerable<ObjectWrite>> ListBackupWrites { get; init; } = _ => [];
 
     /// <summary>Describes the pod that a step replaces, for the restart checks. Null for all other steps, including failovers.</summary>
     public Func<TLive, TStep, PodReplacement?> FindReplacement { get; init; } = (_, _) => null;
@@ -34,7 +37,7 @@ public sealed class Planner<TLive, TStep>(Func<TLive, (Decision<TStep> Decision,
     /// <summary>Chooses the next step that is not refused. The cluster is blocked once only refused work remains.</summary>
     public Choice<TStep> Next(TLive live)
     {
-        var (decision, rule) = decide(live);
+        var (decision, rule) = Decide(live);
         if (live.PodCheck?.Warning is { } reason && decision.Blocker?.Kind == ReconcileBlockers.Waiting)
         {
             return new(new Decision<TStep>.Progress(WaitKind.Check, $"a result, because {reason}"), rule);

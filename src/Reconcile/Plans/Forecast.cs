@@ -63,6 +63,7 @@ public static class Forecast
         where TLive : LiveState
         where TStep : class, IStep<TLive>
     {
+        live = live.PodCheck is { IsRunning: true } ? live with { PodCheck = null } : live;
         var plannedSteps = ImmutableArray.CreateBuilder<PlannedStep>();
         var trace = ImmutableArray.CreateBuilder<SimulatedStep>();
         string? firstAwaitedEvent = null;

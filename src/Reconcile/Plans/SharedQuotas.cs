@@ -1,11 +1,21 @@
 using GitOpsOperator.Reconcile.Admission;
+using GitOpsOperator.Reconcile.References;
 
 namespace GitOpsOperator.Reconcile.Plans;
 
 public static class SharedQuotas
 {
+    /// <summary>Lists the room that other plans free without any help. A cluster that needs this room waits for it after the merge.</summary>
+    public static ImmutableArray<FreedQuota> ListFreedByOthers(ClusterKey cluster, IEnumerable<PlanForecast> allPlans) =>
+        [
+            .. from plan in allPlans
+            where plan.Cluster != cluster && plan.Cluster.Namespace == cluster.Namespace && !plan.IsStopped
+            from demand in plan.QuotaDemands
+            where demand is { Lasting: < 0, Needed: <= 0 }
+            select new FreedQuota(demand.Quota, demand.Resource, -demand.Lasting),
+        ];
+
     /// <summary>Stops a plan that fits its quotas alone, but not together with the other plans of the same change.</summary>
-    /// <remarks>The order of the clusters is not fixed, so room that one plan frees does not count for another.</remarks>
     public static PlanForecast Check(PlanForecast plan, IEnumerable<PlanForecast> allPlans)
     {
         foreach (var demand in plan.QuotaDemands.Where(demand => demand.Needed > 0 && !demand.IsShort))

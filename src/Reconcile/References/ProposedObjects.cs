@@ -33,6 +33,9 @@ public sealed record ProposedObjects(
     /// <summary>The <see cref="Prerequisite.OutsidePath"/> of each prerequisite that has one.</summary>
     public ImmutableDictionary<(string Kind, string? Namespace, string Name), string> OutsidePaths { get; private init; } = [];
 
+    /// <summary>The parts of the namespace's quotas that other clusters of the change free.</summary>
+    public ImmutableArray<FreedQuota> Freed { get; init; } = [];
+
     /// <summary>Adds prerequisites. If an object occurs more than once, its first definition is used.</summary>
     public ProposedObjects With(IEnumerable<Prerequisite> prerequisites) =>
         prerequisites
@@ -82,6 +85,8 @@ public sealed record ProposedObjects(
     public bool Contains(string kind, string? namespaceName, string name) =>
         Prerequisites.Any(item => item.Kind == kind && item.Name() == name && (namespaceName is null || item.Namespace() == namespaceName));
 }
+
+public sealed record FreedQuota(string Quota, string Resource, decimal Amount);
 
 /// <summary>The objects that a Helm chart has rendered for an upgrade.</summary>
 public interface IChartOutput

@@ -54,6 +54,7 @@ public sealed record PodReplacement(ClusterKey Cluster, string PodName, NewPod N
         {
             Remediation = $"{blocker.Remediation}. To restart the pod anyway, at the risk that it stays down, {approvalAdvice}",
             Approval = Approval,
+            ApprovalSkipsCheck = true,
         };
     }
 }

@@ -15,7 +15,7 @@ internal static class AdviceMessages
     public static string DescribeNextSteps(ClusterReview cluster, ReviewVerdict overallVerdict)
     {
         var canFollowClusterVerdict = overallVerdict.AllowsMerge() || cluster.Verdict == overallVerdict;
-        var advice = canFollowClusterVerdict ? AdviseOnCluster(cluster.Verdict) : AdviseOnPullRequest(overallVerdict);
+        var advice = canFollowClusterVerdict ? AdviseOnCluster(cluster) : AdviseOnPullRequest(overallVerdict);
         return $"{advice} {ExplainConsequenceOrFix(cluster)}".Trim();
     }
 
@@ -24,9 +24,10 @@ internal static class AdviceMessages
             ? "Do not merge this pull request in its current form. The verdict at the top of this comment states the reason."
             : "This pull request is not ready to merge. The verdict at the top of this comment states the reason.";
 
-    private static string AdviseOnCluster(ReviewVerdict verdict) =>
-        verdict switch
+    private static string AdviseOnCluster(ClusterReview cluster) =>
+        cluster.Verdict switch
         {
+            ReviewVerdict.NeedsApproval when cluster.Plan!.Stop!.ApprovalSkipsCheck => "The restart waits until its checks pass.",
             ReviewVerdict.NothingToDo => "You can merge this pull request. The cluster needs no changes.",
             ReviewVerdict.ReportOnly or ReviewVerdict.Suspended => "You can merge this pull request.",
             ReviewVerdict.Safe or ReviewVerdict.Outage =>

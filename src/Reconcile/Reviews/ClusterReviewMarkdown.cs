@@ -143,7 +143,10 @@ internal static class ClusterReviewMarkdown
     /// <summary>The reason for a failing check must be readable without opening a section.</summary>
     private static void WriteBlocker(StringBuilder text, PlanForecast? plan, string clusters)
     {
-        if (plan is { IsStopped: true, StopsAtExistingBlocker: false, Stop: { Approval: null } stop })
+        if (
+            plan is { IsStopped: true, StopsAtExistingBlocker: false, Stop: { } stop }
+            && (stop.Approval is null || stop.ApprovalSkipsCheck)
+        )
         {
             text.Append($"\n**Cannot complete** {Escape(clusters)}: {Escape(stop.Reason, MaxWarningLength)}.\n");
         }

@@ -28,6 +28,7 @@ public static class ReviewMessages
             ReviewVerdict.Invalid when review.Blocker is { } blocker => DescribeBlocker(blocker),
             ReviewVerdict.Invalid => $"Invalid: {Plural.Format(review.Findings.Count(IsError), "error")} in the manifests. "
                 + "Invalid manifests will not be applied",
+            ReviewVerdict.NothingToDo when changedCount == 0 && !review.SkippedChecks.IsEmpty => "No cluster manifest changes",
             ReviewVerdict.NothingToDo when changedCount == 0 => "No clusters are affected",
             ReviewVerdict.NothingToDo => $"No changes needed for {FormatClusterCount(review)}",
             ReviewVerdict.Refused when review.Clusters.Any(cluster => cluster.IsForbidden) =>
@@ -41,6 +42,10 @@ public static class ReviewMessages
             ReviewVerdict.LetsGo =>
                 $"Stops managing {affectedCount} of {Plural.Format(review.TotalClusterCount, "cluster")}, which will keep running"
                     + DescribeOtherSteps(review),
+            ReviewVerdict.NeedsApproval
+                when review.HoldReason is null
+                    && review.Clusters.Where(cluster => cluster.NeedsApproval).All(cluster => cluster.Plan!.Stop!.ApprovalSkipsCheck) =>
+                $"Needs approval or a fix: {affectedCount} of {changedClustersText} cannot pass the restart checks",
             ReviewVerdict.NeedsApproval => "Needs approval: "
                 + (
                     review.HoldReason

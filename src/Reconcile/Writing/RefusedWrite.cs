@@ -22,7 +22,7 @@ public static class RefusedWrite
     /// <summary>The prefix that identifies a request from <see cref="OwnedObjects.ExpandClaimAsync"/> in an error message.</summary>
     internal const string ExpandClaimPrefix = "expand PersistentVolumeClaim/";
 
-    private const string VolumeExpansionFix =
+    public const string VolumeExpansionFix =
         "Revert to the previous volume size, or set allowVolumeExpansion: true on the StorageClass if it supports expansion. "
         + "The operator retries automatically";
 
@@ -60,6 +60,14 @@ public static class RefusedWrite
         if (IsDeniedByAdmission(error))
         {
             return FollowPolicyFix;
+        }
+
+        var isAboveLimit =
+            error.Message.Contains("exceeded quota", StringComparison.Ordinal)
+            || error.Message.Contains(" usage per ", StringComparison.Ordinal);
+        if (isAboveLimit)
+        {
+            return "Raise the quota or the LimitRange in the namespace, or request less in the manifest. The operator retries automatically";
         }
 
         return IsVolumeExpansionError(error) ? VolumeExpansionFix : fallback;

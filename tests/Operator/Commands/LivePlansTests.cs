@@ -16,7 +16,7 @@ public sealed class LivePlansTests
     [Theory]
     [InlineData("maintenance-window", ExitCode.Changes)]
     [InlineData("operator-stopped", ExitCode.Changes)]
-    [InlineData("write-refused", ExitCode.Changes)]
+    [InlineData("write-refused", ExitCode.Progressing)]
     [InlineData("write-forbidden", ExitCode.Progressing)]
     [InlineData("quorum-lost", ExitCode.Progressing)]
     public async Task Plan_shows_changes_despite_a_closed_window_or_stop_but_waits_on_quorum_loss(string rule, ExitCode code)

@@ -37,6 +37,7 @@ public sealed class QuotaTests : IAsyncLifetime
         for (var ordinal = 0; ordinal < 3; ordinal++)
         {
             var pod = ObjectCopy.Rename(NewPod.Render(CreateSet("memory: 1Gi")), $"db-{ordinal}");
+            pod.Metadata.OwnerReferences = null;
             await _kubernetes.Objects.ApplyAsync(_kubernetes.Objects.Kinds.Pods, pod, Token);
         }
     }
@@ -107,6 +108,40 @@ public sealed class QuotaTests : IAsyncLifetime
 
         Assert.False(Assert.Single(peaks).Demand.IsShort);
         Assert.Equal(["ResourceQuota team"], _surroundings.Assumed);
+    }
+
+    [Fact]
+    public async Task Room_that_one_cluster_frees_is_available_to_another()
+    {
+        _api.Lists["resourcequotas"] = CreateQuota("3Gi");
+        var shrinking = new PlanForecast(new("etcd", "default", "a"), "", "", [], [], default, [], PlanVerdict.Changes, null)
+        {
+            Noun = "member",
+            QuotaDemands = [Assert.Single(await RehearseAsync(CreateSet("memory: 1Gi", replicas: 0))).Demand],
+        };
+
+        var proposed = ProposedObjects.None with { Freed = SharedQuotas.ListFreedByOthers(new("valkey", "default", "b"), [shrinking]) };
+
+        Assert.Equal(3 * Gibibyte, Assert.Single(await RehearseAsync(CreateSet("memory: 2Gi"), proposed)).Demand.Available);
+    }
+
+    [Theory]
+    [InlineData("max: {memory: 1Gi}", "maximum memory per Container is 1Gi")]
+    [InlineData("min: {memory: 3Gi}", "minimum memory per Container is 3Gi")]
+    [InlineData("max: {memory: 2Gi}", null)]
+    public async Task LimitRange_in_the_same_change_is_enforced(string bound, string? violation)
+    {
+        var range = KubernetesYaml.Deserialize<V1LimitRange>(
+            $"metadata: {{name: a, namespace: default}}\nspec: {{limits: [{{type: Container, {bound}}}]}}"
+        );
+        var rehearsal = new WriteRehearsal(
+            _kubernetes.View,
+            new(_client, "default", _cache) { Proposed = ProposedObjects.None with { Prerequisites = [range] } }
+        );
+
+        await rehearsal.RunAsync(new ObjectWrite.Restart("db-0", CreateSet("memory: 2Gi")));
+
+        Assert.Equal(violation, rehearsal.FailingPods.FirstOrDefault()?.Problem.Reason.Split(": the ")[1]);
     }
 
     [Fact]

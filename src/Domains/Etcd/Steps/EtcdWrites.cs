@@ -56,6 +56,11 @@ internal sealed class EtcdWrites(EtcdTarget accepted, EtcdLive live, EtcdHashes 
             _ => [],
         };
 
+    public IEnumerable<ObjectWrite> ListBackup() =>
+        accepted.Spec is { Backup: not null, Hibernate: false } spec
+            ? ListSnapshotWrites(new("backup.db", "backup.db", Index: 0, spec.Version, spec.Image))
+            : [];
+
     private MemberLive? FindMember(int memberIndex) => live.Members.FirstOrDefault(member => member.Index == memberIndex);
 
     /// <summary>A change does not wait for a backup or for the snapshot of a rescue that fails.</summary>
@@ -110,7 +115,7 @@ internal sealed class EtcdWrites(EtcdTarget accepted, EtcdLive live, EtcdHashes 
             yield return new ObjectWrite.Apply(claim);
         }
 
-        var verifier = new SnapshotVerifierSettings(step.Image, step.ServedBy ?? step.Image, live.Record!.Incarnation)
+        var verifier = new SnapshotVerifierSettings(step.Image, step.ServedBy ?? step.Image, live.Record?.Incarnation ?? "new")
         {
             IsTrial = step.ServedBy is not null,
         };

@@ -91,11 +91,11 @@ internal sealed class BackupRendering(ValkeyDesired desired, ValkeyRecord record
     private V1Container RenderSaveContainer(MemberLive sourceMember, BackupFile file, string operatorImage)
     {
         // While TLS is being disabled, the NetworkPolicy admits only members to the TLS port.
-        var keepsOptionalTls = sourceMember.Pod!.Tls == TlsMode.Allowed && record.Spec.Tls is not null;
-        var usesTls = sourceMember.Pod.Tls == TlsMode.Required || keepsOptionalTls;
+        var keepsOptionalTls = sourceMember.Pod?.Tls == TlsMode.Allowed && record.Spec.Tls is not null;
+        var usesTls = sourceMember.Pod?.Tls == TlsMode.Required || keepsOptionalTls;
         var port = usesTls ? ValkeyNames.TlsPort : ValkeyNames.Port;
         var endpoint = $"{_names.GetHost(sourceMember.Index)}:{port}";
-        string[] arguments = [SaveCommand.Name, endpoint, file.PartialPath, $"{sourceMember.Server!.Version}"];
+        string[] arguments = [SaveCommand.Name, endpoint, file.PartialPath, $"{sourceMember.Server?.Version ?? record.Spec.Version}"];
         var container = ToolPods.RenderOperatorTool("save", operatorImage, store: null, arguments, RenderVolumeMount());
         container.Env.Add(ValkeyPod.RenderSecretVariable(SaveCommand.PasswordVariable, _names.Secret, ValkeyNames.InternalPasswordKey));
         if (usesTls)

@@ -1,6 +1,8 @@
 using GitOpsOperator.Domains.Valkey.Live;
 using GitOpsOperator.Domains.Valkey.Planning;
+using GitOpsOperator.Domains.Valkey.Rendering;
 using GitOpsOperator.Domains.Valkey.Steps;
+using GitOpsOperator.Reconcile.Admission;
 using GitOpsOperator.Reconcile.Backups;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Reporting;
@@ -45,6 +47,28 @@ internal static class BackupRules
             ),
             _ => null,
         };
+    }
+
+    /// <summary>A command may not know the operator's image, so the server's image stands in for it.</summary>
+    public static IEnumerable<ObjectWrite> ListWrites(ValkeyDesired desired, ValkeyLive live)
+    {
+        if (desired.Spec.Backup is null || desired.RequestsDeletion(live.Record))
+        {
+            yield break;
+        }
+
+        var record = (live.Record ?? desired.CreateRecord() with { Uid = "new" }) with { Spec = desired.Spec };
+        var memberPod = new ValkeyRendering(desired, record).RenderStatefulSet(memberIndex: 0, existing: null).Spec.Template.Spec;
+        var rendering = new BackupRendering(desired, record);
+        yield return new ObjectWrite.Apply(rendering.RenderClaim());
+        yield return new ObjectWrite.Apply(
+            rendering.RenderPod(
+                live.Primary,
+                memberPod,
+                new(DateTimeOffset.UnixEpoch, Settings: ""),
+                desired.OperatorImage ?? memberPod.Containers[0].Image
+            )
+        );
     }
 
     public static ClusterReport AddBackupStatus(ClusterReport report, ValkeyDesired desired, ValkeyLive live)

@@ -31,7 +31,7 @@ internal sealed class CheckedPlan<TDesired, TLive, TStep>(
         var plan = domain.Forecaster.ComputePlan(desired, live);
         if (result.Rehearsal is { } rehearsal && restartRefusal is null)
         {
-            plan = await AddStartChecksAsync(plan, rehearsal, domain.CreatePlanner(desired, observed).FindProposedPod(observed));
+            plan = await AddStartChecksAsync(plan, rehearsal, observed);
         }
 
         return (AddNotes(plan), live);
@@ -63,8 +63,10 @@ internal sealed class CheckedPlan<TDesired, TLive, TStep>(
     }
 
     /// <summary>The operator runs a step that only adds a pod, but the change does not complete until that pod starts.</summary>
-    private async Task<PlanForecast> AddStartChecksAsync(PlanForecast plan, PlanRehearsal rehearsal, ProposedPod? proposedPod)
+    private async Task<PlanForecast> AddStartChecksAsync(PlanForecast plan, PlanRehearsal rehearsal, TLive observed)
     {
+        var planner = domain.CreatePlanner(desired, observed);
+        var proposedPod = planner.FindProposedPod(observed);
         var isApproved = rehearsal.Restarts.Exists(restart => restart.Replacement.IsApproved);
         var obstacle = rehearsal.Problems.FirstOrDefault(problem => problem.Verdict == PodVerdict.Fails || !isApproved);
         if (proposedPod is not null && rehearsal.Restarts.Count == 0)
@@ -82,6 +84,11 @@ internal sealed class CheckedPlan<TDesired, TLive, TStep>(
             _warnings.Add(warning);
         }
 
+        if (plan.Steps.Length > 0 && await rehearsal.FindBackupProblemAsync(planner.ListBackupWrites(observed)) is { } backupProblem)
+        {
+            _warnings.Add($"scheduled backups will fail after this change: {backupProblem.Reason}. {backupProblem.Fix}");
+        }
+
         obstacle ??= surroundings.Gaps.FirstOrDefault(gap => gap.Verdict == PodVerdict.Pending);
         plan = plan with { QuotaDemands = [.. rehearsal.Demands] };
         return obstacle is null ? plan : plan.WithObstacle(obstacle.ToBlocker());
@@ -90,7 +97,7 @@ internal sealed class CheckedPlan<TDesired, TLive, TStep>(
     private PlanForecast AddNotes(PlanForecast plan) =>
         plan with
         {
-            HasPrerequisites = surroundings.Assumed.Count > 0,
+            HasPrerequisites = surroundings.Assumed.Count > 0 || !surroundings.Proposed.Freed.IsEmpty,
             Warnings = [.. plan.Warnings.Union(_warnings)],
             NotChecked = [.. plan.NotChecked, .. surroundings.Gaps.Select(gap => gap.SkippedCheck).OfType<string>()],
             Assumptions =

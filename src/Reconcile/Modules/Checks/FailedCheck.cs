@@ -55,7 +55,14 @@ public sealed record FailedCheck(
     public static IEnumerable<Refusal> ListRefusals(KubernetesView view, ClusterKey cluster) =>
         from check in List(view, cluster).Select(stored => stored.Check)
         where check.TrialKey is not null
-        select new Refusal(check.TrialKey!, new(new(check.Rule), check.Reason, check.Remediation) { Approval = check.Approval });
+        select new Refusal(
+            check.TrialKey!,
+            new(new(check.Rule), check.Reason, check.Remediation)
+            {
+                Approval = check.Approval,
+                ApprovalSkipsCheck = check.Approval is not null,
+            }
+        );
 
     internal static IEnumerable<IKubernetesObject<V1ObjectMeta>> ListWorkloads(KubernetesView view, ClusterKey cluster) =>
         [

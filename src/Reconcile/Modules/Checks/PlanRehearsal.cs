@@ -96,6 +96,23 @@ internal sealed class PlanRehearsal
         return problem is null ? null : new(PodVerdict.MayFail, $"cannot create a trial pod: {problem.Reason}", problem.Fix);
     }
 
+    /// <summary>Rehearses a backup after the last step. Call this method last, because it adds to the rehearsal.</summary>
+    public async Task<PodProblem?> FindBackupProblemAsync(IEnumerable<ObjectWrite> backupWrites)
+    {
+        var writes = backupWrites.ToList();
+        foreach (var write in writes)
+        {
+            await _writes.RunAsync(write);
+        }
+
+        var shortages = (await _writes.ListPeaksAsync(isIgnored: IsTrial))
+            .Where(peak => peak.Demand.IsShort && peak.Causes.Exists(writes.Contains))
+            .Select(peak => peak.Demand)
+            .ToList();
+        return _writes.FailingPods.Find(failure => writes.Contains(failure.Write))?.Problem
+            ?? (shortages.Count == 0 ? null : QuotaDemand.Describe(shortages, "the cluster"));
+    }
+
     /// <summary>Lists the cluster's pods after the last step. The list is empty if the plan starts no server.</summary>
     public List<V1Pod> ListFinalPods() =>
         _writes.Objects.NewPods.FirstOrDefault(pod => pod.Spec.RestartPolicy != "Never") is { } newPod
@@ -107,8 +124,17 @@ internal sealed class PlanRehearsal
     /// <summary>Returns one problem for all shortages, so that one edit of the quota fixes them.</summary>
     private static IEnumerable<PodProblem> DescribeShortages(IEnumerable<QuotaPeak> peaks)
     {
-        var shortages = peaks.Where(peak => peak.Demand.IsShort).Select(peak => peak.Demand).ToList();
-        return shortages.Count == 0 ? [] : [QuotaDemand.Describe(shortages)];
+        var shortages = peaks.Where(peak => peak.Demand.IsShort).ToList();
+
+        // The manifest does not show these objects, so the amounts would be surprising without them.
+        var extras = shortages
+            .SelectMany(peak => peak.Causes)
+            .Where(write => write is ObjectWrite.Apply(V1Pod or V1PersistentVolumeClaim))
+            .Select(write => write.Target)
+            .Distinct()
+            .ToList();
+        var subject = extras.Count == 0 ? "the change" : $"the change, including {string.Join(" and ", extras)},";
+        return shortages.Count == 0 ? [] : [QuotaDemand.Describe(shortages.ConvertAll(peak => peak.Demand), subject)];
     }
 
     /// <summary>A trial ends before the restart that it protects, so its share of the quotas is available.</summary>

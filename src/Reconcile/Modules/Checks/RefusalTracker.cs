@@ -49,15 +49,18 @@ internal sealed class RefusalTracker<TDesired, TLive, TStep>(ClusterDomain<TDesi
             RequestRetry();
         }
 
-        CheckResult CreatePending(string reason) =>
-            new(_refusals, proposedPod is null ? null : PodCheck.CreatePending(reason)) { PendingReason = reason };
+        CheckResult CreatePending(string reason, bool isRunning) =>
+            new(_refusals, proposedPod is null ? null : PodCheck.CreatePending(reason) with { IsRunning = isRunning })
+            {
+                PendingReason = reason,
+            };
 
         var podKey = proposedPod is null ? null : new ObjectWrite.Apply(proposedPod.Next.Set).ComputeKey();
         var result = await _results.GetAsync(
             $"{_generation} {podKey} {observed.PodCheck}",
-            () => CheckAsync(desired, observed, CreatePending),
+            () => CheckAsync(desired, observed, reason => CreatePending(reason, isRunning: false)),
             domain.Services.Timing.CheckWait,
-            pendingValue: CreatePending("the API server or an admission webhook did not respond"),
+            pendingValue: CreatePending("the API server or an admission webhook has not responded yet", isRunning: true),
             cancellationToken
         );
         (_refusals, PendingReason) = (result.Refusals, result.PendingReason);

@@ -105,13 +105,13 @@ public sealed class ResultingStateTests : IDisposable
     }
 
     [Fact]
-    public void Plan_warns_about_a_missing_volume_source()
+    public void Plan_stops_at_a_missing_volume_source()
     {
         Run("{}");
 
         _cluster.Commit(new("{podTemplate: {spec: {volumes: [{name: extra, configMap: {name: nosuch}}]}}}"));
 
-        Assert.EndsWith("ConfigMap nosuch", Assert.Single(Plan.Warnings), StringComparison.Ordinal);
+        Assert.EndsWith("ConfigMap nosuch", Plan.Stop?.Reason, StringComparison.Ordinal);
     }
 
     [Fact]

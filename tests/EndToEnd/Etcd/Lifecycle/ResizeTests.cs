@@ -57,7 +57,9 @@ public sealed class ResizeTests
         var commit = await run.CommitSizeAsync(2, cancellationToken);
         await run.UntilAsync(
             "the quota's words",
-            status => status.CurrentStep is { } step && step.Contains("exceeded quota: few, requested: pods=1", StringComparison.Ordinal),
+            status =>
+                status.Blocked?.Reason is { } reason
+                && reason.Contains("1 more pods (quota few has 0 available)", StringComparison.Ordinal),
             cancellationToken
         );
 

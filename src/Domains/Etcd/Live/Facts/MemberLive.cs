@@ -247,7 +247,11 @@ public sealed record ClaimLive(string Uid, bool Terminating)
 
 /// <summary>A volume expansion that Kubernetes rejected or could not complete.</summary>
 /// <param name="Size">The requested size. A smaller expansion may still succeed.</param>
-public sealed record ExpansionError(string Reason, Quantity Size);
+public sealed record ExpansionError(string Reason, Quantity Size)
+{
+    /// <summary>The fix, if the cause is a quota or a policy instead of the storage class.</summary>
+    public string? Remediation { get; init; }
+}
 
 /// <summary>The volume of a removed member.</summary>
 public sealed record RetainedVolumeLive(int Index, ClaimLive Claim);

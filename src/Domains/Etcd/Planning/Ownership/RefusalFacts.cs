@@ -3,6 +3,7 @@ using GitOpsOperator.Domains.Etcd.Steps;
 using GitOpsOperator.Drift.Owners;
 using GitOpsOperator.Reconcile.Admission;
 using GitOpsOperator.Reconcile.Planning;
+using GitOpsOperator.Reconcile.Writing;
 using k8s.Models;
 
 namespace GitOpsOperator.Domains.Etcd.Planning;
@@ -40,7 +41,13 @@ internal static class RefusalFacts
         {
             ObjectWrite.Expand(var name, var size) when name == names.GetClaimName(member.Index) && member.Claim is { } claim => member with
             {
-                Claim = claim with { ExpansionError = new(refusal.Blocker.Reason, size) },
+                Claim = claim with
+                {
+                    ExpansionError = new(refusal.Blocker.Reason, size)
+                    {
+                        Remediation = refusal.Blocker.Remediation == RefusedWrite.VolumeExpansionFix ? null : refusal.Blocker.Remediation,
+                    },
+                },
             },
             ObjectWrite.Apply(V1StatefulSet) apply
                 when apply.Name == names.GetMemberName(member.Index) && (apply.Recreates || member.StatefulSet is null) => member with

@@ -113,8 +113,9 @@ internal static class VolumeRules
             new Blocker(
                 EtcdBlockers.VolumeNotEnlarged,
                 $"cannot expand {context.GetName(member.Index)}'s volume to {desiredSize}: {member.Claim!.ExpansionError!.Reason}",
-                "Revert the size in spec.storage, or set a storageClassName that supports volume expansion. Changing the storage class "
-                    + "replaces the members. The operator retries the expansion automatically"
+                member.Claim.ExpansionError.Remediation
+                    ?? "Revert the size in spec.storage, or set a storageClassName that supports volume expansion. Changing the storage class "
+                        + "replaces the members. The operator retries the expansion automatically"
             )
             {
                 HeldPart = $"volume size {desiredSize}",

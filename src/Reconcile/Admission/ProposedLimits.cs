@@ -1,0 +1,73 @@
+using GitOpsOperator.Reconcile.Deciding;
+using GitOpsOperator.Reconcile.Restarts;
+using k8s;
+using k8s.Models;
+
+namespace GitOpsOperator.Reconcile.Admission;
+
+/// <summary>Enforces the LimitRanges and quotas of the same change, which no dry run can apply yet.</summary>
+internal static class ProposedLimits
+{
+    /// <param name="item">A PVC, or a pod that has its default resources.</param>
+    public static IEnumerable<PodProblem> ListViolations(Surroundings surroundings, IKubernetesObject<V1ObjectMeta> item)
+    {
+        var rangeViolations =
+            from range in surroundings.ListProposed<V1LimitRange>()
+            from limit in LimitRanges.ListLimits(range)
+            from amount in ListAmounts(limit.Type, item)
+            let bound = FindViolatedBound(limit, amount.Key, amount.Value)
+            where bound is not null
+            select (
+                $"{item.Name()} violates LimitRange {range.Name()}: the {bound}",
+                "Correct the amount in the manifest, or the LimitRange"
+            );
+        var quotaViolations =
+            from quota in surroundings.ListProposed<V1ResourceQuota>()
+            let resource = item is V1Pod pod && quota.Spec?.Hard is not null ? QuotaUsage.FindUnspecifiedResource(quota, pod) : null
+            where resource is not null
+            select (
+                $"quota {quota.Name()} requires {resource} for every container of pod {item.Name()}",
+                "Set that amount in the manifest, or add a LimitRange with a default"
+            );
+        foreach (var (reason, fix) in rangeViolations.Concat(quotaViolations).Concat(ListRequestsAboveLimits(item as V1Pod)))
+        {
+            yield return new(PodVerdict.Fails, reason, fix) { Rule = ReconcileBlockers.WriteRefused };
+        }
+    }
+
+    /// <summary>A default limit applies even if the container requests more.</summary>
+    private static IEnumerable<(string Reason, string Fix)> ListRequestsAboveLimits(V1Pod? pod) =>
+        from container in pod is null ? [] : PodEstimate.ListContainers(pod.Spec)
+        from request in ToNumbers(container.Resources?.Requests)
+        where ToNumbers(container.Resources.Limits).Any(limit => limit.Key == request.Key && limit.Value < request.Value)
+        select (
+            $"container {container.Name} of pod {pod.Name()} requests more {request.Key} than the LimitRange's default limit",
+            "Set that limit in the manifest"
+        );
+
+    private static string? FindViolatedBound(V1LimitRangeItem limit, string resource, decimal amount)
+    {
+        if (limit.Max?.TryGetValue(resource, out var max) == true && amount > max?.ToDecimal())
+        {
+            return $"maximum {resource} per {limit.Type} is {max}";
+        }
+
+        return limit.Min?.TryGetValue(resource, out var min) == true && amount < min?.ToDecimal()
+            ? $"minimum {resource} per {limit.Type} is {min}"
+            : null;
+    }
+
+    private static IEnumerable<KeyValuePair<string, decimal>> ListAmounts(string type, IKubernetesObject<V1ObjectMeta> item) =>
+        (type, item) switch
+        {
+            ("Container", V1Pod pod) => PodEstimate
+                .ListContainers(pod.Spec)
+                .SelectMany(container => ToNumbers(container.Resources?.Requests).Concat(ToNumbers(container.Resources?.Limits))),
+            (V1Pod.KubeKind, V1Pod pod) => PodResources.SumRequests(pod.Spec).Concat(PodResources.SumLimits(pod.Spec)),
+            (V1PersistentVolumeClaim.KubeKind, V1PersistentVolumeClaim claim) => ToNumbers(claim.Spec.Resources?.Requests),
+            _ => [],
+        };
+
+    private static IEnumerable<KeyValuePair<string, decimal>> ToNumbers(IDictionary<string, ResourceQuantity>? amounts) =>
+        amounts?.Select(amount => KeyValuePair.Create(amount.Key, amount.Value.ToDecimal())) ?? [];
+}
