@@ -264,6 +264,20 @@ public sealed partial class ReviewTests
     }
 
     [GitHubFact]
+    [Tier(Tier.Test)]
+    public async Task Pull_request_that_changes_only_a_quota_names_the_skipped_check()
+    {
+        const string Quota = "{apiVersion: v1, kind: ResourceQuota, metadata: {name: team}, spec: {hard: {pods: '1'}}}";
+        await using var repository = await ReviewedRepository.StartAsync();
+        repository.Propose(7, files: ("clusters/quota.yaml", Quota));
+
+        await repository.PassAsync();
+
+        Assert.StartsWith("Partly checked", repository.Forge.Statuses.Single().Description, StringComparison.Ordinal);
+        Assert.Contains("restart under ResourceQuota", $"{Assert.Single(repository.Forge.Comments)["body"]}", StringComparison.Ordinal);
+    }
+
+    [GitHubFact]
     public async Task Plan_uses_the_merge_result_instead_of_the_branch_head()
     {
         await using var repository = await ReviewedRepository.StartAsync();

@@ -75,6 +75,12 @@ public sealed class ServerForecast<TLive>(ServerModel<TLive> model, TLive observ
             warnings.Add($"the plan cannot start yet: {blocker.Reason}. {blocker.Remediation}");
         }
 
+        if (forecast.Actions.Any(step => step is ServerStep.TakeApproval { Digest: not null }))
+        {
+            var losses = _context.Losses.Select(effect => effect.Loss).Distinct();
+            warnings.AddRange(losses.Select(loss => $"the manifest approves a change that cannot be undone: {loss}"));
+        }
+
         warnings.AddRange(_context.Takeover.Warnings);
         warnings.AddRange(ListUnreplacedPodWarnings(forecast));
         warnings.AddRange(ListRefusedPodWarnings(forecast));

@@ -206,7 +206,7 @@ internal sealed partial class DryRun(Surroundings surroundings)
         return new(dependsOnAccount ? PodVerdict.MayFail : PodVerdict.Fails, error.Message, Fix) { Rule = ReconcileBlockers.WriteRefused };
     }
 
-    /// <summary>Returns the kind of the proposed object that addresses the error of an admission plugin, or null if there is none.</summary>
+    /// <summary>Returns the kind of the proposed object that addresses the error of an admission plugin, if any.</summary>
     private async Task<string?> AssumePrerequisiteAsync(Exception error, IKubernetesObject<V1ObjectMeta> item)
     {
         if (PodProblem.IsMissingPermission(error) && !surroundings.RunsSteps)

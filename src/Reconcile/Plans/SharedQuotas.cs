@@ -5,7 +5,7 @@ namespace GitOpsOperator.Reconcile.Plans;
 
 public static class SharedQuotas
 {
-    /// <summary>Lists the room that other plans free without any help. A cluster that needs this room waits for it after the merge.</summary>
+    /// <summary>Lists the room that other plans free by themselves. After the merge, a cluster waits for the room it needs.</summary>
     public static ImmutableArray<FreedQuota> ListFreedByOthers(ClusterKey cluster, IEnumerable<PlanForecast> allPlans) =>
         [
             .. from plan in allPlans

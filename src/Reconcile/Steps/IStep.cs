@@ -16,7 +16,7 @@ public interface IStep<in TLive>
     /// </summary>
     TimeSpan? TimeLimit => null;
 
-    /// <summary>Returns <c>StepRequest.Urgent</c> and <c>StepRequest.HasStarted</c>, which decide whether the step needs a window.</summary>
+    /// <summary>Returns <c>StepRequest.Urgent</c> and <c>StepRequest.HasStarted</c>, which decide if it needs a window.</summary>
     (bool Urgent, bool? HasStarted) ClassifyUrgency(TLive liveBefore) => (false, null);
 
     /// <summary>True if the step only stores an observation, so that even an emergency stop does not postpone it.</summary>

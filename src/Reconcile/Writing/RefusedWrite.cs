@@ -67,7 +67,7 @@ public static class RefusedWrite
             || error.Message.Contains(" usage per ", StringComparison.Ordinal);
         if (isAboveLimit)
         {
-            return "Raise the quota or the LimitRange in the namespace, or request less in the manifest. The operator retries automatically";
+            return "Raise the namespace's quota or LimitRange, or request less in the manifest. The operator retries automatically";
         }
 
         return IsVolumeExpansionError(error) ? VolumeExpansionFix : fallback;

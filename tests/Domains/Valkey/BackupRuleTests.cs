@@ -4,6 +4,7 @@ using GitOpsOperator.Domains.Valkey.Live;
 using GitOpsOperator.Domains.Valkey.Planning;
 using GitOpsOperator.Domains.Valkey.Rendering;
 using GitOpsOperator.Domains.Valkey.Steps;
+using GitOpsOperator.Reconcile.Admission;
 using GitOpsOperator.Reconcile.Backups;
 using GitOpsOperator.Reconcile.Deciding;
 using k8s.Models;
@@ -40,6 +41,18 @@ public sealed class BackupRuleTests
 
         static ValkeyDesired Desire(string fields) =>
             ValkeyTestStates.Desire($"backup: {{schedule: '0 3 * * *', s3: {{bucket: backups}}, {fields}}}");
+    }
+
+    [Fact]
+    public void Plan_rehearses_the_backup_of_a_cluster_that_does_not_exist_yet()
+    {
+        var desired = ValkeyTestStates.Desire(Nightly);
+
+        Assert.Collection(
+            BackupRules.ListWrites(desired, new(desired.Cluster)),
+            write => Assert.True(write is ObjectWrite.Apply(V1PersistentVolumeClaim)),
+            write => Assert.True(write is ObjectWrite.Apply(V1Pod))
+        );
     }
 
     [Fact]

@@ -111,7 +111,7 @@ internal static class ValkeyPlanner
         return violations.Cluster ?? (mayCreatePod ? violations.Pods : null);
     }
 
-    /// <summary>The rules for objects and volumes pass over a refused write. Any other step that cannot run leaves only the repairs.</summary>
+    /// <summary>The rules for objects and volumes skip a refused write. After any other refusal, only repairs continue.</summary>
     private static Decision<ValkeyStep>? DecideInstead(PlanningContext context)
     {
         var (decision, rule) = Rules.Decide(context);

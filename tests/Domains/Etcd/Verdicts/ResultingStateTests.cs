@@ -114,6 +114,20 @@ public sealed class ResultingStateTests : IDisposable
         Assert.EndsWith("ConfigMap nosuch", Plan.Stop?.Reason, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [Tier(Tier.Test)]
+    [InlineData("orders-snapshots", true)]
+    [InlineData(null, false)]
+    public void Plan_warns_if_Kubernetes_would_reject_the_backups(string? rejectedText, bool warns)
+    {
+        Run("{backup: null}");
+        Day.Refused = rejectedText;
+
+        _cluster.Commit(new("{backup: {schedule: '0 3 * * *'}}"));
+
+        Assert.Equal(warns, Plan.Warnings.Any(warning => warning.StartsWith("scheduled backups will fail", StringComparison.Ordinal)));
+    }
+
     [Fact]
     public void Policy_that_rejects_every_dry_run_stops_the_plan_and_the_restart_at_the_same_approval()
     {

@@ -39,6 +39,8 @@ public sealed partial class PrometheusApprovalTests
         Assert.Equal(PlanVerdict.Waits, PrometheusForecast.ComputeForecast(Desired(after), live).Verdict);
 
         var approved = Desired(after, "0123456789abcdef", DigestIn(blocked));
+        var warnings = PrometheusForecast.ComputeForecast(approved, live).Warnings;
+        Assert.Contains(warnings, warning => warning.Contains(loss, StringComparison.Ordinal));
         var (end, done) = Walk(approved, live);
         Assert.IsType<Decision<ServerStep>.Converged>(PrometheusPlanner.DecideNext(approved, end));
         Assert.IsType<ServerStep.TakeApproval>(done[0]);

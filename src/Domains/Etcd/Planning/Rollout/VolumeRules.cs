@@ -114,8 +114,8 @@ internal static class VolumeRules
                 EtcdBlockers.VolumeNotEnlarged,
                 $"cannot expand {context.GetName(member.Index)}'s volume to {desiredSize}: {member.Claim!.ExpansionError!.Reason}",
                 member.Claim.ExpansionError.Remediation
-                    ?? "Revert the size in spec.storage, or set a storageClassName that supports volume expansion. Changing the storage class "
-                        + "replaces the members. The operator retries the expansion automatically"
+                    ?? "Revert the size in spec.storage, or set a storageClassName that supports volume expansion. Changing the storage "
+                        + "class replaces the members. The operator retries the expansion automatically"
             )
             {
                 HeldPart = $"volume size {desiredSize}",
