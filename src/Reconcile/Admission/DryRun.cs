@@ -152,7 +152,7 @@ internal sealed partial class DryRun(Surroundings surroundings)
             return new(Admitted: null) { Rejection = problem };
         }
 
-        surroundings.Gaps.Add(problem);
+        surroundings.Gaps.Add(problem with { HoldsOnlyPods = problem.Verdict == PodVerdict.Pending && item is V1Pod });
         return new(Admitted: null);
     }
 
@@ -217,7 +217,7 @@ internal sealed partial class DryRun(Surroundings surroundings)
         var cause = MissingPrerequisite().Match(error.Message).Groups.Values.Skip(1).FirstOrDefault(group => group.Success);
         var name = cause?.Name switch
         {
-            V1Namespace.KubeKind => KeepsPodSecurityLevel(error) ? null : surroundings.Namespace,
+            V1Namespace.KubeKind => StillViolatesPodSecurity(error) ? null : surroundings.Namespace,
             V1LimitRange.KubeKind => (await surroundings.FindChangedLimitRangeAsync())?.Name(),
             V1StorageClass.KubeKind => surroundings
                 .ListProposed<V1StorageClass>()
@@ -230,20 +230,22 @@ internal sealed partial class DryRun(Surroundings surroundings)
         return name is not null && surroundings.TryAssume(cause!.Name, name, isNamespaced) ? cause.Name : null;
     }
 
-    private bool KeepsPodSecurityLevel(Exception error)
+    private bool StillViolatesPodSecurity(Exception error)
     {
         var proposed = surroundings
             .Proposed.Prerequisites.OfType<V1Namespace>()
             .FirstOrDefault(item => item.Name() == surroundings.Namespace);
         var level = proposed?.GetLabel("pod-security.kubernetes.io/enforce");
-        return error.Message.Contains($"violates PodSecurity \"{level}:", StringComparison.Ordinal);
+        var remainingViolation = level == "restricted" ? "violates PodSecurity" : $"violates PodSecurity \"{level}:";
+        return error.Message.Contains(remainingViolation, StringComparison.Ordinal);
     }
 
     /// <summary>Each group is named after the kind that the message concerns. A new namespace may also lack its RoleBinding.</summary>
     [GeneratedRegex(
         "(?<Namespace>namespaces \"[^\"]+\" not found|violates PodSecurity| cannot [a-z]+ resource )"
             + @"|service account \S+/(?<ServiceAccount>\S+):|no PriorityClass with name (?<PriorityClass>\S+)"
-            + "|(?<LimitRange> per (?:Container|Pod|PersistentVolumeClaim) |failed quota: )|(?<StorageClass>must support resize)"
+            + "|(?<LimitRange> per (?:Container|Pod|PersistentVolumeClaim) |failed quota: |less than or equal to [a-z-]+ limit)"
+            + "|(?<StorageClass>must support resize)"
     )]
     private static partial Regex MissingPrerequisite();
 }

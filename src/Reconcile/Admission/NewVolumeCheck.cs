@@ -14,7 +14,7 @@ internal sealed class NewVolumeCheck(Surroundings surroundings)
         (await surroundings.ListAfterChangeAsync<V1StorageClass>(Subject))?.Find(IsDefault)?.Name();
 
     /// <param name="className">Null for the default class. An empty name requests a volume without a class.</param>
-    public async Task<PodProblem?> ReserveOrFindProblemAsync(string? className)
+    public async Task<PodProblem?> ReserveOrFindProblemAsync(string? className, IDictionary<string, ResourceQuantity>? requests = null)
     {
         className ??= await FindDefaultClassAsync();
         if (className is "" || surroundings.TryAssume(V1StorageClass.KubeKind, className ?? "", isNamespaced: false))
@@ -32,7 +32,9 @@ internal sealed class NewVolumeCheck(Surroundings surroundings)
         var volumes = await surroundings.ListAsync<V1PersistentVolume>("static volumes");
         var freeVolume = volumes
             ?.Where(volume => volume.Status?.Phase == "Available" && !_reservedVolumes.Contains(volume.Name()))
-            .FirstOrDefault(volume => (volume.Spec.StorageClassName ?? "") == (className ?? ""));
+            .Where(volume => (volume.Spec.StorageClassName ?? "") == (className ?? ""))
+            .Where(volume => GetBytes(volume.Spec.Capacity) >= GetBytes(requests))
+            .MinBy(volume => GetBytes(volume.Spec.Capacity));
         if (freeVolume is not null)
         {
             _reservedVolumes.Add(freeVolume.Name());
@@ -45,7 +47,7 @@ internal sealed class NewVolumeCheck(Surroundings surroundings)
                 ? null
                 : new(
                     PodVerdict.MayFail,
-                    $"StorageClass {className} has too few available PersistentVolumes",
+                    $"StorageClass {className} has too few available PersistentVolumes of the requested size",
                     "Create a PersistentVolume for each new PVC"
                 );
         }
@@ -58,7 +60,7 @@ internal sealed class NewVolumeCheck(Surroundings surroundings)
         );
     }
 
-    /// <summary>Null stands for the default class. </summary>
+    /// <summary>Null stands for the default class.</summary>
     public static List<string?> ListNewStorageClassNames(V1StatefulSet newSet, V1PodSpec currentPodSpec)
     {
         var boundVolumeNames = (currentPodSpec.Volumes ?? [])
@@ -69,6 +71,9 @@ internal sealed class NewVolumeCheck(Surroundings surroundings)
         var newEphemeralClasses = ListEphemeralClasses(newSet.Spec.Template.Spec).Except(ListEphemeralClasses(currentPodSpec));
         return [.. newClaimClasses.Union(newEphemeralClasses)];
     }
+
+    private static decimal GetBytes(IDictionary<string, ResourceQuantity>? amounts) =>
+        amounts is not null && amounts.TryGetValue("storage", out var size) ? size.ToDecimal() : 0;
 
     private static IEnumerable<string?> ListEphemeralClasses(V1PodSpec pod) =>
         (pod.Volumes ?? [])

@@ -9,10 +9,16 @@ namespace GitOpsOperator.Reconcile.Admission;
 internal static class ProposedLimits
 {
     /// <param name="item">A PVC, or a pod that has its default resources.</param>
-    public static IEnumerable<PodProblem> ListViolations(Surroundings surroundings, IKubernetesObject<V1ObjectMeta> item)
+    public static async Task<List<PodProblem>> ListViolationsAsync(Surroundings surroundings, IKubernetesObject<V1ObjectMeta> item)
     {
+        // A changed LimitRange excuses the errors of a dry run, so the limits that stay must then be checked here too.
+        var includesLiveLimits = await surroundings.FindChangedLimitRangeAsync() is not null;
+        async Task<IEnumerable<T>> ListLimitsAsync<T>()
+            where T : IKubernetesObject<V1ObjectMeta> =>
+            (includesLiveLimits ? await surroundings.ListAfterChangeAsync<T>(subject: null) : null) ?? surroundings.ListProposed<T>();
+
         var rangeViolations =
-            from range in surroundings.ListProposed<V1LimitRange>()
+            from range in await ListLimitsAsync<V1LimitRange>()
             from limit in LimitRanges.ListLimits(range)
             from amount in ListAmounts(limit.Type, item)
             let bound = FindViolatedBound(limit, amount.Key, amount.Value)
@@ -22,17 +28,23 @@ internal static class ProposedLimits
                 "Correct the amount in the manifest, or the LimitRange"
             );
         var quotaViolations =
-            from quota in surroundings.ListProposed<V1ResourceQuota>()
+            from quota in await ListLimitsAsync<V1ResourceQuota>()
             let resource = item is V1Pod pod && quota.Spec?.Hard is not null ? QuotaUsage.FindUnspecifiedResource(quota, pod) : null
             where resource is not null
             select (
                 $"quota {quota.Name()} requires {resource} for every container of pod {item.Name()}",
                 "Set that amount in the manifest, or add a LimitRange with a default"
             );
-        foreach (var (reason, fix) in rangeViolations.Concat(quotaViolations).Concat(ListRequestsAboveLimits(item as V1Pod)))
-        {
-            yield return new(PodVerdict.Fails, reason, fix) { Rule = ReconcileBlockers.WriteRefused };
-        }
+        var violations = rangeViolations
+            .Concat<(string Reason, string Fix)>(quotaViolations)
+            .Concat(ListRequestsAboveLimits(item as V1Pod));
+        return
+        [
+            .. violations.Select(violation => new PodProblem(PodVerdict.Fails, violation.Reason, violation.Fix)
+            {
+                Rule = ReconcileBlockers.WriteRefused,
+            }),
+        ];
     }
 
     /// <summary>A default limit applies even if the container requests more.</summary>

@@ -29,7 +29,7 @@ internal sealed class WriteRehearsal(KubernetesView view, Surroundings surroundi
         switch (write)
         {
             case ObjectWrite.Apply(V1Pod pod):
-                await CreatePodAsync(write, pod.Name(), ObjectCopy.Rename(pod, $"{pod.Name()}-dry-run"));
+                await CreateToolPodAsync(write, pod);
                 break;
             case ObjectWrite.Apply(V1PersistentVolumeClaim claim):
                 await CreateClaimIfMissingAsync(write, claim.Name(), claim);
@@ -45,7 +45,7 @@ internal sealed class WriteRehearsal(KubernetesView view, Surroundings surroundi
                 Record(RefusedWrites, write, await _dryRun.ExpandAsync(claim, expansion.Size));
                 var largerClaim = ObjectCopy.Rename(claim, write.Name);
                 largerClaim.Spec.Resources.Requests["storage"] = new(expansion.Size.ToString());
-                RecordProposedViolations(write, largerClaim);
+                await RecordViolationsAsync(write, largerClaim);
                 Objects.Write(write, write.Kind, write.Name, largerClaim);
                 break;
             case ObjectWrite.Restart restart:
@@ -53,19 +53,7 @@ internal sealed class WriteRehearsal(KubernetesView view, Surroundings surroundi
                 await CreateReplicaAsync(write, write.Name, restart.Set);
                 break;
             case ObjectWrite.UseSecret(var name, var key):
-                if (
-                    await new RequiredObjects(surroundings).FindObjectProblemAsync(
-                        surroundings.Namespace,
-                        [new(PodReference.Secret, name, key)],
-                        PodVerdict.MayFail,
-                        "the change"
-                    ) is
-                    { } problem
-                )
-                {
-                    FailingPods.Add(new(write, problem with { Rule = ReconcileBlockers.Waiting }));
-                }
-
+                await RequireSecretAsync(write, name, key);
                 break;
             case ObjectWrite.Delete:
                 DeleteReplicas(write, remainingCount: 0);
@@ -103,6 +91,33 @@ internal sealed class WriteRehearsal(KubernetesView view, Surroundings surroundi
         }
 
         return peaks;
+    }
+
+    /// <summary>A backup or restore loads the credentials of its object store as a whole. The operator writes its other Secrets.</summary>
+    private async Task CreateToolPodAsync(ObjectWrite cause, V1Pod pod)
+    {
+        await CreatePodAsync(cause, pod.Name(), ObjectCopy.Rename(pod, $"{pod.Name()}-dry-run"));
+        foreach (var source in PodEstimate.ListContainers(pod.Spec).SelectMany(container => container.EnvFrom ?? []))
+        {
+            if (source.SecretRef is { Optional: not true, Name: { } name })
+            {
+                await RequireSecretAsync(cause, name, key: null);
+            }
+        }
+    }
+
+    private async Task RequireSecretAsync(ObjectWrite cause, string name, string? key)
+    {
+        var problem = await new RequiredObjects(surroundings).FindObjectProblemAsync(
+            surroundings.Namespace,
+            [new(PodReference.Secret, name, key)],
+            PodVerdict.MayFail,
+            "the change"
+        );
+        if (problem is not null)
+        {
+            FailingPods.Add(new(cause, problem with { Rule = ReconcileBlockers.Waiting }));
+        }
     }
 
     private async Task ApplyAsync(ObjectWrite.Apply apply)
@@ -208,7 +223,7 @@ internal sealed class WriteRehearsal(KubernetesView view, Surroundings surroundi
 
         var claim = ObjectCopy.Rename(result.Admitted ?? rendered, name);
         claim.Spec.StorageClassName ??= await _volumes.FindDefaultClassAsync();
-        if (await _volumes.ReserveOrFindProblemAsync(claim.Spec.StorageClassName) is { } problem)
+        if (await _volumes.ReserveOrFindProblemAsync(claim.Spec.StorageClassName, claim.Spec.Resources?.Requests) is { } problem)
         {
             // The class of a PVC cannot be corrected later. For a restart, the gate decides, and offers an approval.
             var isCertain =
@@ -220,7 +235,7 @@ internal sealed class WriteRehearsal(KubernetesView view, Surroundings surroundi
             );
         }
 
-        RecordProposedViolations(cause, claim);
+        await RecordViolationsAsync(cause, claim);
         Objects.Write(cause, V1PersistentVolumeClaim.KubeKind, name, claim, result.QuotaError);
     }
 
@@ -240,7 +255,7 @@ internal sealed class WriteRehearsal(KubernetesView view, Surroundings surroundi
                 ? ObjectCopy.Rename(admitted, name)
                 : await EstimateAsync(rendered, name);
         pod.Metadata.Uid = null;
-        RecordProposedViolations(cause, pod);
+        await RecordViolationsAsync(cause, pod);
 
         // The new pod must fit the quota as a whole, even if it is no larger than the old one.
         Objects.Write(cause, V1Pod.KubeKind, name, item: null);
@@ -270,8 +285,11 @@ internal sealed class WriteRehearsal(KubernetesView view, Surroundings surroundi
         && pod.GetLabel(ObjectLabels.Cluster) == other.GetLabel(ObjectLabels.Cluster)
         && pod.GetLabel(ObjectLabels.Application) == other.GetLabel(ObjectLabels.Application);
 
-    private void RecordProposedViolations(ObjectWrite cause, IKubernetesObject<V1ObjectMeta> item) =>
-        FailingPods.AddRange(ProposedLimits.ListViolations(surroundings, item).Select(problem => new WriteProblem(cause, problem)));
+    private async Task RecordViolationsAsync(ObjectWrite cause, IKubernetesObject<V1ObjectMeta> item)
+    {
+        var violations = await ProposedLimits.ListViolationsAsync(surroundings, item);
+        FailingPods.AddRange(violations.Select(problem => new WriteProblem(cause, problem)));
+    }
 
     private static void Record<T>(List<WriteProblem> problems, ObjectWrite cause, DryRunResult<T> result)
         where T : class

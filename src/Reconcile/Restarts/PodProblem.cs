@@ -18,6 +18,9 @@ internal sealed partial record PodProblem(PodVerdict Verdict, string Reason, str
     public static PodProblem Skip(string subject, string reason) =>
         new(PodVerdict.Skipped, $"the check of {subject} did not run: {reason}") { SkippedCheck = $"{subject}: {reason}" };
 
+    /// <summary>True for a pending check that an expansion need not wait for.</summary>
+    public bool HoldsOnlyPods { get; init; }
+
     public bool IsFromTrial { get; init; }
 
     /// <summary>True for a pending trial whose node may still be starting. The trial limits this wait itself.</summary>

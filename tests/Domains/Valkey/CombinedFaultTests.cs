@@ -136,6 +136,19 @@ public sealed class CombinedFaultTests
         Assert.Empty(Simulate(Desire(), new(live.Cluster) { PodCheck = live.PodCheck }).Actions);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Degraded_cluster_waits_only_for_a_check_that_is_still_running(bool isRunning)
+    {
+        var desired = Desire("resources: {limits: {memory: 8Gi}}");
+        var live = Crash(Healthy, 1) with { PodCheck = PodCheck.CreatePending("timeout") with { IsRunning = isRunning } };
+
+        var isAccepted = desired.Decide(live) is Decision<ValkeyStep>.Act(WriteRecord write) && write.Record.Spec == desired.Spec;
+
+        Assert.Equal(!isRunning, isAccepted);
+    }
+
     [Fact]
     public void Maxmemory_just_above_the_data_needs_an_approval() =>
         Assert.NotNull(Simulate(Desire("config: {maxmemory: 310Mi}"), Healthy).Stop?.Approval);

@@ -144,6 +144,40 @@ public sealed class QuotaTests : IAsyncLifetime
         Assert.Equal(violation, rehearsal.FailingPods.FirstOrDefault()?.Problem.Reason.Split(": the ")[1]);
     }
 
+    [Theory]
+    [InlineData("edited", true)]
+    [InlineData("unchanged", false)]
+    public async Task Edited_LimitRange_excuses_only_its_own_rejection(string liveName, bool passes)
+    {
+        static V1LimitRange CreateRange(string name, string max) =>
+            KubernetesYaml.Deserialize<V1LimitRange>(
+                $$"""
+                metadata: {name: {{name}}, namespace: default, resourceVersion: '1'}
+                spec: {limits: [{type: Container, max: {memory: {{max}} } }]}
+                """
+            );
+
+        _api.Lists["limitranges"] = CreateRange(liveName, "1Gi");
+        var proposed = ProposedObjects.None with { Prerequisites = [CreateRange("edited", "2Gi")] };
+        var rehearsal = new WriteRehearsal(_kubernetes.View, new(_client, "default", _cache) { Proposed = proposed });
+
+        await rehearsal.RunAsync(new ObjectWrite.Restart("db-0", CreateSet("memory: 2Gi")));
+
+        Assert.Equal(passes, rehearsal.FailingPods.Count == 0);
+    }
+
+    [Fact]
+    public async Task Backup_pod_needs_the_Secret_of_its_object_store()
+    {
+        var pod = NewPod.Render(CreateSet("memory: 1Gi"));
+        pod.Spec.Containers[0].EnvFrom = [new() { SecretRef = new() { Name = "bukcet" } }];
+        var rehearsal = new WriteRehearsal(_kubernetes.View, new(_client, "default", _cache));
+
+        await rehearsal.RunAsync(new ObjectWrite.Apply(pod));
+
+        Assert.EndsWith("missing Secret bukcet", Assert.Single(rehearsal.FailingPods).Problem.Reason, StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task New_quota_counts_the_running_pods()
     {
@@ -168,14 +202,17 @@ public sealed class QuotaTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Static_volume_serves_only_one_claim()
+    public async Task Static_volume_serves_only_one_claim_that_fits()
     {
         _api.Lists["storageclasses"] = new { metadata = new { name = "local" }, provisioner = "kubernetes.io/no-provisioner" };
         _api.Lists["persistentvolumes"] = KubernetesYaml.Deserialize<V1PersistentVolume>(
-            "{metadata: {name: disk}, spec: {storageClassName: local}, status: {phase: Available}}"
+            "{metadata: {name: disk}, spec: {storageClassName: local, capacity: {storage: 1Gi}}, status: {phase: Available}}"
         );
         var check = new NewVolumeCheck(new(_client, "default", _cache));
 
+        Assert.NotNull(
+            await check.ReserveOrFindProblemAsync("local", new Dictionary<string, ResourceQuantity> { ["storage"] = new("2Gi") })
+        );
         Assert.Null(await check.ReserveOrFindProblemAsync("local"));
         Assert.NotNull(await check.ReserveOrFindProblemAsync("local"));
     }

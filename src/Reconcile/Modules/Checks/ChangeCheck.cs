@@ -35,7 +35,8 @@ internal sealed class ChangeCheck<TDesired, TLive, TStep>(
         }
 
         var result = await RehearseUntilSettledAsync();
-        result = result with { PendingReason = surroundings.Gaps.FirstOrDefault(gap => gap.Verdict == PodVerdict.Pending)?.Reason };
+        var pendingChecks = surroundings.Gaps.Where(gap => gap.Verdict == PodVerdict.Pending).ToList();
+        result = result with { PendingReason = pendingChecks.Find(check => !check.HoldsOnlyPods)?.Reason };
         if (proposedPod is null)
         {
             return result;
@@ -49,7 +50,7 @@ internal sealed class ChangeCheck<TDesired, TLive, TStep>(
 
         return result with
         {
-            PodCheck = result.PendingReason is null ? null : new(Rejection: null, result.PendingReason),
+            PodCheck = pendingChecks.Count == 0 ? null : new(Rejection: null, pendingChecks[0].Reason),
         };
     }
 
@@ -111,7 +112,7 @@ internal sealed record CheckResult(ImmutableArray<Refusal> Refusals, PodCheck? P
     /// <summary>The rehearsal of the steps that remain. Null if the manifest is refused.</summary>
     public PlanRehearsal? Rehearsal { get; init; }
 
-    /// <summary>The reason why the result is incomplete, or null.</summary>
+    /// <summary>The reason why the result is too incomplete to expand a volume, or null.</summary>
     public string? PendingReason { get; init; }
 
     public TLive ApplyTo<TLive>(TLive live)

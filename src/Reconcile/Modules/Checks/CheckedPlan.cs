@@ -68,7 +68,9 @@ internal sealed class CheckedPlan<TDesired, TLive, TStep>(
         var planner = domain.CreatePlanner(desired, observed);
         var proposedPod = planner.FindProposedPod(observed);
         var isApproved = rehearsal.Restarts.Exists(restart => restart.Replacement.IsApproved);
-        var obstacle = rehearsal.Problems.FirstOrDefault(problem => problem.Verdict == PodVerdict.Fails || !isApproved);
+        var obstacle = rehearsal.Problems.FirstOrDefault(problem =>
+            !isApproved || problem.Verdict == PodVerdict.Fails || problem.Rule == ReconcileBlockers.Waiting
+        );
         if (proposedPod is not null && rehearsal.Restarts.Count == 0)
         {
             var currentPod = proposedPod.Current is { Spec: not null } currentSet ? NewPod.Render(currentSet) : null;
@@ -104,6 +106,9 @@ internal sealed class CheckedPlan<TDesired, TLive, TStep>(
             [
                 .. plan.Assumptions,
                 .. surroundings.Assumed.Select(item => $"another tool, such as Flux or Argo CD, applies {item} from this change"),
+                .. surroundings
+                    .Proposed.Freed.Select(room => $"the clusters that free room in quota {room.Quota} are not in a later wave")
+                    .Distinct(),
             ],
         };
 }

@@ -22,7 +22,7 @@ internal sealed class RefusalTracker<TDesired, TLive, TStep>(ClusterDomain<TDesi
     private PassTarget<TDesired>? _lastTarget;
     private int _generation;
 
-    /// <summary>The reason why the last check is incomplete, or null.</summary>
+    /// <inheritdoc cref="CheckResult.PendingReason"/>
     public string? PendingReason { get; private set; }
 
     public void RequestRetry() => Interlocked.Increment(ref _generation);
