@@ -21,7 +21,7 @@ internal sealed class ChangePlanner(
     /// <returns>One result for each request, in the same order.</returns>
     public async Task<List<ClusterReview>> PlanAsync(IReadOnlyList<PlanRequest> requests, CancellationToken cancellationToken)
     {
-        var reviews = await PlanWithSharedRoomAsync(requests, cancellationToken);
+        var reviews = await PlanWithFreedQuotaAsync(requests, cancellationToken);
         ImmutableArray<PlanForecast> plans = [.. reviews.Select(review => review.Plan).OfType<PlanForecast>()];
         var plannedIndexes = Enumerable.Range(0, reviews.Count).Where(index => reviews[index].Plan is not null).ToList();
         foreach (var (index, plan) in plannedIndexes.Zip(plans))
@@ -37,7 +37,7 @@ internal sealed class ChangePlanner(
     }
 
     /// <summary>Plans each cluster, and plans it again if another cluster frees a part of their quota.</summary>
-    private async Task<List<ClusterReview>> PlanWithSharedRoomAsync(
+    private async Task<List<ClusterReview>> PlanWithFreedQuotaAsync(
         IReadOnlyList<PlanRequest> requests,
         CancellationToken cancellationToken
     )
@@ -57,8 +57,8 @@ internal sealed class ChangePlanner(
         var independentPlans = reviews.Select(review => review.Plan).OfType<PlanForecast>().ToList();
         foreach (var (index, request) in requests.Index())
         {
-            var needsRoom = reviews[index].Plan is { } plan && (plan.IsStopped || plan.QuotaDemands.Any(demand => demand.Needed > 0));
-            if (needsRoom && SharedQuotas.ListFreedByOthers(request.Manifest.Key, independentPlans) is [_, ..] freed)
+            var needsQuota = reviews[index].Plan is { } plan && (plan.IsStopped || plan.QuotaDemands.Any(demand => demand.Needed > 0));
+            if (needsQuota && SharedQuotas.ListFreedByOthers(request.Manifest.Key, independentPlans) is [_, ..] freed)
             {
                 var objects = request.Inputs.Objects with { Value = request.Revision.ProposedObjects with { Freed = freed } };
                 reviews[index] = await ReviewAsync(request with { Inputs = request.Inputs with { Objects = objects } });

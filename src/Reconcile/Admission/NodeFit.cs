@@ -19,12 +19,12 @@ internal static class NodeFit
             return null;
         }
 
-        var placements = pods.Select(pod => Place(pod, nodes)).ToList();
+        var placements = pods.Select(pod => Schedule(pod, nodes)).ToList();
         var causes = placements.Select(placement => placement.Problem).Concat(CheckAntiAffinity(placements)).Concat(CheckSize(placements));
         return causes.OfType<string>().Select(cause => $"the current nodes cannot run all pods: {cause}").FirstOrDefault();
     }
 
-    private static Placement Place(V1Pod pod, IReadOnlyList<V1Node> nodes)
+    private static Placement Schedule(V1Pod pod, IReadOnlyList<V1Node> nodes)
     {
         var requests = PodResources.SumRequests(pod.Spec);
         var selected = nodes.Where(node => SelectsNode(pod.Spec, node)).ToList();

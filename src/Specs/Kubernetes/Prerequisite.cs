@@ -78,12 +78,13 @@ public sealed partial record Prerequisite(string Kind, string? Namespace, string
     private static Dictionary<string, string?> ReadData(YamlNode root, bool isSecret)
     {
         var data = new Dictionary<string, string?>();
+        var encodedSection = isSecret ? "data" : "binaryData";
         foreach (var section in (string[])["data", "stringData", "binaryData"])
         {
             foreach (var (key, node) in GetEntries(root, section))
             {
                 var text = GetText(node);
-                var value = section == (isSecret ? "data" : "binaryData") ? DecodeBase64(text) : text;
+                var value = section == encodedSection ? DecodeBase64(text) : text;
 
                 // Flux decrypts SOPS values and substitutes variables when it applies the manifest.
                 var isUnknown = text.StartsWith("ENC[", StringComparison.Ordinal) || text.Contains("${", StringComparison.Ordinal);

@@ -107,7 +107,7 @@ internal sealed class CheckedPlan<TDesired, TLive, TStep>(
                 .. plan.Assumptions,
                 .. surroundings.Assumed.Select(item => $"another tool, such as Flux or Argo CD, applies {item} from this change"),
                 .. surroundings
-                    .Proposed.Freed.Select(room => $"the clusters that free room in quota {room.Quota} are not in a later wave")
+                    .Proposed.Freed.Select(freed => $"the clusters that free capacity in quota {freed.Quota} are not in a later wave")
                     .Distinct(),
             ],
         };
