@@ -41,7 +41,7 @@ internal static class PodResources
         return Combine(stages, Enumerable.Max);
     }
 
-    private static Amounts Read(IDictionary<string, ResourceQuantity>? quantities) =>
+    internal static Amounts Read(IDictionary<string, ResourceQuantity>? quantities) =>
         quantities?.Select(quantity => KeyValuePair.Create(quantity.Key, quantity.Value.ToDecimal())) ?? [];
 
     private static Dictionary<string, decimal> Add(params Amounts[] sources) => Combine(sources, Enumerable.Sum);

@@ -50,8 +50,8 @@ internal static class ProposedLimits
     /// <summary>A default limit applies even if the container requests more.</summary>
     private static IEnumerable<(string Reason, string Fix)> ListRequestsAboveLimits(V1Pod? pod) =>
         from container in pod is null ? [] : PodEstimate.ListContainers(pod.Spec)
-        from request in ToNumbers(container.Resources?.Requests)
-        where ToNumbers(container.Resources.Limits).Any(limit => limit.Key == request.Key && limit.Value < request.Value)
+        from request in PodResources.Read(container.Resources?.Requests)
+        where PodResources.Read(container.Resources.Limits).Any(limit => limit.Key == request.Key && limit.Value < request.Value)
         select (
             $"container {container.Name} of pod {pod.Name()} requests more {request.Key} than the LimitRange's default limit",
             "Set that limit in the manifest"
@@ -74,12 +74,11 @@ internal static class ProposedLimits
         {
             ("Container", V1Pod pod) => PodEstimate
                 .ListContainers(pod.Spec)
-                .SelectMany(container => ToNumbers(container.Resources?.Requests).Concat(ToNumbers(container.Resources?.Limits))),
+                .SelectMany(container =>
+                    PodResources.Read(container.Resources?.Requests).Concat(PodResources.Read(container.Resources?.Limits))
+                ),
             (V1Pod.KubeKind, V1Pod pod) => PodResources.SumRequests(pod.Spec).Concat(PodResources.SumLimits(pod.Spec)),
-            (V1PersistentVolumeClaim.KubeKind, V1PersistentVolumeClaim claim) => ToNumbers(claim.Spec.Resources?.Requests),
+            (V1PersistentVolumeClaim.KubeKind, V1PersistentVolumeClaim claim) => PodResources.Read(claim.Spec.Resources?.Requests),
             _ => [],
         };
-
-    private static IEnumerable<KeyValuePair<string, decimal>> ToNumbers(IDictionary<string, ResourceQuantity>? amounts) =>
-        amounts?.Select(amount => KeyValuePair.Create(amount.Key, amount.Value.ToDecimal())) ?? [];
 }
