@@ -14,6 +14,7 @@ internal static class Defaults
         switch (kind.Kind)
         {
             case "Pod":
+                Requests(node.Object("spec"));
                 PodSpec(node.Object("spec"));
                 break;
             case "StatefulSet":
@@ -175,6 +176,19 @@ internal static class Defaults
         }
     }
 
+    /// <summary>Kubernetes derives requests from limits only in a pod, and not in a template.</summary>
+    private static void Requests(JsonObject spec)
+    {
+        foreach (var container in spec.Items("containers").Concat(spec.Items("initContainers")))
+        {
+            var limits = container.At("resources", "limits") as JsonObject ?? [];
+            foreach (var (resource, limit) in limits.Where(pair => pair.Value is not null).ToList())
+            {
+                container.Object("resources").Object("requests").Default(resource, limit!.DeepClone());
+            }
+        }
+    }
+
     private static void Container(JsonObject container)
     {
         var image = container.Text("image") ?? "";
@@ -183,14 +197,6 @@ internal static class Defaults
         container.Default("terminationMessagePath", "/dev/termination-log");
         container.Default("terminationMessagePolicy", "File");
         container.Default("resources", new JsonObject());
-        if (container.At("resources", "limits") is JsonObject limits)
-        {
-            var requests = container.Object("resources").Object("requests");
-            foreach (var (resource, limit) in limits.Where(pair => pair.Value is not null).ToList())
-            {
-                requests.Default(resource, limit!.DeepClone());
-            }
-        }
 
         foreach (var port in container.Items("ports"))
         {
