@@ -1,4 +1,5 @@
 using System.CommandLine;
+using GitOpsOperator.Cli.Running;
 using GitOpsOperator.Operator;
 using GitOpsOperator.Reconcile.Commands;
 
@@ -22,13 +23,14 @@ internal static class DiffCommand
             OperatorCommand.DescribeExit(ExitCode.Progressing, "the latest commit is still being applied, or a comparison could not run"),
             OperatorCommand.DescribeExit(ExitCode.Blocked, "a manifest is invalid or was rejected by a rule")
         );
+        var cluster = new ClusterArgument(command, "Defaults to all clusters");
         var output = command.AddOutputOption("markdown", "json-list");
         command.AddColorOption();
         var options = new PlanningOptions(command, modules);
         return command.WithAction(
             async (parsed, terminal, cancellationToken) =>
             {
-                var result = new CommandResult { IsDiff = true };
+                var result = new CommandResult { IsDiff = true, Selection = cluster.Read(parsed) };
                 await options.AddLatestResultsAsync(parsed, result, loss: null, cancellationToken);
                 return ResultPrinter.Print(result, parsed.GetRequiredValue(output), terminal);
             }

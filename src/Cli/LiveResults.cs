@@ -27,7 +27,13 @@ internal sealed class LiveResults(LiveClusterSession session, CommandResult resu
         }
 
         var status = result.IsDiff ? null : await shards.ReadStatusAsync(cancellationToken).ReturnNullOnFailureAsync();
-        await AddClusterResultsAsync(session.PlanRequests, status?.Reports ?? [], cancellationToken);
+        var requests = session.PlanRequests.ToList();
+        result.AddProblemIfNothingSelected([.. requests.Select(request => $"{request.Manifest.Key}")]);
+        await AddClusterResultsAsync(
+            requests.Where(request => result.Selection.Contains(request.Manifest.Key)),
+            status?.Reports ?? [],
+            cancellationToken
+        );
     }
 
     /// <param name="reports">The running operator's cluster reports. Empty if the operator does not respond.</param>

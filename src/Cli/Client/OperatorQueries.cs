@@ -25,12 +25,19 @@ internal static class OperatorQueries
     {
         var query = result.IsDiff ? CommandRoutes.Drift : CommandRoutes.Plan;
         var responsesByCluster = new SortedDictionary<ClusterKey, CommandResponse>();
+        var knownClusters = new List<string>();
         foreach (var shard in await FindShardsAsync(shards, cancellationToken))
         {
             await ThrowIfQueryUnsupportedAsync(shard, query, cancellationToken);
             var status = await PollGitAndAddRepositoryStatusesAsync(shard, result, cancellationToken);
             foreach (var cluster in status.Clusters ?? [])
             {
+                knownClusters.Add(cluster.Cluster ?? "");
+                if (!result.Selection.Contains(cluster.Cluster))
+                {
+                    continue;
+                }
+
                 if (cluster.ToReport() is not { } report)
                 {
                     result.Problems.Add(new(Verdict.Unknown, $"{cluster.Cluster}: this CLI cannot read the status of this cluster"));
@@ -49,6 +56,7 @@ internal static class OperatorQueries
             }
         }
 
+        result.AddProblemIfNothingSelected(knownClusters);
         foreach (var (cluster, response) in responsesByCluster)
         {
             result.Add(cluster, response);

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using GitOpsOperator.Operator.Outputs.Answers;
+using GitOpsOperator.Operator.State;
 using GitOpsOperator.Preview;
 using GitOpsOperator.Reconcile.Commands;
 using GitOpsOperator.Reconcile.Plans;
@@ -15,6 +16,8 @@ internal sealed record ClusterResult(Verdict Verdict, string Text, string Markdo
 internal sealed class CommandResult
 {
     public bool IsDiff { get; init; }
+
+    public ClusterSelection Selection { get; init; } = new(Cluster: null, Namespace: null);
 
     /// <summary>True if the text of a plan includes the details of the fault analysis.</summary>
     public bool IsVerbose { get; init; }
@@ -141,4 +144,16 @@ internal sealed class CommandResult
             { NewValue: null } => $"{change.Path} removed (was {change.OldValue})",
             _ => $"{change.Path} {change.OldValue} -> {change.NewValue}",
         };
+
+    /// <summary>A misspelled name must not look like a cluster without differences.</summary>
+    public void AddProblemIfNothingSelected(List<string> knownClusters)
+    {
+        if (!Selection.IsEverything && !knownClusters.Exists(Selection.Contains))
+        {
+            var message = Selection.Cluster is { } cluster
+                ? $"unknown cluster {cluster}. {ClusterNameHint.SuggestKnownClusters(cluster, [.. knownClusters])}"
+                : $"no clusters in namespace {Selection.Namespace}";
+            Problems.Add(new(Verdict.Unknown, message));
+        }
+    }
 }

@@ -241,6 +241,25 @@ public sealed class OperatorConfirmationTests
         Assert.DoesNotMatch(@"(?m)\e|\p{Cf}|##\w*\[|^\s*::", output.ToString());
     }
 
+    [Theory]
+    [InlineData("etcd/default/team-000", "etcd/team-000: matches")]
+    [InlineData("etcd/shop/other", "unknown cluster etcd/shop/other")]
+    public async Task Diff_reports_only_the_named_cluster(string cluster, string expected)
+    {
+        _sample.Add("platform", PageSample.Converged("team-001", 1));
+        await using var page = await ServedPage.StartWithAsync(new RecordingDomain(), _sample);
+        await using var output = new StringWriter();
+
+        await CommandLine.RunAsync(
+            ["diff", cluster, "--server", $"{page.Address}"],
+            Modules.Create,
+            new() { Output = output, Error = output }
+        );
+
+        Assert.Contains(expected, $"{output}", StringComparison.Ordinal);
+        Assert.DoesNotContain("team-001:", $"{output}", StringComparison.Ordinal);
+    }
+
     private static async Task<CommandResult> QueryAsync(OperatorShards running, CommandResult result)
     {
         await OperatorQueries.PollGitAndAddResultsAsync(running, result, TestContext.Current.CancellationToken);
