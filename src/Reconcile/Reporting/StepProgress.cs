@@ -2,7 +2,7 @@ namespace GitOpsOperator.Reconcile.Reporting;
 
 /// <summary>The progress of a change, counted in steps. Bookkeeping steps are excluded.</summary>
 /// <param name="Total">
-/// The number of completed steps plus the number of remaining steps. The total increases if the change needs more steps than planned.
+/// The number of planned steps. A few unplanned steps, such as leadership transfers, delay the count instead of changing the total.
 /// </param>
 public sealed record StepProgress(int Done, int Total)
 {
@@ -19,6 +19,11 @@ public sealed record StepProgress(int Done, int Total)
         var doneCount = 0;
         if (previousReport is { Phase: ClusterPhase.Progressing, Progress: { } previousProgress })
         {
+            if (previousReport.Revision == report.Revision && report.Remaining.Length < previousProgress.Total)
+            {
+                return previousProgress with { Done = Math.Max(previousProgress.Done, previousProgress.Total - report.Remaining.Length) };
+            }
+
             var newlyDoneCount = Math.Max(0, previousReport.Remaining.Length - report.Remaining.Length);
             doneCount = previousProgress.Done + newlyDoneCount;
         }

@@ -110,15 +110,21 @@ public static class EtcdReport
             return missingCount == 1 ? "replacing a lost member" : $"replacing {missingCount} lost members";
         }
 
+        var outdatedVoters = context.Live.Record is null ? [] : context.Voters.Where(context.IsOutdated).ToList();
+        var replacedCount = outdatedVoters.Count(voter => RollingRestartRules.NeedsReplacement(context, voter));
+        if (replacedCount > 0 && replacedCount <= size && voterCount >= size)
+        {
+            return $"replacing members, {replacedCount} of {size} remaining";
+        }
+
         if (voterCount != size)
         {
             return $"scaling {voterCount}→{size}";
         }
 
-        var outdatedCount = context.Live.Record is null ? 0 : context.Voters.Count(context.IsOutdated);
-        if (outdatedCount > 0)
+        if (outdatedVoters.Count > 0)
         {
-            return $"restarting members, {outdatedCount} of {voterCount} remaining";
+            return $"restarting members, {outdatedVoters.Count} of {voterCount} remaining";
         }
 
         var unhealthyVoters = context.UnhealthyVoters;

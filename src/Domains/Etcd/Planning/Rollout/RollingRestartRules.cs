@@ -52,10 +52,12 @@ internal static class RollingRestartRules
         return snapshotDecision ?? DecideNextMemberUpdate(context, outdatedVoters);
     }
 
+    public static bool NeedsReplacement(EtcdPlanningContext context, MemberLive outdatedMember) =>
+        context.Accepted.Spec.Storage is MemberStorage.Ephemeral || VolumeRules.NeedsDifferentVolume(context, outdatedMember);
+
     private static Decision<EtcdStep>? DecideNextMemberUpdate(EtcdPlanningContext context, MemberLive[] outdatedVoters)
     {
-        var isEphemeral = context.Accepted.Spec.Storage is MemberStorage.Ephemeral;
-        var votersToReplace = outdatedVoters.Where(member => isEphemeral || VolumeRules.NeedsDifferentVolume(context, member)).ToArray();
+        var votersToReplace = outdatedVoters.Where(member => NeedsReplacement(context, member)).ToArray();
         if (votersToReplace.Length > 0)
         {
             return DecideOutdatedMemberReplacement(context, votersToReplace, isRepair: false);
