@@ -1,3 +1,5 @@
+using GitOpsOperator.Specs;
+
 namespace GitOpsOperator.Drift.Comparison;
 
 /// <summary>
@@ -58,6 +60,25 @@ public sealed record DriftFact(
 
     /// <summary>True for one of the <see cref="AddedSettings"/>, which only a user can remove.</summary>
     public bool IsAddition { get; init; }
+
+    /// <summary>True for a manual edit that a pending manifest declares.</summary>
+    public bool IsAdopted { get; init; }
+
+    /// <summary>Set if the target is a pod that needs no restart for the pending manifest.</summary>
+    public MatchingPod? MatchingPod { get; init; }
+
+    /// <summary>The lines to commit in order to keep the edit, or null if they are unknown.</summary>
+    public ValueList<ManifestLine>? LinesToKeep { get; init; }
+
+    public DriftFact MarkAsAdopted() =>
+        this with
+        {
+            Class = DriftClass.Intent,
+            IsAdopted = true,
+            IsAddition = false,
+            LinesToKeep = null,
+            Action = "kept, because the pending change from Git includes it",
+        };
 
     public (string Target, string Path) FieldKey => (Target, Path);
 

@@ -29,7 +29,7 @@ public sealed class ObjectComparison
     /// Returns true if an empty value has a different meaning than an absent field. For example, an empty <c>emptyDir</c> defines a volume,
     /// and an empty selector matches all objects. <c>nodeSelector</c> does not count as a selector here, because it is a plain map.
     /// </summary>
-    private static bool IsEmptyValueSignificant(string field)
+    internal static bool IsEmptyValueSignificant(string field)
     {
         var isLabelSelector = field.EndsWith("selector", StringComparison.OrdinalIgnoreCase) && field != "nodeSelector";
         return isLabelSelector || field == "emptyDir";

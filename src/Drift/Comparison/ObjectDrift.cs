@@ -19,7 +19,7 @@ public static class ObjectDrift
     private const string AdmissionAction = "accepted: admission changed the operator's own write, so a revert would have no effect";
 
     /// <summary>The annotation that <c>kubectl rollout restart</c> adds to a pod template.</summary>
-    private const string KubectlRestartAnnotation = "kubectl.kubernetes.io/restartedAt";
+    internal const string KubectlRestartAnnotation = "kubectl.kubernetes.io/restartedAt";
     private const string RestartAction =
         "ignored: `kubectl rollout restart` has no effect. Use `gitops-operator restart KIND/NAME` to restart the pods one at a time";
 
@@ -75,7 +75,8 @@ public static class ObjectDrift
     /// caused are deferred until the next change in Git. They remain deferred even if the operator reverts drift in the object (see
     /// <see cref="LastApplied"/>).
     /// </param>
-    public static ImmutableArray<DriftFact> Compare<T>(T rendered, T live, bool isManifestUnchanged = false)
+    /// <param name="proposed">The object according to a pending manifest. Edits that it declares are not drift.</param>
+    public static ImmutableArray<DriftFact> Compare<T>(T rendered, T live, bool isManifestUnchanged = false, T? proposed = default)
         where T : IKubernetesObject<V1ObjectMeta>
     {
         var owners = new FieldOwners(RestoredObject.ListManagersAsBeforeBackup(rendered, live));
@@ -88,14 +89,21 @@ public static class ObjectDrift
         var target = $"{rendered.Kind}/{rendered.Metadata.Name}";
         var gitJson = ToJson(rendered);
         var liveJson = ToJson(live);
+        var adoptedEdits = proposed is null ? null : new AdoptedEdits(ToJson(proposed), liveJson, owners);
+        DriftFact MarkIfAdopted(DriftFact fact, FieldDifference edit) =>
+            fact.Class == DriftClass.Drift && adoptedEdits?.Includes(edit) == true ? fact.MarkAsAdopted() : fact;
+
         var differences = ListDifferences(rendered, live, gitJson, liveJson)
             .Select(classified => isManifestUnchanged ? classified with { Fact = MarkIfOlderRendering(classified.Fact) } : classified)
+            .Select(classified => classified with { Fact = MarkIfAdopted(classified.Fact, classified.Difference) })
             .ToList();
         var declaredFieldFacts = PlanReverts(differences);
         var injectedItemFacts = admissionChanges
             .FindInjectedItems(gitJson, liveJson)
             .Select(injectedItem => CreateAdmissionFact(target, injectedItem));
-        var addedFieldFacts = owners.ListForeignFields(gitJson, liveJson).Select(field => CreateAddedFieldFact(rendered, target, field));
+        var addedFieldFacts = owners
+            .ListForeignFields(gitJson, liveJson)
+            .Select(field => MarkIfAdopted(CreateAddedFieldFact(rendered, target, field), new(field.Path, Git: null, field.Live)));
         return [.. declaredFieldFacts, .. injectedItemFacts, .. addedFieldFacts];
     }
 
@@ -135,7 +143,9 @@ public static class ObjectDrift
         var owners = new FieldOwners(RestoredObject.ListManagersAsBeforeBackup(rendered, live));
         var admissionChanges = AdmissionChanges.Read(live);
         var target = $"{rendered.Kind}/{rendered.Metadata.Name}";
-        bool? isOutdated = IsHashOwned(live) ? HasOutdatedHash(rendered, live, gitJson, liveJson) : null;
+
+        // The operator owns the hash of a pod that it has kept, but an expected pod has no hash.
+        bool? isOutdated = live is not V1Pod && IsHashOwned(live) ? HasOutdatedHash(rendered, live, gitJson, liveJson) : null;
 
         DriftFact CreateFact(FieldDifference difference) =>
             admissionChanges.Includes(difference)
@@ -194,7 +204,10 @@ public static class ObjectDrift
         var actor = difference.Live is null ? null : owners.FindOtherManager(difference.Path);
         var isOwnedByOperator = difference.Live is not null && owners.IsOwned(difference.Path);
         var mayHaveChangedInGit = isOutdated ?? isOwnedByOperator;
-        var isPendingGitChange = actor is null && mayHaveChangedInGit;
+
+        // After Git has adopted an edit, the editor and the operator both own the field.
+        var isSharedValue = isOwnedByOperator && (difference.Live is JsonValue || difference.Path.Field == "args");
+        var isPendingGitChange = (actor is null || isSharedValue) && mayHaveChangedInGit;
         var @class = Classify(kind, difference.Path, isPendingGitChange);
         var action = @class switch
         {

@@ -73,7 +73,7 @@ public sealed class PodDrift(
             return imageEdits;
         }
 
-        if (originalTemplate.Spec is { } originalSpec)
+        if (originalTemplate.Template?.Spec is { } originalSpec)
         {
             var templateEdits = FindTemplateEdits(originalSpec).Select(difference => CreateFact(difference, actor: null, mayRestart));
             return imageEdits.Concat(templateEdits);
@@ -99,7 +99,8 @@ public sealed class PodDrift(
         // Preferences end with the scheduling.
         return differencesFromGit
             .IntersectBy(pathsUnlikeLiveTemplate, difference => difference.Path.ToString())
-            .Where(difference => difference.Path.Field != "preferredDuringSchedulingIgnoredDuringExecution");
+            .Where(difference => difference.Path.Field != "preferredDuringSchedulingIgnoredDuringExecution")
+            .Where(difference => !ServerFlags.AreReordered(difference));
     }
 
     private IEnumerable<FieldDifference> FindTemplateEdits(V1PodSpec template)

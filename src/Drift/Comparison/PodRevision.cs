@@ -53,6 +53,6 @@ public sealed record PodRevision(IKubernetesObject<V1ObjectMeta> Workload, V1Pod
 }
 
 /// <summary>The template from which a pod was created.</summary>
-/// <param name="Spec">Null if the template is unknown.</param>
+/// <param name="Template">Null if the template is unknown.</param>
 /// <param name="Error">The reason why the template could not be read. Null if it is known, or if no attempt was made.</param>
-public readonly record struct SourceTemplate(V1PodSpec? Spec, string? Error = null);
+public readonly record struct SourceTemplate(V1PodTemplateSpec? Template, string? Error = null);

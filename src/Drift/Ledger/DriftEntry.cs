@@ -16,4 +16,8 @@ public sealed record DriftEntry(DriftFact Fact, DateTimeOffset FirstSeen, DateTi
     /// first observed.
     /// </summary>
     public string ChangedBy => Fact.Actor is null ? $"{Fact.ChangedBy}, first seen {DriftTime.ToText(FirstSeen)}" : Fact.ChangedBy;
+
+    /// <summary>Returns the YAML to commit in order to keep the edits that still exist, or null if there is none.</summary>
+    public static string? RenderLinesToKeep(IEnumerable<DriftEntry> drifts) =>
+        ManifestLine.RenderYaml(drifts.Where(drift => drift.ResolvedAt is null).SelectMany(drift => drift.Fact.LinesToKeep ?? []));
 }

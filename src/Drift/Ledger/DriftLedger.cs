@@ -76,7 +76,7 @@ public sealed class DriftLedger(DriftOptions options, TimeProvider time)
             var factKeepingEntryOpen = facts.FirstOrDefault(fact => fact.KeepsOpen(driftEntry.Fact));
             if (factKeepingEntryOpen is not null)
             {
-                var factWithoutRevert = driftEntry.Fact with { Reverts = false };
+                var factWithoutRevert = driftEntry.Fact with { Reverts = false, LinesToKeep = null };
                 unverifiedEntries.Add(driftEntry with { Fact = factWithoutRevert, Action = factKeepingEntryOpen.Action, When = null });
             }
         }

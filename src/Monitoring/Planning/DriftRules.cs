@@ -15,6 +15,20 @@ internal static class DriftRules
 
     public static Act? DecideObjectRevert(ServerComparison context) => DecideRevertOfFirstMatch(context, fact => !IsFileDrift(fact));
 
+    /// <summary>Runs before the approvals, because a pod that is kept loses no data.</summary>
+    public static Act? DecideKeptPod(ServerComparison context)
+    {
+        foreach (var (shard, replica) in context.Pods.ManagedReplicas)
+        {
+            if (context.Live.FindMatchingPod(replica.PodUid) is { } pod && pod.SpecHash != replica.TemplateHash)
+            {
+                return SetRules.DecideRolloutStart(context) ?? new(new ServerStep.KeepPod(shard.Index, pod));
+            }
+        }
+
+        return null;
+    }
+
     public static bool IsReportOnly(ServerComparison context) =>
         context.Desired.RepositoryMode == DriftMode.Report
         && context.Pods.IsRolledOut

@@ -39,7 +39,9 @@ public sealed class ServerForecast<TLive>(ServerModel<TLive> model, TLive observ
             omittedServingCount: omittedAgents.Count(ProcessComparison.IsServing)
         );
         var replicaDelta = CountReplicas(forecast.End) - CountReplicas(initialState);
-        var omittedRestartCount = omittedAgents.Count(agent => agent.TemplateHash != forecast.End.FindShard(0)?.Set?.TemplateHash);
+        var omittedRestartCount = omittedAgents.Count(agent =>
+            (forecast.End.FindMatchingPod(agent.PodUid)?.SpecHash ?? agent.TemplateHash) != forecast.End.FindShard(0)?.Set?.TemplateHash
+        );
         var restartCount = forecast.Actions.Count(step => step is ServerStep.Restart) + omittedRestartCount;
         var addedCount = Math.Max(0, replicaDelta);
         var removedCount = Math.Max(0, -replicaDelta);

@@ -53,6 +53,7 @@ public sealed class ServerPlanner<TContext>
                 ReconcileBlockers.WorseThanReviewed.Id,
                 context => ReviewRules.DecideHoldIfWorseThanReviewed(context, () => _computePlan(context))
             ),
+            new("keep-pod", DriftRules.DecideKeptPod),
             new(ReconcileBlockers.NeedsApproval.Id, LossRules.DecideLossApproval),
             new("governing-service", SetRules.DecideGoverningServiceUpdate),
             new("statefulset-ending", StorageRules.DecideWaitForSetDeletion),

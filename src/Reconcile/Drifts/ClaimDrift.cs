@@ -8,22 +8,43 @@ namespace GitOpsOperator.Reconcile.Drifts;
 /// <summary>Reports PVCs that were expanded, deleted or left over. The operator cannot revert any of these changes safely.</summary>
 internal sealed class ClaimDrift(KubernetesView view, ClusterKey cluster)
 {
+    private static readonly FieldPath SpecPath = FieldPath.Root.WithField("spec");
+    private static readonly FieldPath SizePath = SpecPath.WithField("resources").WithField("requests").WithField("storage");
+
     public IEnumerable<DriftFact> CompareSize(ExpectedClaim expected)
     {
-        var liveSize = view.Claims.Find(cluster.Namespace, expected.Name) is { } claim ? ClaimRequest.GetSize(claim) : null;
+        var claim = view.Claims.Find(cluster.Namespace, expected.Name);
+        var liveSize = ClaimRequest.GetSize(claim);
         if (expected.Size < liveSize)
         {
             yield return new(
                 expected.Target,
-                Path: "spec.resources.requests.storage",
+                $"{SizePath}",
                 DriftClass.Immutable,
                 Git: $"{expected.Size}",
                 Live: $"{liveSize}",
-                Actor: null,
+                FindSizeEditor(claim!),
                 Reverts: false,
-                Action: "not reverted, because Kubernetes cannot shrink a volume. Update spec.storage.size in Git so that new members match"
-            );
+                Action: "not reverted, because Kubernetes cannot shrink a volume. "
+                    + $"Update {expected.SizeField} in Git so that new members match"
+            )
+            {
+                LinesToKeep = [new(expected.SizeField, $"{liveSize}")],
+            };
         }
+    }
+
+    public bool WasExpandedManually(ExpectedClaim expected) =>
+        view.Claims.Find(cluster.Namespace, expected.Name) is { } claim
+        && ClaimRequest.GetCapacity(claim) >= expected.Size
+        && FindSizeEditor(claim) is not null;
+
+    /// <summary>The controller that created the PVC owns its access modes, and also its size until the first expansion.</summary>
+    private static FieldActor? FindSizeEditor(V1PersistentVolumeClaim claim)
+    {
+        var owners = new FieldOwners(claim.Metadata);
+        var sizeManager = owners.FindOtherManager(SizePath);
+        return sizeManager == owners.FindOtherManager(SpecPath.WithField("accessModes")) ? null : sizeManager;
     }
 
     public IEnumerable<DriftFact> FindDeletedClaims(ExpectedPod expected)

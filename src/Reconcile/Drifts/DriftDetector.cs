@@ -27,7 +27,12 @@ public sealed class DriftDetector(IKubernetes client, KubernetesView view, TimeP
                 ExpectedObject expectedObject => GetOrAddComparison(comparisonsByTarget, expected, expectedObject).Facts,
                 ExpectedPod pod =>
                 [
-                    .. await ComparePodAsync(pod, GetOrAddComparison(comparisonsByTarget, expected, pod.Workload), cancellationToken),
+                    .. await ComparePodAsync(
+                        pod,
+                        GetOrAddComparison(comparisonsByTarget, expected, pod.Workload),
+                        claimDrift,
+                        cancellationToken
+                    ),
                     .. claimDrift.FindDeletedClaims(pod),
                 ],
                 ExpectedClaim claim => claimDrift.CompareSize(claim),
@@ -56,7 +61,14 @@ public sealed class DriftDetector(IKubernetes client, KubernetesView view, TimeP
         }
 
         var live = clusterObjects.FindLiveObject(view, expected);
-        var comparison = new ComparedObject(live, CompareObject(expected, live));
+        var facts = CompareObject(expected, live);
+        if (live is not null && expected.RenderProposed is not null && facts.Any(fact => fact.IsDrift))
+        {
+            // The result is not cached, because each pull request proposes another manifest.
+            facts = CompareContent(expected, live, expected.RenderProposed(live));
+        }
+
+        var comparison = new ComparedObject(live, facts);
         comparisonsByTarget[expected.Target] = comparison;
         return comparison;
     }
@@ -84,7 +96,11 @@ public sealed class DriftDetector(IKubernetes client, KubernetesView view, TimeP
         return cache.GetOrCompute(expected.Target, expected.CacheInputs, () => CompareContent(expected, live));
     }
 
-    private static ImmutableArray<DriftFact> CompareContent(ExpectedObject expected, IKubernetesObject<V1ObjectMeta> live)
+    private static ImmutableArray<DriftFact> CompareContent(
+        ExpectedObject expected,
+        IKubernetesObject<V1ObjectMeta> live,
+        IKubernetesObject<V1ObjectMeta>? proposed = null
+    )
     {
         if (expected.Render(live) is not { } rendered)
         {
@@ -106,7 +122,14 @@ public sealed class DriftDetector(IKubernetes client, KubernetesView view, TimeP
         }
 
         var isSameManifest = expected.IsSameManifest ?? HaveSameAnnotation(rendered, live, ObjectLabels.DesiredHashAnnotation);
-        return ObjectDrift.Compare(rendered, live, isSameManifest);
+        var facts = ObjectDrift.Compare(rendered, live, isSameManifest, proposed);
+        if (expected.Fields is { } fields && PodRevision.FindTemplate(live)?.Spec is { } livePod)
+        {
+            var renderedPod = PodRevision.FindTemplate(rendered)!.Spec;
+            return [.. facts.Select(fact => fact.IsDrift ? fields.AddLinesToKeep(fact, renderedPod, livePod) : fact)];
+        }
+
+        return facts;
     }
 
     private static bool HaveSameAnnotation(IKubernetesObject<V1ObjectMeta> rendered, IKubernetesObject<V1ObjectMeta> live, string key) =>
@@ -115,6 +138,7 @@ public sealed class DriftDetector(IKubernetes client, KubernetesView view, TimeP
     private async Task<ImmutableArray<DriftFact>> ComparePodAsync(
         ExpectedPod expected,
         ComparedObject workload,
+        ClaimDrift claimDrift,
         CancellationToken cancellationToken
     )
     {
@@ -129,6 +153,18 @@ public sealed class DriftDetector(IKubernetes client, KubernetesView view, TimeP
         }
 
         var revision = new PodRevision(workload.Live, pod);
+        if (await new PodMatcher(_templates, claimDrift).FindAsync(expected, revision, cancellationToken) is { } match)
+        {
+            const string Action = "kept without a restart";
+            return
+            [
+                new(expected.Target, "spec", DriftClass.Intent, "a new template", "the same settings", Actor: null, Reverts: false, Action)
+                {
+                    MatchingPod = match,
+                },
+            ];
+        }
+
         if (revision.AwaitsRollout)
         {
             const string Reason = "the pod is waiting for its restart with a new template";

@@ -46,6 +46,12 @@ public sealed record ExpectedObject(
 
     /// <summary>True for a Secret or ConfigMap whose data is compared as a whole, and displayed only as a digest.</summary>
     public bool HoldsFiles { get; init; }
+
+    /// <summary>Renders the object from the newest manifest in Git. Null if no change is pending.</summary>
+    public Func<IKubernetesObject<V1ObjectMeta>, IKubernetesObject<V1ObjectMeta>>? RenderProposed { get; init; }
+
+    /// <summary>For a workload, the manifest fields that can keep its manual edits.</summary>
+    public WorkloadFields? Fields { get; init; }
 }
 
 /// <summary>A pod that Kubernetes creates from a workload. A missing pod is not drift, because evictions are routine.</summary>
@@ -59,11 +65,20 @@ public sealed record ExpectedPod(string Name, ExpectedObject Workload) : Expecta
 
     /// <summary>False if the domain reports and repairs a deleted PVC itself.</summary>
     public bool ReportsDeletedClaims { get; init; } = true;
+
+    /// <summary>False if the pending change needs a new pod even if the template stays the same.</summary>
+    public bool MayKeep { get; init; } = true;
+
+    /// <summary>A PVC that the pending change enlarges. The pod is kept only if a manual expansion has already reached that size.</summary>
+    public ExpectedClaim? GrowingClaim { get; init; }
 }
 
 /// <summary>A PVC that must not request more than the size in Git, because its replacement would be smaller.</summary>
 /// <param name="Size">Null if a change of the size explains the PVC's request.</param>
-public sealed record ExpectedClaim(string Name, Quantity? Size) : Expectation(V1PersistentVolumeClaim.KubeKind, Name);
+public sealed record ExpectedClaim(string Name, Quantity? Size) : Expectation(V1PersistentVolumeClaim.KubeKind, Name)
+{
+    public string SizeField { get; init; } = "spec.storage.size";
+}
 
 /// <summary>A PVC that no replica uses. It is listed, but is not drift, because a scale-down in Git also keeps its PVCs.</summary>
 public sealed record UnusedClaim(string Name) : Expectation(V1PersistentVolumeClaim.KubeKind, Name);

@@ -28,7 +28,7 @@ internal sealed class SourceTemplates(IKubernetes client, KubernetesView view, T
     {
         if (revision.IsCurrent)
         {
-            var liveTemplate = new SourceTemplate(revision.LiveTemplate.Spec);
+            var liveTemplate = new SourceTemplate(revision.LiveTemplate);
             CacheTemplate(revision, liveTemplate);
             return liveTemplate;
         }
@@ -83,7 +83,9 @@ internal sealed class SourceTemplates(IKubernetes client, KubernetesView view, T
             var workload = controllerRevision.Data is JsonElement patch
                 ? KubernetesJson.Deserialize<V1StatefulSet>(patch.GetRawText())
                 : null;
-            return PodRevision.FindTemplate(workload)?.Spec is { } spec ? new(spec) : CreateReadFailure(revision, "it has no pod template");
+            return PodRevision.FindTemplate(workload) is { Spec: not null } template
+                ? new(template)
+                : CreateReadFailure(revision, "it has no pod template");
         }
         catch (HttpOperationException exception)
         {
@@ -103,7 +105,7 @@ internal sealed class SourceTemplates(IKubernetes client, KubernetesView view, T
     }
 
     private static SourceTemplate CreateReadFailure(PodRevision revision, string cause) =>
-        new(Spec: null, $"cannot read the pod's template from ControllerRevision {revision.Name}: {cause}");
+        new(Template: null, $"cannot read the pod's template from ControllerRevision {revision.Name}: {cause}");
 
     private sealed record Entry(string? Revision, SourceTemplate Template, long StoredAt);
 }

@@ -26,4 +26,8 @@ public abstract record LiveState
     /// <summary>True in a simulation that must reach the steps of a change that is on hold because of its review.</summary>
     [JsonIgnore]
     public bool IgnoresReview { get; init; }
+
+    /// <summary>Returns null unless the pod was observed to run the newest manifest, but with the hashes of another one.</summary>
+    public MatchingPod? FindMatchingPod(string? podUid) =>
+        Drifts.FirstOrDefault(fact => fact.MatchingPod is { } pod && pod.Uid == podUid)?.MatchingPod;
 }

@@ -14,6 +14,9 @@ public static class CommonSteps
     public static StepDescription DescribeRevert(string target) =>
         DescribeChange(target, $"revert {target} to match Git", undo: "repeat the manual change");
 
+    public static StepDescription DescribeKeptPod(string podName) =>
+        DescribeChange(podName, $"keep pod {podName}, which already matches Git", undo: "revert the commit");
+
     public static StepDescription DescribeOrphaning(string statefulSetName) =>
         DescribeChange(
             statefulSetName,

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Text.Json.Nodes;
 using GitOpsOperator.Drift.Cache;
+using GitOpsOperator.Drift.Comparison;
 using GitOpsOperator.Drift.Owners;
 using k8s;
 using k8s.Models;
@@ -36,6 +37,30 @@ public sealed partial class OwnedObjects
         {
             await PatchAsync(Kinds.Pods, key, owner, new { metadata = new { annotations = missingAnnotations } }, cancellationToken);
         }
+    }
+
+    /// <summary>Marks a pod as up to date. Has no effect if the pod has been replaced since it was compared.</summary>
+    public Task KeepPodAsync(string @namespace, MatchingPod pod, OwnerId owner, CancellationToken cancellationToken)
+    {
+        var key = new ObjectKey(@namespace, pod.Name);
+        async Task<V1Pod?> ReadSamePodAsync() =>
+            await FindOwnedAsync(Kinds.Pods, key, owner.Label, cancellationToken) is { } live && live.Uid() == pod.Uid ? live : null;
+
+        var annotations = new Dictionary<string, string?>
+        {
+            [ObjectLabels.SpecHashAnnotation] = pod.SpecHash,
+            [ObjectLabels.DesiredHashAnnotation] = pod.DesiredHash,
+        };
+        var patch = new { metadata = new { annotations } };
+        return PatchLatestVersionAsync(
+            $"patch Pod/{key}",
+            Kinds.Pods,
+            key,
+            ReadSamePodAsync,
+            patch,
+            V1Patch.PatchType.MergePatch,
+            cancellationToken
+        );
     }
 
     /// <returns>The patched object, or null if the object does not exist.</returns>

@@ -1,5 +1,6 @@
 using GitOpsOperator.Domains.Valkey.Access;
 using GitOpsOperator.Domains.Valkey.Live;
+using GitOpsOperator.Domains.Valkey.Observing;
 using GitOpsOperator.Domains.Valkey.Planning;
 using GitOpsOperator.Domains.Valkey.Steps;
 using GitOpsOperator.Drift.Comparison;
@@ -232,4 +233,19 @@ public sealed class ManualEditTests
 
     private static ValkeyLive RequestRestart(ValkeyLive live) =>
         live.WithMember(0, member => member with { Pod = member.Pod! with { IsRestartDue = true } });
+
+    [Fact]
+    public void Adopted_maxmemory_is_not_lowered_while_the_commit_waits_or_rolls_out()
+    {
+        var desired = Desire("resources: {limits: {memory: 2Gi}}", "config: {maxmemory: 900mb}");
+        var live = Converge(Desire()).WithServer(0, server => server with { Settings = desired.Spec.Settings });
+        live = live with { Drifts = new ValkeyStateDrift(desired, live, live.Record!, new()).Detect() };
+
+        var forecast = Simulate(desired, live);
+
+        Assert.DoesNotContain(live.Drifts, fact => fact.IsDrift);
+        Assert.Null(RolloutRules.DecideSettingsUpdate(new(desired, live)));
+        Assert.Null(forecast.Stop);
+        Assert.All(forecast.Actions.OfType<WriteRecord>(), write => Assert.Equal(desired.Spec.Settings, write.Record.Settings));
+    }
 }

@@ -54,6 +54,19 @@ public sealed class DriftAgreementTests
         Assert.EndsWith("| 0 | 0 | 0 | 1 |\n", DriftFiles.RenderRow(report, "default/orders"), StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void Every_format_shows_the_largest_volume_as_the_size_to_commit()
+    {
+        var fact = new DriftFact("PersistentVolumeClaim/data", "size", DriftClass.Immutable, "1Gi", "9Gi", null, Reverts: false, "kept");
+        var report = CreateReport(fact with { LinesToKeep = [new("spec.storage.size", "9Gi"), new("spec.storage.size", "10Gi")] });
+
+        var diff = CommandRoutes.RenderDrift(report.Cluster, report.Drifts);
+
+        string[] outputs = [diff.Text, diff.Markdown, diff.Json, .. DriftFiles.Render(report, "default/orders").Values];
+        Assert.All(outputs, output => Assert.Matches("(?s)spec:.+  storage:.+    size: 10Gi", output));
+        Assert.All(outputs, output => Assert.DoesNotContain("size: 9Gi", output, StringComparison.Ordinal));
+    }
+
     private static ClusterReport CreateReport(DriftFact fact) =>
         new()
         {

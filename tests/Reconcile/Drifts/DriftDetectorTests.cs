@@ -78,6 +78,30 @@ public sealed class DriftDetectorTests : IAsyncLifetime
         Assert.Equal("not checked: the pod is missing", Assert.Single(await DetectAsync(_api.Client)).Action);
     }
 
+    [Theory]
+    [InlineData("--size=1, --other=1", true)]
+    [InlineData("--token=hunter2, --size=2, --other=1", false)]
+    public async Task Edit_is_reverted_unless_the_pending_manifest_includes_it(string proposedFlags, bool reverts)
+    {
+        static V1StatefulSet Render(string flags) => RenderSet($"{Declared}, args: [{flags}]");
+        await _api.PatchAsync(Render(""), new(Render("--size=2, --token=hunter2"), V1Patch.PatchType.MergePatch), Token);
+        await _api.View.StatefulSets.WaitAsync(
+            new("default", "a"),
+            found => found?.Spec.Template.Spec.Containers[0].Args is not null,
+            Token
+        );
+        var set = new ExpectedObject(V1StatefulSet.KubeKind, "a", _ => Render("--size=1"))
+        {
+            RenderProposed = _ => Render(proposedFlags),
+            Fields = new() { FindResourcesField = _ => null, ListFlagLines = (name, flags) => [new($"spec.{name}", flags[name])] },
+        };
+
+        var fact = Assert.Single(await _api.CreateDetector().DetectAsync(new(new("test", "default", "a"), [set]), Token));
+
+        Assert.Equal((reverts, reverts), (fact.IsDrift, fact.Reverts));
+        Assert.Equal(reverts ? "spec:\n  size: 2\n" : null, ManifestLine.RenderYaml(fact.LinesToKeep ?? []));
+    }
+
     private Task<ImmutableArray<DriftFact>> DetectAsync(IKubernetes client)
     {
         var set = new ExpectedObject(V1StatefulSet.KubeKind, "a", _ => RenderSet(Declared));

@@ -2,6 +2,7 @@ using GitOpsOperator.Domains.Alertmanager.Configuration;
 using GitOpsOperator.Domains.Alertmanager.Live;
 using GitOpsOperator.Domains.Alertmanager.Live.Access;
 using GitOpsOperator.Domains.Alertmanager.Spec;
+using GitOpsOperator.Drift.Comparison;
 using GitOpsOperator.Monitoring.Pods;
 using GitOpsOperator.Monitoring.Spec;
 using GitOpsOperator.Specs.Kubernetes;
@@ -25,6 +26,23 @@ internal static class AlertmanagerArguments
             .Concat(RenderTuningFlags(desired.Spec, desired.Version))
             .Concat(RenderGossipFlags(desired))
             .Concat(RenderFileAndAdditionalFlags(desired.Spec, desired.Version));
+
+    /// <summary>Returns the manifest lines that render a live flag.</summary>
+    public static IEnumerable<ManifestLine> ListFlagLines(string name, IReadOnlyDictionary<string, string> flags)
+    {
+        (string Field, string Flag)[] settings =
+        [
+            ("retention", "data.retention"),
+            ("logLevel", "log.level"),
+            ("logFormat", "log.format"),
+            ("web.getConcurrency", "web.get-concurrency"),
+            ("limits.maxSilences", "silences.max-silences"),
+            .. GossipFlags,
+        ];
+        return settings
+            .Where(setting => setting.Flag == name)
+            .Select(setting => ManifestLine.FromScalar($"spec.{setting.Field}", flags[name]));
+    }
 
     private static IEnumerable<string> RenderServingFlags(AlertmanagerDesired desired)
     {

@@ -1,6 +1,7 @@
 using GitOpsOperator.Domains.Alertmanager.Configuration;
 using GitOpsOperator.Domains.Alertmanager.Live;
 using GitOpsOperator.Domains.Alertmanager.Rendering;
+using GitOpsOperator.Drift.Comparison;
 using k8s.Models;
 
 namespace GitOpsOperator.Domains.Alertmanager.Steps;
@@ -36,4 +37,7 @@ internal sealed class AlertmanagerObjects(AlertmanagerComparison context, Proces
 
     public override V1Secret? RenderPublishedSecret(ShardLive shard, string? generation) =>
         shard.Index == 0 && context.Files.Published is { } published ? AlertmanagerRendering.RenderConfigSecret(Desired, published) : null;
+
+    public override IEnumerable<ManifestLine> ListFlagLines(string name, IReadOnlyDictionary<string, string> flags) =>
+        AlertmanagerArguments.ListFlagLines(name, flags);
 }

@@ -31,7 +31,14 @@ public sealed class AlertmanagerPodComparison(AlertmanagerComparison context, Al
             return context.Desired.Replicas;
         }
 
-        var needsTemporaryPeer = OutdatedReplicas.Any(pod => CanHandOverData(pod.Replica)) || IsFirstReplicaUnsynchronized;
+        bool IsAheadOfTemplate(ReplicaLive replica) =>
+            shard.Set.Replicas == 1
+            && !replica.IsRestartDue
+            && replica.TemplateHash == GetTemplateHash(shard.Index)
+            && !IsTemplateAsDesired(shard);
+
+        var needsTemporaryPeer =
+            OutdatedReplicas.Any(pod => CanHandOverData(pod.Replica) && !IsAheadOfTemplate(pod.Replica)) || IsFirstReplicaUnsynchronized;
         return needsTemporaryPeer ? 2 : 1;
     }
 

@@ -43,6 +43,7 @@ internal sealed class EtcdDrift(KubernetesView view, DriftDetector detector)
         var expectedObjects = new EtcdExpectedObjects(target, live, hashes)
         {
             Memory = memory,
+            Proposed = desired.Spec == accepted.Spec ? target : desired.CreateTarget(desired.Source, live),
             IsImportUnrequested = record.Import is { } import && !desired.RequestsImport(import),
         };
         var objectFacts = await detector.DetectAsync(expectedObjects.List(), cancellationToken);

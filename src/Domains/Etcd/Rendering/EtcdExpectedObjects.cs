@@ -18,6 +18,13 @@ internal sealed class EtcdExpectedObjects(EtcdTarget acceptedTarget, EtcdLive li
 
     public bool IsImportUnrequested { get; init; }
 
+    /// <summary>The newest manifest in Git, which may adopt manual edits before the operator has accepted it.</summary>
+    public EtcdTarget Proposed
+    {
+        get => field ?? acceptedTarget;
+        init;
+    }
+
     public ExpectedObjects List() =>
         new(
             live.Cluster,
@@ -67,6 +74,7 @@ internal sealed class EtcdExpectedObjects(EtcdTarget acceptedTarget, EtcdLive li
         yield return new(V1Service.KubeKind, _names.ClientService, _ => EtcdRendering.RenderClientService(acceptedTarget))
         {
             CacheInputs = inputs,
+            RenderProposed = Proposed.Spec == acceptedTarget.Spec ? null : _ => EtcdRendering.RenderClientService(Proposed),
         };
         if (VoterBudget.ComputeMinAvailable(acceptedTarget, live, hashes) is { } minAvailable)
         {
@@ -106,15 +114,15 @@ internal sealed class EtcdExpectedObjects(EtcdTarget acceptedTarget, EtcdLive li
     private ExpectedObject ExpectStatefulSet(MemberLive member, EtcdTarget memberTarget)
     {
         var isVoter = VoterBudget.HasVoterLabel(member);
-        return new(
-            V1StatefulSet.KubeKind,
-            _names.GetMemberName(member.Index),
-            liveObject =>
-                PlacementHint.CopyFromLive(EtcdRendering.RenderStatefulSet(memberTarget, member.Index, isVoter), (V1StatefulSet)liveObject)
-        )
+        V1StatefulSet Render(EtcdTarget target, object liveSet) =>
+            PlacementHint.CopyFromLive(EtcdRendering.RenderStatefulSet(target, member.Index, isVoter), (V1StatefulSet)liveSet);
+
+        return new(V1StatefulSet.KubeKind, _names.GetMemberName(member.Index), liveObject => Render(memberTarget, liveObject))
         {
             CacheInputs = (new TargetValues(memberTarget), isVoter),
             IsSameManifest = null,
+            RenderProposed = OutdatedMember.NeedsRestart(Proposed, member, hashes) ? liveObject => Render(Proposed, liveObject) : null,
+            Fields = EtcdWorkloadFields.Instance,
             ActionWhenMissing = "recreated without data loss",
             SkipReason = IsRecreatedForExpansion(member) ? "it is being recreated for a larger volume" : null,
             Interpret = fact => AdjustDriftForMemberState(member, fact),
@@ -141,17 +149,44 @@ internal sealed class EtcdExpectedObjects(EtcdTarget acceptedTarget, EtcdLive li
         var templateSize = (memberTarget.Spec.Storage as MemberStorage.Persistent)?.Size;
         var acceptedSize = (acceptedTarget.Spec.Storage as MemberStorage.Persistent)?.Size;
         var isLargerThanTemplate = templateSize < member.Claim?.Size;
-        var sizeOverride = isLargerThanTemplate ? acceptedSize : null;
+        var isAdopted = (Proposed.Spec.Storage as MemberStorage.Persistent)?.Size >= member.Claim?.Size;
+        var sizeOverride = isLargerThanTemplate && !isAdopted ? acceptedSize : null;
         return new ExpectedClaim(_names.GetClaimName(member.Index), sizeOverride);
     }
 
-    private ExpectedPod ExpectPod(MemberLive member, ExpectedObject statefulSet) =>
-        new(_names.GetPodName(member.Index), statefulSet)
+    private ExpectedPod ExpectPod(MemberLive member, ExpectedObject statefulSet)
+    {
+        var pod = new ExpectedPod(_names.GetPodName(member.Index), statefulSet)
         {
             IsBeingReplaced = member.Pod is { Terminating: true } || EtcdStateDrift.IsRestarting(_record.Intent, member),
             ReportsDeletedClaims = false,
             Interpret = fact => AdjustPodDrift(member, fact),
         };
+        return statefulSet.RenderProposed is null ? pod : AddStorageConditions(pod, member);
+    }
+
+    /// <summary>A member's hashes also cover its volume, which the pod template does not show.</summary>
+    private ExpectedPod AddStorageConditions(ExpectedPod pod, MemberLive member)
+    {
+        var runningStorage = new MemberTarget(acceptedTarget, live, member.Index, hashes).RunningSpec?.Storage;
+        if (runningStorage == Proposed.Spec.Storage)
+        {
+            return pod;
+        }
+
+        return
+            Proposed.Spec.Storage is MemberStorage.Persistent storage
+            && runningStorage is not null
+            && EtcdVolume.CanKeepVolume(member.Claim, runningStorage, storage)
+            ? pod with
+            {
+                GrowingClaim = new(_names.GetClaimName(member.Index), storage.Size),
+            }
+            : pod with
+            {
+                MayKeep = false,
+            };
+    }
 
     private DriftFact AdjustPodDrift(MemberLive member, DriftFact fact)
     {

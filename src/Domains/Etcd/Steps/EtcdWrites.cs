@@ -18,6 +18,7 @@ internal sealed class EtcdWrites(EtcdTarget accepted, EtcdLive live, EtcdHashes 
             EtcdStep.WriteRecord { Record.Intent: EtcdIntent.Update restart } when live.Record!.Intent is not EtcdIntent.Update =>
                 ListRestartWrites(restart.Index, restart.IsRepair).OfType<ObjectWrite.Apply>(),
             EtcdStep.UpdateMember update => ListRestartWrites(update.Index, update.IsRepair),
+            EtcdStep.KeepPod keep when keep.RenderStatefulSet(accepted, live) is { } set => [new ObjectWrite.Apply(set)],
             EtcdStep.StartSeed seed => ListStartWrites(seed.Index, isVoter: false),
             EtcdStep.StartMember start => ListStartWrites(start.Index, isVoter: false),
             EtcdStep.RestoreMember restore when FindMember(restore.Index)?.StatefulSet is null => ListStartWrites(

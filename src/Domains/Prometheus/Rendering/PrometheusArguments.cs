@@ -2,6 +2,7 @@ using GitOpsOperator.Domains.Prometheus.Configuration;
 using GitOpsOperator.Domains.Prometheus.Live;
 using GitOpsOperator.Domains.Prometheus.Live.Access;
 using GitOpsOperator.Domains.Prometheus.Spec;
+using GitOpsOperator.Drift.Comparison;
 using GitOpsOperator.Monitoring.Pods;
 using GitOpsOperator.Specs.Kubernetes;
 
@@ -53,6 +54,30 @@ internal static class PrometheusArguments
             .. RenderFlags(desired.Spec["rules"]["alert"], AlertFlags),
             .. RenderWebConfigAndAdditionalArgs(desired.Spec),
         ];
+    }
+
+    /// <summary>Returns the manifest lines that render a live flag.</summary>
+    public static IEnumerable<ManifestLine> ListFlagLines(string name, IReadOnlyDictionary<string, string> flags)
+    {
+        (string Field, string Flag)[] retention =
+        [
+            ("retention", "storage.tsdb.retention.time"),
+            ("retentionSize", "storage.tsdb.retention.size"),
+        ];
+        (string Field, string Flag)[] others =
+        [
+            ("logLevel", "log.level"),
+            ("logFormat", "log.format"),
+            ("web.maxConnections", "web.max-connections"),
+            .. QueryFlags.Select(setting => ($"query.{setting.Field}", setting.Flag)),
+            .. AlertFlags.Select(setting => ($"rules.alert.{setting.Field}", setting.Flag)),
+        ];
+
+        // A retention size alone would turn off the default retention time.
+        var settings = retention.Any(setting => setting.Flag == name)
+            ? retention.Where(setting => flags.ContainsKey(setting.Flag))
+            : others.Where(setting => setting.Flag == name);
+        return settings.Select(setting => ManifestLine.FromScalar($"spec.{setting.Field}", flags[setting.Flag]));
     }
 
     private static IEnumerable<string> RenderReceiverFlags(SpecNode spec, PrometheusVersion version)

@@ -2,6 +2,7 @@ using GitOpsOperator.Domains.Prometheus.Checking;
 using GitOpsOperator.Domains.Prometheus.Configuration;
 using GitOpsOperator.Domains.Prometheus.Live;
 using GitOpsOperator.Domains.Prometheus.Rendering;
+using GitOpsOperator.Drift.Comparison;
 using GitOpsOperator.Reconcile.Admission;
 using k8s.Models;
 
@@ -174,4 +175,7 @@ internal sealed class PrometheusObjects(PrometheusDesired desired, PrometheusLiv
 
     /// <param name="Generation">The generation marker, or null for the first files of a Prometheus.</param>
     private sealed record PublishRequest(ServerExecution Execution, PrometheusFiles Files, ServerStep.Publish Step, string? Generation);
+
+    public override IEnumerable<ManifestLine> ListFlagLines(string name, IReadOnlyDictionary<string, string> flags) =>
+        PrometheusArguments.ListFlagLines(name, flags);
 }

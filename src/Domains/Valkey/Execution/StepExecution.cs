@@ -116,6 +116,7 @@ internal sealed class StepExecution(DomainServices services, KubernetesView view
             Write.Apply(var id) => ApplyAsync(Render(id, live.Routed), cancellationToken),
             Write.Route => ApplyAsync(Render(new(ObjectType.ClientService), _record!.Primary), cancellationToken),
             Write.Revert(var target) => _objects.RevertAsync(RenderTarget(target), live.Drifts, desired.Owner, cancellationToken),
+            Write.KeepPod(_, var pod) => _objects.KeepPodAsync(live.Cluster.Namespace, pod, desired.Owner, cancellationToken),
             Write.Delete(var id) => DeleteObjectAsync(id, cancellationToken),
             Write.DeletePod(var index) => DeletePodAsync(GetKey(live.Names.GetPod(index)), live.Slots[index], cancellationToken),
             Write.DeleteClaim(var index) => _objects.DeleteAsync(

@@ -8,7 +8,7 @@ namespace GitOpsOperator.Domains.Valkey.Observing;
 /// <summary>Compares the settings and roles of the running servers with the accepted manifest.</summary>
 internal sealed class ValkeyStateDrift(ValkeyDesired desired, ValkeyLive live, ValkeyRecord record, RoleMemory roles)
 {
-    public const string Servers = "valkey/members";
+    public const string Servers = ValkeyNames.ServersTarget;
     private const string Role = "role";
 
     public ImmutableArray<DriftFact> Detect()
@@ -61,10 +61,31 @@ internal sealed class ValkeyStateDrift(ValkeyDesired desired, ValkeyLive live, V
                 isRolePending && isSetWithRole
                     ? DriftFact.CreateNotChecked(Servers, path, "the member is waiting for its role after a restart or a failover")
                     : new DriftFact(Servers, path, DriftClass.Domain, gitValue, liveValue, null, Reverts: false, "corrected");
-            facts.Add(fact);
+            facts.Add(CompareWithNewestManifest(fact, member, settingName));
         }
 
         return facts;
+    }
+
+    private DriftFact CompareWithNewestManifest(DriftFact fact, MemberLive member, string settingName)
+    {
+        var value = member.Server!.Settings!.FindValue(settingName);
+        var setting = SettingDefinition.Compared.GetValueOrDefault(settingName);
+        if (setting?.Kind != SettingKind.Live || value == record.Spec.Settings.FindValue(settingName))
+        {
+            return fact;
+        }
+
+        if (value == desired.Spec.Settings.FindValue(settingName))
+        {
+            return fact.MarkAsAdopted();
+        }
+
+        var exceedsMemoryLimit =
+            settingName == ServerSettings.MaxMemory
+            && ServerSettings.ParseMaxMemory(value) >= ServerSettings.ParseMaxMemory(member.Pod?.MemoryLimit);
+        var isValidInManifest = setting.Format.Normalize(value) == value && !exceedsMemoryLimit;
+        return isValidInManifest ? fact with { LinesToKeep = [ManifestLine.FromScalar($"spec.config.{settingName}", value)] } : fact;
     }
 
     private IEnumerable<(string Name, string Live, string Git)> ListDifferences(

@@ -119,7 +119,9 @@ internal static class DataChecks
         // A pod that has not started may fit no node, and its revert must not count as a lower maxmemory.
         var awaitsStart = context is { Record.HeldMaxMemory: not null, Live.Primary.Pod: null or { HasNeverStarted: true } };
         bool MembersCanHoldMore() => !awaitsStart && AllMembersHaveEnoughMemory(context, spec);
-        if (context.IsBootstrapping || MembersCanHoldMore())
+        var adoptsManualValue =
+            context.Record.IsApplied && context.Live.Primary.Server?.Settings?.GetMaxMemory() == spec.Settings.GetMaxMemory();
+        if (context.IsBootstrapping || adoptsManualValue || MembersCanHoldMore())
         {
             return null;
         }
@@ -174,7 +176,8 @@ internal static class DataChecks
         var restartsEmpty =
             nextRecord is { Size: 1, Spec: { Size: 1, Storage: MemberStorage.Ephemeral } }
             && context.Live.Primary.Pod is { } pod
-            && pod.Hash != nextRecord.ComputeTemplateHash();
+            && pod.Hash != nextRecord.ComputeTemplateHash()
+            && context.Live.FindMatchingPod(pod.Uid)?.DesiredHash != nextRecord.ComputeTemplateHash();
         return approvalBlock is not null && restartsEmpty
             ? PodStartChecks.DecideDataLossApproval(context, context.Live.Primary)
             : approvalBlock;

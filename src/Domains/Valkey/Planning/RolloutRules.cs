@@ -1,4 +1,5 @@
 using GitOpsOperator.Domains.Valkey.Live;
+using GitOpsOperator.Domains.Valkey.Spec;
 using GitOpsOperator.Domains.Valkey.Steps;
 using GitOpsOperator.Reconcile.Deciding;
 using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.Valkey.Steps.ValkeyStep>;
@@ -79,6 +80,23 @@ internal static class RolloutRules
     private static bool MayReplaceReplicaPod(PlanningContext context, MemberLive replica) =>
         context.Live.HasPrimary ? replica.IsDown && !context.IsLeaving(replica) : replica is { IsDown: true, Pod.IsRunning: false };
 
+    public static Decision<ValkeyStep>? DecideKeptPod(PlanningContext context)
+    {
+        foreach (var member in context.Live.Members)
+        {
+            if (
+                context.Live.FindMatchingPod(member.Pod?.Uid) is { } pod
+                && context.HasOutdatedPod(member)
+                && pod.DesiredHash == context.Record.ComputeTemplateHash()
+            )
+            {
+                return new Act(new KeepPod(member.Index, pod));
+            }
+        }
+
+        return null;
+    }
+
     public static Decision<ValkeyStep>? DecideSettingsUpdate(PlanningContext context)
     {
         var outdatedMember = context.Live.Members.FirstOrDefault(member => HasOutdatedSettings(member, context.Record));
@@ -92,6 +110,15 @@ internal static class RolloutRules
         // A manifest that cannot be accepted may withdraw the pending settings. Its refusal then is the only thing to report.
         var mayBeWithdrawn = !context.Record.IsApplied && context.Desired.Spec.Settings != context.AcceptedSpec.Settings;
         if (mayBeWithdrawn && AcceptanceRules.Decide(context) is Refused)
+        {
+            return null;
+        }
+
+        // The manifest that adopts a manual setting may still wait for a check or an approval.
+        if (
+            context.Desired.Spec != context.AcceptedSpec
+            && context.Live.Drifts.Any(fact => fact.IsAdopted && fact.Target == ValkeyNames.ServersTarget)
+        )
         {
             return null;
         }

@@ -24,6 +24,10 @@ internal static class ValkeyModel
                 Objects = live.Objects.SetItem(id, id.ComputeHash(live.Record!)),
                 Certificate = id.Type == ObjectType.Certificate ? null : live.Certificate,
             },
+            Write.KeepPod(var index, var kept) => live.WithMember(
+                index,
+                member => member with { Pod = member.Pod! with { Hash = kept.DesiredHash } }
+            ),
             Write.Revert(var target) => WithoutDrift(live, target),
             Write.Delete(var id) when IsStranded(live, id) => live with { Terminating = live.Terminating.Add(id) },
             Write.Delete(var id) => live with { Objects = live.Objects.Remove(id) },

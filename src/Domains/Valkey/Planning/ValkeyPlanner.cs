@@ -50,6 +50,7 @@ internal static class ValkeyPlanner
                 context =>
                     DecideWaitOrVolumeExpansion(context, TemplateGuard.AddStoppedRolloutAdvice(context, FailoverRules.Decide(context)))
             ),
+            new("keep-pod", RolloutRules.DecideKeptPod),
             new("refuse", AcceptanceRules.Decide),
             new("roll-out", context => RolloutRules.Decide(context) as Decision<ValkeyStep>.Act),
             new("await-bootstrap", context => DecideWaitOrVolumeExpansion(context, BootstrapRules.Decide(context))),

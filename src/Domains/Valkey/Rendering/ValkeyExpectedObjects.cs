@@ -1,4 +1,5 @@
 using GitOpsOperator.Domains.Valkey.Live;
+using GitOpsOperator.Domains.Valkey.Spec;
 using GitOpsOperator.Drift.Comparison;
 using GitOpsOperator.Reconcile.Drifts;
 using GitOpsOperator.Reconcile.Members;
@@ -11,6 +12,20 @@ internal sealed class ValkeyExpectedObjects(ValkeyDesired desired, ValkeyLive li
 {
     /// <summary>The member that the client Service selects. During an operation, the Service changes separately from the record.</summary>
     public int? Routed { get; init; } = record.Operation is null ? record.Primary : live.Routed;
+
+    private static WorkloadFields Fields { get; } =
+        new()
+        {
+            FindResourcesField = container =>
+                container switch
+                {
+                    ValkeyNames.Application => "spec.resources",
+                    ValkeyUser.ExporterName => "spec.metrics.resources",
+                    _ => null,
+                },
+        };
+
+    private bool HasPendingChange => record.Operation is not Operation.Bootstrap && (!record.IsApplied || record.Spec != desired.Spec);
 
     public ExpectedObjects List() =>
         new(
@@ -28,6 +43,11 @@ internal sealed class ValkeyExpectedObjects(ValkeyDesired desired, ValkeyLive li
         {
             CacheInputs = (desired, record, Routed),
             IsSameManifest = null,
+            RenderProposed = HasPendingChange
+                ? existing =>
+                    new ValkeyRendering(desired, record with { Spec = desired.Spec, HeldMaxMemory = null }).Render(id, Routed, existing)
+                : null,
+            Fields = Fields,
             ActionWhenMissing = id.Type switch
             {
                 ObjectType.Secret => "not recreated, because the passwords would change",

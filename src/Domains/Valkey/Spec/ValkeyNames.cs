@@ -6,6 +6,10 @@ namespace GitOpsOperator.Domains.Valkey.Spec;
 internal readonly record struct ValkeyNames(ClusterKey Cluster)
 {
     public const string Application = "valkey";
+
+    /// <summary>The target of the drift entries that describe a running server.</summary>
+    public const string ServersTarget = "valkey/members";
+
     public const string RestoreContainer = "restore";
     public const string FetchContainer = "fetch";
     public const int Port = 6379;

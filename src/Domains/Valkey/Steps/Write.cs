@@ -1,5 +1,6 @@
 using GitOpsOperator.Domains.Valkey.Live;
 using GitOpsOperator.Domains.Valkey.Spec;
+using GitOpsOperator.Drift.Comparison;
 
 namespace GitOpsOperator.Domains.Valkey.Steps;
 
@@ -19,6 +20,8 @@ internal abstract record Write
 
     /// <summary>Points the client Service at the recorded primary.</summary>
     public sealed record Route : Write;
+
+    public sealed record KeepPod(int Index, MatchingPod Pod) : Write;
 
     public sealed record DeletePod(int Index) : Write;
 

@@ -80,7 +80,32 @@ public sealed class ServerExpectedObjects(ServerComparison context, ServerRender
         var unusedClaims = shard
             .Claims.Where(IsLeftOverFromScaleDown)
             .Select(claim => new UnusedClaim(shard.Set!.Claim!.GetClaimName($"{workload.Name}-{claim.Ordinal}")));
-        return [workload, .. pods, .. unusedClaims];
+        var claims = shard
+            .Claims.Where(claim => podOrdinals.Contains(claim.Ordinal))
+            .Select(claim => ExpectClaim(shard.Set!.Claim!.GetClaimName($"{workload.Name}-{claim.Ordinal}")));
+        return [workload, .. pods, .. claims, .. unusedClaims];
+    }
+
+    /// <summary>A manually expanded PVC is listed, but is not drift, because the operator never replaces a replica's volume.</summary>
+    private ExpectedClaim ExpectClaim(string name) =>
+        new(name, context.Pods.DesiredClaim?.Size)
+        {
+            SizeField = "spec.storage.volumeClaimTemplate.spec.resources.requests.storage",
+            Interpret = fact => fact.Actor is null ? null : fact with { Class = DriftClass.Foreign },
+        };
+
+    private string? FindResourcesField(string container)
+    {
+        var isOverridden = context
+            .Desired.Spec["containers"]
+            .Items.Any(patch => patch["name"].Text == container && patch["resources"].Exists);
+        return container switch
+        {
+            _ when isOverridden => null,
+            "prometheus" or "alertmanager" => "spec.resources",
+            "thanos-sidecar" => "spec.thanos.resources",
+            _ => null,
+        };
     }
 
     private ExpectedPod ExpectPod(ShardLive shard, int ordinal, ExpectedObject workload)
@@ -102,6 +127,8 @@ public sealed class ServerExpectedObjects(ServerComparison context, ServerRender
         {
             ActionWhenMissing = actionWhenMissing,
             IsSameManifest = context.Pods.IsRolledOut,
+            RenderProposed = context.Pods.IsRolledOut ? null : _ => cachedWorkload ??= RenderWorkload(shard),
+            Fields = new() { FindResourcesField = FindResourcesField, ListFlagLines = rendering.ListFlagLines },
             Interpret = fact => context.Pods.IsRolledOut ? fact : AttributeToRollout(fact),
         };
     }

@@ -1,3 +1,4 @@
+using GitOpsOperator.Drift.Comparison;
 using GitOpsOperator.Monitoring.Live;
 using GitOpsOperator.Monitoring.Rendering;
 using GitOpsOperator.Reconcile.Admission;
@@ -42,4 +43,7 @@ public abstract class ServerRendering
     public abstract string FirstFileFlag { get; }
 
     public abstract string MaskSecrets(string message, int shard);
+
+    /// <inheritdoc cref="Reconcile.Drifts.WorkloadFields.ListFlagLines"/>
+    public abstract IEnumerable<ManifestLine> ListFlagLines(string name, IReadOnlyDictionary<string, string> flags);
 }

@@ -12,6 +12,8 @@ namespace GitOpsOperator.Operator.Outputs.StatusBranch;
 /// </summary>
 internal static class DriftFiles
 {
+    private const string KeepAdvice = "To keep the edits, set these fields in the manifest:";
+
     private static readonly JsonSerializerOptions Indented = new()
     {
         WriteIndented = true,
@@ -83,6 +85,11 @@ internal static class DriftFiles
             );
         }
 
+        if (DriftEntry.RenderLinesToKeep(drifts) is { } lines)
+        {
+            text.Append($"\n{KeepAdvice}\n\n```yaml\n{lines}```\n");
+        }
+
         return text.ToString();
     }
 
@@ -112,14 +119,31 @@ internal static class DriftFiles
             text.Append($"  {ToPrintable(DescribeAction(driftEntry))}\n");
         }
 
+        if (DriftEntry.RenderLinesToKeep(drifts) is { } lines)
+        {
+            text.Append($"\n{KeepAdvice}\n\n{lines}");
+        }
+
         return text.ToString();
     }
 
     public static string RenderJson(ClusterKey cluster, ImmutableArray<DriftEntry> drifts) =>
         JsonSerializer.Serialize(ToSerializable(cluster, drifts), Indented);
 
-    private static Dictionary<string, object?> ToSerializable(ClusterKey cluster, ImmutableArray<DriftEntry> drifts) =>
-        new() { ["cluster"] = cluster.ToString(), ["drifts"] = SortEntries(drifts).Select(ToSerializableFields).ToList() };
+    private static Dictionary<string, object?> ToSerializable(ClusterKey cluster, ImmutableArray<DriftEntry> drifts)
+    {
+        var report = new Dictionary<string, object?>
+        {
+            ["cluster"] = cluster.ToString(),
+            ["drifts"] = SortEntries(drifts).Select(ToSerializableFields).ToList(),
+        };
+        if (DriftEntry.RenderLinesToKeep(drifts) is { } lines)
+        {
+            report["keep"] = lines;
+        }
+
+        return report;
+    }
 
     private static Dictionary<string, object?> ToSerializableFields(DriftEntry drift)
     {

@@ -891,6 +891,8 @@ public sealed class EtcdPlannerTests
                 "import-unreachable",
                 "foreign-member-departed",
                 "foreign-members-leave",
+                "keep-pod",
+                "member-kept",
             ])
             .Distinct()
             .Order();

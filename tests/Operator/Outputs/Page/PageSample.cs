@@ -218,7 +218,10 @@ internal sealed class PageSample
                         new("kubectl-edit", "Update", Now.AddMinutes(-18)),
                         Reverts: true,
                         "reverted"
-                    ),
+                    )
+                    {
+                        LinesToKeep = [new("spec.resources.limits", "{memory: 4Gi}")],
+                    },
                     Now.AddMinutes(-18),
                     null,
                     "reverted",

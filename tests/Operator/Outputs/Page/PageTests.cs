@@ -159,4 +159,11 @@ public sealed class PageTests
             "the page says so"
         );
     }
+
+    [Fact]
+    public async Task Cluster_page_shows_the_lines_that_keep_an_edit()
+    {
+        await using var page = await ServedPage.StartAsync(new PageSample(healthy: 0));
+        Assert.Contains("limits: {memory: 4Gi}", await page.GetAsync("/clusters/etcd/default/orders"), StringComparison.Ordinal);
+    }
 }

@@ -40,7 +40,9 @@ internal static class VolumeRules
             return DecideIntentRemoval(context, $"{context.GetName(index)} will be replaced because it needs a different volume");
         }
 
-        var member = context.Live.Members.FirstOrDefault(candidate => HasOutdatedTemplate(context, candidate));
+        var member = context.Live.Members.FirstOrDefault(candidate =>
+            HasOutdatedTemplate(context, candidate) && !AdoptionRules.WouldRecreationUndoEdit(context, candidate)
+        );
         if (member is not { StatefulSet: { } statefulSet })
         {
             return null;
