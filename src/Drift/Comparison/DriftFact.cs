@@ -1,5 +1,3 @@
-using GitOpsOperator.Specs;
-
 namespace GitOpsOperator.Drift.Comparison;
 
 /// <summary>

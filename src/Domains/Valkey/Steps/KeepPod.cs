@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using GitOpsOperator.Domains.Valkey.Live;
 using GitOpsOperator.Drift.Comparison;
 using GitOpsOperator.Reconcile.Steps;

@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Drift.Comparison;
 

@@ -1,6 +1,5 @@
 using System.Text;
 using System.Text.Json;
-using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Drift.Comparison;
 
