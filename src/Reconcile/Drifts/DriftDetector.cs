@@ -167,11 +167,34 @@ public sealed class DriftDetector(IKubernetes client, KubernetesView view, TimeP
 
         if (revision.AwaitsRollout)
         {
-            const string Reason = "the pod is waiting for its restart with a new template";
-            return [DriftFact.CreateNotChecked(expected.Target, "", Reason) with { Workload = expected.Workload.Target }];
+            return [DescribePendingRestart(expected)];
         }
 
-        return await ComparePodWithKnownOrStoredTemplateAsync(expected, workload, revision, cancellationToken);
+        var facts = await ComparePodWithKnownOrStoredTemplateAsync(expected, workload, revision, cancellationToken);
+        return AttributeToPendingChange(facts, expected, revision);
+    }
+
+    /// <summary>A pod from before an adopted edit differs from both Git and the live template, but has not been edited.</summary>
+    private static ImmutableArray<DriftFact> AttributeToPendingChange(
+        ImmutableArray<DriftFact> facts,
+        ExpectedPod expected,
+        PodRevision revision
+    )
+    {
+        var otherFacts = facts.RemoveAll(fact => fact is { IsDrift: true, Workload: not null, Actor: null, AwaitsRevert: false });
+        if (expected.Workload.RenderProposed is null || otherFacts.Length == facts.Length)
+        {
+            return facts;
+        }
+
+        var renderedRevision = revision with { Workload = expected.Workload.Render(revision.Workload)! };
+        return renderedRevision.AwaitsRollout ? otherFacts.Add(DescribePendingRestart(expected)) : facts;
+    }
+
+    private static DriftFact DescribePendingRestart(ExpectedPod expected)
+    {
+        const string Reason = "the pod is waiting for its restart with a new template";
+        return DriftFact.CreateNotChecked(expected.Target, "", Reason) with { Workload = expected.Workload.Target };
     }
 
     private async ValueTask<ImmutableArray<DriftFact>> ComparePodWithKnownOrStoredTemplateAsync(

@@ -14,7 +14,7 @@ public sealed class KeptEditTests
     [Theory]
     [InlineData("prometheus/main", "statefulset/prometheus-main", "--query.timeout=5m")]
     [InlineData("alertmanager/main", "statefulset/alertmanager-main", "--log.level=debug")]
-    [InlineData("prometheusagent/edge", "daemonset/prom-agent-edge", "--log.level=debug")]
+    [InlineData("prometheusagent/edge", "statefulset/prom-agent-edge", "--log.level=debug")]
     [InlineData("valkey/carts", "statefulset/valkey-carts-0", null)]
     public async Task Committed_lines_keep_the_edits_and_the_pod_that_has_them(string cluster, string workload, string? flag)
     {
@@ -28,7 +28,7 @@ public sealed class KeptEditTests
                         .Prometheus(AgentRunHelpers.Newest, replicas: 2)
                         .Replace("resources:", "storageClassName: sandbox\n        resources:", StringComparison.Ordinal),
                     "alertmanager/main" => AlertmanagerRunHelpers.Alertmanager(replicas: 1),
-                    "prometheusagent/edge" => AgentRunHelpers.OnEachNode(),
+                    "prometheusagent/edge" => AgentRunHelpers.Agent(),
                     _ => run.Carts.WriteManifest(1, fields: "storage: {size: 1Gi, storageClassName: sandbox}"),
                 }
             )
