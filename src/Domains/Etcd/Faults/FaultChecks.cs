@@ -43,10 +43,7 @@ internal sealed class FaultChecks(TimeProvider time)
     /// <summary>The number of plans that have been checked, excluding cache hits.</summary>
     public int CheckCount { get; private set; }
 
-    /// <summary>
-    /// Returns the plan with the results of the check. Returns the plan unchanged if the check does not apply or the time budget is
-    /// exhausted.
-    /// </summary>
+    /// <summary>Returns the plan with the results of the check. A check that was skipped or cut short is listed as not checked.</summary>
     public PlanForecast AddFaultAnalysis(EtcdDesired desired, EtcdLive live, PlanForecast forecast, EtcdHashes hashes)
     {
         var isDeletion = desired.Tombstone is not null;
@@ -59,7 +56,9 @@ internal sealed class FaultChecks(TimeProvider time)
         lock (_gate)
         {
             var findings = GetOrComputeFindings(desired, live, forecast, hashes);
-            return findings is null ? forecast : forecast with { Faults = FaultMessages.Summarize(findings) };
+            var analyzed = forecast with { Faults = findings is null ? null : FaultMessages.Summarize(findings) };
+            var omission = $"the effect of member failures on {desired.Cluster}, because the fault analysis reached its limit";
+            return findings is { IsComplete: true } ? analyzed : analyzed with { NotChecked = forecast.NotChecked.Add(omission) };
         }
     }
 

@@ -26,8 +26,7 @@ internal sealed class FaultWalk(
 
     private readonly Dictionary<string, Outcome> _outcomeByStateKey = new(StringComparer.Ordinal);
 
-    /// <summary>The cached digests of the objects that several states share.</summary>
-    private readonly Dictionary<object, string> _digests = new(ReferenceEqualityComparer.Instance);
+    private readonly StateKeys _keys = new();
     private readonly long _startedAt = time.GetTimestamp();
     private int _stateCount;
     private int _quorumStateCount;
@@ -76,7 +75,7 @@ internal sealed class FaultWalk(
         var live = initialState;
         while (moments.Count < maxStates)
         {
-            var isNewState = _outcomeByStateKey.TryAdd(ComputeStateKey(live), new(FaultFindings.AsPlanned, LosesQuorum: false));
+            var isNewState = _outcomeByStateKey.TryAdd(_keys.Compute(live), new(FaultFindings.AsPlanned, LosesQuorum: false));
             if (!isNewState)
             {
                 break;
@@ -144,7 +143,7 @@ internal sealed class FaultWalk(
     {
         while (true)
         {
-            var stateKey = ComputeStateKey(live);
+            var stateKey = _keys.Compute(live);
             if (_outcomeByStateKey.TryGetValue(stateKey, out var knownOutcome))
             {
                 return knownOutcome;
@@ -223,36 +222,6 @@ internal sealed class FaultWalk(
     /// <summary>Clears <c>HasStarted</c> to merge states that differ only in this flag, which affects only maintenance windows.</summary>
     private static EtcdLive ClearStartedFlag(EtcdLive live) =>
         live.Record is { HasStarted: true } record ? live with { Record = record with { HasStarted = false } } : live;
-
-    /// <summary>
-    /// Returns a key that covers the planner's entire input, so that two states are merged only if the planner cannot distinguish them.
-    /// Consecutive states share the cluster record and most members, so each of those objects is serialized only once.
-    /// </summary>
-    private string ComputeStateKey(EtcdLive live)
-    {
-        var partDigests = live.Members.Select(GetCachedDigest).Prepend(GetCachedDigest(live.Record));
-        var remainderDigest = ComputeDigest(live with { Record = null, Members = [] });
-        return string.Join(' ', partDigests.Append(remainderDigest));
-    }
-
-    private string GetCachedDigest(object? part)
-    {
-        if (part is null)
-        {
-            return "";
-        }
-
-        if (!_digests.TryGetValue(part, out var digest))
-        {
-            digest = ComputeDigest(part);
-            _digests[part] = digest;
-        }
-
-        return digest;
-    }
-
-    private static string ComputeDigest(object part) =>
-        Convert.ToBase64String(SHA256.HashData(JsonSerializer.SerializeToUtf8Bytes(part, PassRecorder.Options)));
 
     /// <param name="LosesQuorum">Whether the cluster lacks quorum in this state or a later one.</param>
     private readonly record struct Outcome(string Name, bool LosesQuorum);
