@@ -43,6 +43,7 @@ internal static class PlanCommand
             isOptional: true
         );
         var output = command.AddOutputOption("markdown", "json-list");
+        var jsonFile = command.AddOption<string?>("--json-file", "File to which the result is also written as JSON");
         var revision = command.AddOption<string?>(
             "--revision",
             "Branch or ref to plan as if it were merged, such as refs/heads/feature. The plan matches a pull request comment"
@@ -80,6 +81,7 @@ internal static class PlanCommand
         return command.WithAction(
             async (parsed, terminal, cancellationToken) =>
             {
+                SerializerWarmUp.Start();
                 var result = new CommandResult { IsVerbose = parsed.GetValue(verbose) };
                 var loss = parsed.GetValue(whatIf) is { } lossName ? LossesByName[lossName] : (Loss?)null;
                 if (parsed.GetValue(revision) is { } proposedRef)
@@ -104,6 +106,11 @@ internal static class PlanCommand
                 else
                 {
                     await options.AddLatestResultsAsync(parsed, result, loss, cancellationToken);
+                }
+
+                if (parsed.GetValue(jsonFile) is { } jsonPath)
+                {
+                    await File.WriteAllTextAsync(jsonPath, ResultPrinter.FormatJson(result), cancellationToken);
                 }
 
                 return ResultPrinter.Print(result, parsed.GetRequiredValue(output), terminal);

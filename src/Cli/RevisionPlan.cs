@@ -43,13 +43,27 @@ internal sealed class RevisionPlan(OperatorConfiguration configuration, string? 
             network,
             time
         );
-        var proposedCommit = await FetchTargetAndProposalAsync(mirror, revision, cancellationToken);
-        await using var session = isLive ? await LiveClusterSession.BeginAsync(configuration, terminal, cancellationToken) : null;
-        await ReviewCommitAndAddToResultAsync(mirror, proposedCommit, session, cancellationToken);
+        var proposals = new Proposals(mirror, configuration.GetKinds(_repository), configuration.GetPolicy(_repository));
+        var fetch = Task.Run(() => FetchAndPreloadAsync(mirror, proposals, revision, cancellationToken), cancellationToken);
+        try
+        {
+            await using var session = isLive ? await LiveClusterSession.BeginAsync(configuration, terminal, cancellationToken) : null;
+            await ReviewCommitAndAddToResultAsync(mirror, proposals, await fetch, session, cancellationToken);
+        }
+        finally
+        {
+            // The fetch must end before the mirror is deleted. If both Git and Kubernetes fail, the Git error is reported.
+            await fetch;
+        }
     }
 
     /// <returns>The proposed commit.</returns>
-    private static async Task<string> FetchTargetAndProposalAsync(GitMirror mirror, string revision, CancellationToken cancellationToken)
+    private static async Task<string> FetchAndPreloadAsync(
+        GitMirror mirror,
+        Proposals proposals,
+        string revision,
+        CancellationToken cancellationToken
+    )
     {
         if (await mirror.PollAsync(cancellationToken) is PollResult.Failed failed)
         {
@@ -57,12 +71,14 @@ internal sealed class RevisionPlan(OperatorConfiguration configuration, string? 
         }
 
         var (proposedCommit, fetchError) = await mirror.FetchProposalAsync(revision, "revision", cancellationToken);
+        proposals.PreloadTarget(mirror.Revision!);
         return proposedCommit ?? throw new IOException(fetchError!.Message);
     }
 
     /// <param name="session">The session that reads the live state, or null to review only the manifests.</param>
     private async Task ReviewCommitAndAddToResultAsync(
         GitMirror mirror,
+        Proposals proposals,
         string proposedCommit,
         LiveClusterSession? session,
         CancellationToken cancellationToken
@@ -74,7 +90,6 @@ internal sealed class RevisionPlan(OperatorConfiguration configuration, string? 
             : await PrepareLiveReviewAsync(session, mirror, cancellationToken);
 
         using var loggers = OperatorLogging.Create(LogLevel.Warning);
-        var proposals = new Proposals(mirror, configuration.GetKinds(_repository), configuration.GetPolicy(_repository));
         var proposal = proposals.CompareWithTarget(mirror.Revision!, proposedCommit);
         var reviewer = new Reviewer(
             _repository.Url,
@@ -86,7 +101,10 @@ internal sealed class RevisionPlan(OperatorConfiguration configuration, string? 
             loggers.CreateLogger<Reviewer>()
         );
         var offlineReason = isLive ? null : OfflineReason;
-        var review = await reviewer.ReviewAsync(proposal, offlineReason, cancellationToken);
+        var review = await reviewer.ReviewAsync(proposal, offlineReason, cancellationToken) with
+        {
+            Environment = $"{configuration.GetStatusId(_repository)}/{_repository.Name}",
+        };
         if (session is not null)
         {
             var previewer = new ProposalPreviewer(session.Previewer, proposals.FindManifests, clusters, account: null);
@@ -121,9 +139,11 @@ internal sealed class RevisionPlan(OperatorConfiguration configuration, string? 
         var repositoryName = _repository.Name;
         var services = session.Services.GetRequiredService<RepositoryServiceScopes>()[repositoryName];
         var supervisor = services.GetRequiredService<ClusterSupervisor>();
-        await services.Create<RenderChoice>(mirror).SelectModeAsync(mirror.Revision!, cancellationToken);
         var manifests = services.GetRequiredService<RepositoryManifests>();
-        await manifests.ReadStatusesAsync(cancellationToken);
+        await Task.WhenAll(
+            manifests.ReadStatusesAsync(cancellationToken),
+            services.Create<RenderChoice>(mirror).SelectModeAsync(mirror.Revision!, cancellationToken)
+        );
         var clusters = new LiveClusters(
             session.DomainsByName.Values,
             supervisor,

@@ -120,7 +120,7 @@ public sealed partial class AfterTheMergeTests
         Report(repository, Follow(repository, commit), ClusterPhase.Converged, "5/5 healthy");
         await repository.PassAsync();
 
-        Assert.StartsWith("**Done", repository.Comment(7), StringComparison.Ordinal);
+        Assert.StartsWith("**Done", repository.Headline(7), StringComparison.Ordinal);
         Assert.Single(repository.Comment(7).Split("add member orders-4 as a learner").Skip(1));
         repository.Forget();
         await repository.PassAsync();
@@ -138,7 +138,7 @@ public sealed partial class AfterTheMergeTests
 
         await repository.PassAsync();
 
-        Assert.StartsWith("**Done: 0 of 1 cluster updated, 1 superseded", repository.Comment(7), StringComparison.Ordinal);
+        Assert.StartsWith("**Incomplete: 1 cluster superseded", repository.Headline(7), StringComparison.Ordinal);
         Assert.Contains("| etcd/orders | superseded", repository.Comment(7), StringComparison.Ordinal);
     }
 
@@ -153,7 +153,7 @@ public sealed partial class AfterTheMergeTests
 
         await repository.PassAsync();
 
-        Assert.StartsWith("**In progress: 0 of 1 cluster done**", repository.Comment(7), StringComparison.Ordinal);
+        Assert.StartsWith("**In progress: 1 cluster", repository.Headline(7), StringComparison.Ordinal);
     }
 
     [GitHubFact]
@@ -168,7 +168,7 @@ public sealed partial class AfterTheMergeTests
 
         await repository.PassAsync();
 
-        Assert.StartsWith("**In progress: 0 of 1 cluster done**", repository.Comment(7), StringComparison.Ordinal);
+        Assert.StartsWith("**In progress: 1 cluster", repository.Headline(7), StringComparison.Ordinal);
         Assert.Contains("| etcd/other | not yet observed", repository.Comment(7), StringComparison.Ordinal);
     }
 
@@ -184,7 +184,7 @@ public sealed partial class AfterTheMergeTests
         Report(repository, Follow(repository, commit), ClusterPhase.Converged, "5/5 healthy");
         await repository.PassAsync();
 
-        Assert.StartsWith("**Done: 1 cluster updated**", repository.Comment(7), StringComparison.Ordinal);
+        Assert.StartsWith("**Done: 1 cluster updated**", repository.Headline(7), StringComparison.Ordinal);
     }
 
     [GitHubFact]
@@ -199,8 +199,8 @@ public sealed partial class AfterTheMergeTests
 
         await repository.PassAsync();
 
-        Assert.StartsWith("**In progress: 0 of 1 cluster done**", repository.Comment(7), StringComparison.Ordinal);
-        Assert.Contains("| etcd/orders | in progress |", repository.Comment(7), StringComparison.Ordinal);
+        Assert.StartsWith("**In progress: 1 cluster", repository.Headline(7), StringComparison.Ordinal);
+        Assert.Contains("| etcd/orders | being updated |", repository.Comment(7), StringComparison.Ordinal);
     }
 
     /// <summary>A waiting cluster still uses the commit before the merge, so its report contains that commit.</summary>
@@ -254,11 +254,11 @@ public sealed partial class AfterTheMergeTests
             Skipped = [SkippedResource.Create("rule.yaml:1", "PrometheusRule default/added", "refused")],
         };
         await repository.PassAsync();
-        Assert.StartsWith("**Waiting: 1 of 1 cluster blocked", repository.Comment(7), StringComparison.Ordinal);
+        Assert.StartsWith("**Waiting: 1 cluster on hold", repository.Headline(7), StringComparison.Ordinal);
 
         repository.Clusters.Reports[converged.Cluster] = converged;
         await repository.PassAsync();
-        Assert.StartsWith("**Done: 1 cluster updated**", repository.Comment(7), StringComparison.Ordinal);
+        Assert.StartsWith("**Done: 1 cluster updated**", repository.Headline(7), StringComparison.Ordinal);
     }
 
     /// <summary>An invalid manifest is never applied, even if the valid manifests in the same commit have converged.</summary>
@@ -273,13 +273,13 @@ public sealed partial class AfterTheMergeTests
 
         await repository.PassAsync();
 
-        Assert.StartsWith("**Waiting: 1 invalid manifest", repository.Comment(7), StringComparison.Ordinal);
+        Assert.StartsWith("**Failed: 1 invalid manifest", repository.Headline(7), StringComparison.Ordinal);
         Assert.Contains("other.yaml:6:9", repository.Comment(7), StringComparison.Ordinal);
         var corrected = repository.Git.Commit("Corrected", (Other, ReviewedRepository.Document(1, "other")));
         await repository.FollowAsync();
         Follow(repository, corrected);
         await repository.PassAsync();
-        Assert.StartsWith("**Done: 1 cluster updated**", repository.Comment(7), StringComparison.Ordinal);
+        Assert.StartsWith("**Superseded", repository.Headline(7), StringComparison.Ordinal);
     }
 
     /// <summary>The review already mentioned the maintenance window, so the wait is expected.</summary>
@@ -311,11 +311,7 @@ public sealed partial class AfterTheMergeTests
 
         await repository.PassAsync();
 
-        Assert.StartsWith(
-            "**Done: 0 of 1 cluster updated, 1 handled by other operator shards**",
-            repository.Comment(7),
-            StringComparison.Ordinal
-        );
+        Assert.StartsWith("**Incomplete: 1 cluster handled by another operator shard**", repository.Headline(7), StringComparison.Ordinal);
     }
 
     [GitHubFact]

@@ -80,7 +80,7 @@ public sealed class ClusterRemovalAndLimitTests
         await repository.PassAsync();
 
         var comment = repository.Comment(7);
-        Assert.StartsWith("**Safe", comment, StringComparison.Ordinal);
+        Assert.StartsWith("✅ **default/clusters** · **Safe", comment, StringComparison.Ordinal);
         Assert.Contains(
             "- wave 1 of 2 (canary): etcd/b. The next wave starts when every cluster in this wave has been healthy for 10m\n"
                 + "- wave 2 of 2 (rest): etcd/a, etcd/c\n",

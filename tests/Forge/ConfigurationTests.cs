@@ -39,6 +39,20 @@ public sealed class ConfigurationTests : IDisposable
         Assert.Equal((api, repository), (implied?.Api.AbsoluteUri, implied?.Repository));
     }
 
+    [Theory]
+    [InlineData("http", "", "require HTTPS")]
+    [InlineData("https", "{verdicts: [refused]}", "passingVerdicts[0].verdicts: invalid verdict")]
+    [InlineData("https", "{authors: [bot]}", "passingVerdicts[0].verdicts: missing")]
+    [InlineData("https", "{verdicts: [outage]}, {authors: [bot], verdicts: [safe]}", "hides all later rules")]
+    public void Unusable_review_settings_are_rejected_with_the_fix(string scheme, string rules, string expected)
+    {
+        var settings = $"url: '{scheme}://git.example/a/b', pullRequests: {{forge: gitea, tokenFile: /t, passingVerdicts: [{rules}]}}";
+
+        var error = Assert.Throws<ConfigurationException>(() => Read($"repositories: [{{name: a, {settings}}}]"));
+
+        Assert.Contains(expected, error.Message, StringComparison.Ordinal);
+    }
+
     [Fact]
     public void All_configuration_errors_are_reported_together()
     {

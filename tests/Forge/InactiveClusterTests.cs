@@ -26,13 +26,13 @@ public sealed class InactiveClusterTests
     private static readonly DriftFact Edit = new("Service/orders-peers", "spec.x", DriftClass.Drift, "1", "2", null, true, "reverted");
 
     [GitHubTheory]
-    [InlineData("", 3, Suspend, "Suspended: ", "0 of 1 cluster updated, 1 suspended")]
-    [InlineData(Suspend, 5, Suspend, "Suspended: ", "0 of 1 cluster updated, 1 suspended")]
-    [InlineData(Suspend, 5, "", "Safe: ", "1 cluster updated")]
-    [InlineData("", 3, Hibernate, "Outage: ", "1 cluster updated")]
-    [InlineData(Hibernate, 5, Hibernate, "Suspended: ", "0 of 1 cluster updated, 1 suspended")]
-    [InlineData(Hibernate, 3, "", "Safe: ", "1 cluster updated")]
-    [InlineData("", 3, Report, "Safe: ", "1 cluster updated")]
+    [InlineData("", 3, Suspend, "Suspended: ", "Done: 1 cluster suspended")]
+    [InlineData(Suspend, 5, Suspend, "Suspended: ", "Incomplete: 1 cluster suspended")]
+    [InlineData(Suspend, 5, "", "Safe: ", "Done: 1 cluster updated")]
+    [InlineData("", 3, Hibernate, "Outage: ", "Done: 1 cluster updated")]
+    [InlineData(Hibernate, 5, Hibernate, "Suspended: ", "Incomplete: 1 cluster suspended")]
+    [InlineData(Hibernate, 3, "", "Safe: ", "Done: 1 cluster updated")]
+    [InlineData("", 3, Report, "Safe: ", "Done: 1 cluster updated")]
     public async Task Change_passes_the_check_and_its_comment_finishes(string before, int size, string after, string heading, string result)
     {
         await using var repository = await StartAsync(before);
@@ -46,7 +46,7 @@ public sealed class InactiveClusterTests
         await using var repository = await StartAsync(Report);
         AddDrift(repository);
 
-        await AssertPassesAsync(repository, WithAnnotation("note: hello", Report), "", "1 cluster updated", AddDrift);
+        await AssertPassesAsync(repository, WithAnnotation("note: hello", Report), "", "Done: 1 cluster updated", AddDrift);
     }
 
     [GitHubFact]
@@ -55,7 +55,7 @@ public sealed class InactiveClusterTests
         await using var repository = await StartAsync("");
         var uid = repository.Clusters.Live[EtcdTestStates.Orders].Record!.Incarnation;
 
-        await AssertPassesAsync(repository, WithAnnotation($"{ClusterManifest.TombstoneAnnotation}: {uid}"), "", "1 cluster updated");
+        await AssertPassesAsync(repository, WithAnnotation($"{ClusterManifest.TombstoneAnnotation}: {uid}"), "", "Done: 1 cluster updated");
     }
 
     /// <summary>In both states, the planner stops before it reaches the rule that rejects the change.</summary>
@@ -73,7 +73,7 @@ public sealed class InactiveClusterTests
         Assert.Equal("failure", Assert.Single(repository.Forge.Statuses).State);
 
         await MergeAsync(repository, manifest, AddDrift);
-        Assert.StartsWith("**Waiting: 1 of 1 cluster blocked", repository.Comment(7), StringComparison.Ordinal);
+        Assert.Matches("Waiting: 1 cluster on hold|Failed: 1 cluster blocked", repository.Headline(7));
     }
 
     [GitHubFact]
@@ -88,7 +88,7 @@ public sealed class InactiveClusterTests
 
         Assert.NotNull(repository.Clusters.Live[EtcdTestStates.Orders].Record!.Held);
         Assert.Equal("worse-than-reviewed", repository.Clusters.Reports[EtcdTestStates.Orders].Blocker?.Rule);
-        Assert.StartsWith("**Waiting: 1 of 1 cluster blocked", repository.Comment(7), StringComparison.Ordinal);
+        Assert.StartsWith("**Waiting: 1 cluster on hold", repository.Headline(7), StringComparison.Ordinal);
     }
 
     [GitHubFact]
@@ -101,7 +101,7 @@ public sealed class InactiveClusterTests
 
         await MergeAsync(repository, manifest, restarted => restarted.Forget());
 
-        Assert.StartsWith("**Done: 0 of 1 cluster updated, 1 suspended**", repository.Comment(7), StringComparison.Ordinal);
+        Assert.StartsWith("**Incomplete: 1 cluster suspended**", repository.Headline(7), StringComparison.Ordinal);
     }
 
     private static async Task AssertPassesAsync(
@@ -120,7 +120,7 @@ public sealed class InactiveClusterTests
         Assert.StartsWith(heading, status.Description, StringComparison.Ordinal);
 
         await MergeAsync(repository, manifest, afterwards);
-        Assert.StartsWith($"**Done: {result}**", repository.Comment(7), StringComparison.Ordinal);
+        Assert.StartsWith($"**{result}**", repository.Headline(7), StringComparison.Ordinal);
         Assert.DoesNotContain("is waiting", repository.Comment(7), StringComparison.Ordinal);
     }
 

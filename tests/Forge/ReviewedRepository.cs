@@ -75,6 +75,16 @@ internal sealed class ReviewedRepository : IAsyncDisposable
     /// </summary>
     public ProposalMemory? Memory { get; set; }
 
+    /// <summary>A change takes effect at the next call to <see cref="Forget"/>.</summary>
+    public List<VerdictRule> VerdictRules { get; } = [];
+
+    /// <summary>A change takes effect at the next call to <see cref="Forget"/>.</summary>
+    public bool ReportsRollouts { get; set; }
+
+    public string? RolloutRecord { get; set; }
+
+    public OpenPullRequests OpenPulls { get; } = new();
+
     public ModeledLiveClusters Clusters { get; } = new();
 
     /// <summary>The plans that the operator has published in comments.</summary>
@@ -213,6 +223,9 @@ internal sealed class ReviewedRepository : IAsyncDisposable
         return body[(body.IndexOf('\n') + 1)..];
     }
 
+    /// <summary>Returns the comment's first line, without the symbol and the environment.</summary>
+    public string Headline(int number) => Comment(number).Split('\n')[0].Split(" · ")[1];
+
     public async ValueTask DisposeAsync()
     {
         string[] comments = [.. Enumerable.Range(1, 10).SelectMany(StandIn.OwnComments)];
@@ -241,12 +254,29 @@ internal sealed class ReviewedRepository : IAsyncDisposable
             Time
         );
 
+    private PullRequestSettings Settings =>
+        new("default", Name, "main", [.. Trusted])
+        {
+            Links = ForgeLinks.FromUrl("https://github.com/acme/clusters.git", kindName: null),
+            VerdictRules = [.. VerdictRules],
+        };
+
+    private RolloutStatuses NewRolloutStatuses() =>
+        new(
+            Settings,
+            NewForge(),
+            _mirror,
+            new(_mirror, Modules.AllKinds, ManifestPolicy.Everything),
+            Clusters,
+            _ => Task.FromResult(RolloutRecord),
+            (text, _) => Task.FromResult(RolloutRecord = text),
+            Time,
+            new RecordingLogger<RolloutStatuses>()
+        );
+
     private PullRequestPass NewPass() =>
         new(
-            new("default", Name, "main", [.. Trusted])
-            {
-                Links = ForgeLinks.FromUrl("https://github.com/acme/clusters.git", kindName: null),
-            },
+            Settings,
             NewForge(),
             _mirror,
             new(_mirror, Modules.AllKinds, ManifestPolicy.Everything, Memory),
@@ -260,10 +290,13 @@ internal sealed class ReviewedRepository : IAsyncDisposable
                 Clusters,
                 _reviewerLog
             ),
-            new(),
+            OpenPulls,
             ReviewedPlans,
             () => Conflict,
             Time,
             _passLog
-        );
+        )
+        {
+            Rollouts = ReportsRollouts ? NewRolloutStatuses() : null,
+        };
 }

@@ -20,10 +20,10 @@ public sealed class SupersededMergeTests
 
     /// <param name="edited">The rules that a later commit adds or edits. The pull request adds the rules a and b, and a is skipped.</param>
     [GitHubTheory]
-    [InlineData("other", "**Waiting: 1 of 1 cluster blocked")]
-    [InlineData("b", "**Waiting: 1 of 1 cluster blocked")]
-    [InlineData("a", "**Done: 1 cluster updated**")]
-    [InlineData("a b", "**Done: 0 of 1 cluster updated, 1 superseded")]
+    [InlineData("other", "**Waiting: 1 cluster on hold")]
+    [InlineData("b", "**Waiting: 1 cluster on hold")]
+    [InlineData("a", "**Incomplete: 1 cluster partly superseded")]
+    [InlineData("a b", "**Incomplete: 1 cluster superseded")]
     public async Task Merged_rule_is_tracked_until_a_later_commit_edits_that_rule(string edited, string heading)
     {
         await using var repository = await ReviewedRepository.StartAsync();
@@ -42,7 +42,7 @@ public sealed class SupersededMergeTests
 
         await repository.PassAsync();
 
-        Assert.StartsWith(heading, repository.Comment(7), StringComparison.Ordinal);
+        Assert.StartsWith(heading, repository.Headline(7), StringComparison.Ordinal);
     }
 
     [GitHubFact]
@@ -58,7 +58,7 @@ public sealed class SupersededMergeTests
 
         await repository.PassAsync();
 
-        Assert.StartsWith("**In progress: 0 of 1 cluster done**", repository.Comment(7), StringComparison.Ordinal);
+        Assert.StartsWith("**In progress: 1 cluster", repository.Headline(7), StringComparison.Ordinal);
     }
 
     private static (string Path, string? Content) Rule(string name, string expression) =>

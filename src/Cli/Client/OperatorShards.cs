@@ -50,6 +50,7 @@ internal sealed class OperatorShards(OperatorClient sharedClient) : IDisposable
         var failedCopy = shardCopies.Prepend(repository).FirstOrDefault(copy => copy.Error is not null);
         repository.Error = failedCopy?.Error;
         repository.ErrorKind = failedCopy?.ErrorKind;
+        repository.PullRequestError ??= shardCopies.Select(copy => copy.PullRequestError).FirstOrDefault(error => error is not null);
         repository.StatusError ??= shardCopies.Select(copy => copy.StatusError).FirstOrDefault(error => error is not null);
         var isPolledByAllShards = shardCopies.TrueForAll(copy => copy.Polled is not null);
         repository.Polled = isPolledByAllShards ? repository.Polled : null;

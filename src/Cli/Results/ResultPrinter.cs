@@ -72,7 +72,7 @@ internal static class ResultPrinter
             ? PreviewMarkdown.Render(alerts, MaxReviewLength, ReviewLinks.None.GetFileUrl).TrimStart('\n')
             : PreviewText.Write(alerts);
 
-    private static string FormatJson(CommandResult result)
+    public static string FormatJson(CommandResult result)
     {
         (string, JsonNode?)[] alertFields = result.Alerts.IsEmpty ? [] : [("alertPreview", PreviewJson.Write(result.Alerts))];
         (string, JsonNode?)[] verdictFields = result.Review is { } review ? [("verdict", ReviewMessages.DescribeVerdict(review))] : [];

@@ -31,6 +31,7 @@ internal static class StatusProblems
         {
             yield return FormatProblem($"repository {repository.Name}", repository.Error, colors);
             yield return FormatProblem($"repository {repository.Name}", repository.StatusError, colors);
+            yield return FormatProblem($"pull requests of repository {repository.Name}", repository.PullRequestError, colors);
             yield return FormatProblem($"rollout stopped in repository {repository.Name}", repository.Rollout?.Stopped, colors);
         }
     }

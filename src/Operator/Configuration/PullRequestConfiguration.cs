@@ -40,9 +40,31 @@ public sealed class PullRequestConfiguration
     public IList<string> TrustedAuthors { get; set; } = [];
 
     /// <summary>
+    /// Rules that limit which verdicts pass the check. The first rule that matches the pull request's author applies. If no rule matches,
+    /// the check passes for every change that can be completed.
+    /// </summary>
+    public IList<VerdictRuleConfiguration> PassingVerdicts { get; set; } = [];
+
+    /// <summary>Whether the operator sets a status on each applied commit, and posts a new comment if a rollout fails.</summary>
+    public bool ReportRollouts { get; set; } = true;
+
+    /// <summary>
     /// How often the operator polls for open pull requests. A poll that finds no changes does not count against GitHub's rate limit.
     /// </summary>
     public TimeSpan Interval { get; set; } = TimeSpan.FromSeconds(30);
+}
+
+/// <summary>Lists the verdicts that pass the check for some authors.</summary>
+public sealed class VerdictRuleConfiguration
+{
+    /// <summary>The logins to which the rule applies. If empty, the rule applies to all authors.</summary>
+    public IList<string> Authors { get; set; } = [];
+
+    /// <summary>
+    /// Any of <c>safe</c>, <c>reportOnly</c>, <c>suspended</c>, <c>stopsManaging</c>, <c>outage</c>, <c>cannotBeUndone</c> and
+    /// <c>partlyChecked</c>. The verdict <c>noChanges</c> passes even if it is not listed.
+    /// </summary>
+    public IList<string> Verdicts { get; set; } = [];
 }
 
 /// <summary>Identifies an installation of a GitHub App. The App needs write permission for pull requests and commit statuses.</summary>

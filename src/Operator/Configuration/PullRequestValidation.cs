@@ -1,3 +1,5 @@
+using GitOpsOperator.Reconcile.Reviews;
+using GitOpsOperator.Specs.Yaml;
 using GitOpsOperator.Sync.Forges;
 
 namespace GitOpsOperator.Operator.Configuration;
@@ -38,6 +40,11 @@ internal static class PullRequestValidation
                 yield return error;
             }
         }
+        else if (ParseUrl(repository.Url) is { Scheme: "http", IsLoopback: false })
+        {
+            yield return $"{path}: pull request plans require HTTPS, because the operator sends its token with each request. "
+                + "Use an https:// URL for the repository. If the server has a private CA, also set caFile";
+        }
         else
         {
             yield return $"{path}: cannot derive the {kind.Name} API address from the repository URL. "
@@ -53,6 +60,33 @@ internal static class PullRequestValidation
         foreach (var error in ConfigurationValidation.ValidateMinimum($"{path}.interval", settings.Interval, TimeSpan.FromSeconds(1)))
         {
             yield return error;
+        }
+
+        foreach (var error in ValidateVerdictRules(settings.PassingVerdicts, $"{path}.passingVerdicts"))
+        {
+            yield return error;
+        }
+    }
+
+    private static IEnumerable<string> ValidateVerdictRules(IList<VerdictRuleConfiguration> rules, string path)
+    {
+        var advice = $"List any of: {string.Join(", ", PassingVerdicts.Names)}";
+        foreach (var (index, rule) in rules.Index())
+        {
+            if (rule.Verdicts.Count == 0)
+            {
+                yield return $"{path}[{index}].verdicts: missing verdicts. {advice}";
+            }
+
+            foreach (var verdict in rule.Verdicts.Except(PassingVerdicts.Names))
+            {
+                yield return $"{path}[{index}].verdicts: invalid verdict {DisplayText.Quote(verdict)}. {advice}";
+            }
+
+            if (rule.Authors.Count == 0 && index < rules.Count - 1)
+            {
+                yield return $"{path}[{index}]: a rule without authors hides all later rules. Move it to the end of the list";
+            }
         }
     }
 

@@ -21,13 +21,23 @@ internal static class ClusterServices
 {
     public static IServiceCollection AddState(this IServiceCollection services, OperatorConfiguration configuration) =>
         services
-            .AddSingleton(new RepositorySnapshots(configuration.Repositories.Select(CreateInitialSnapshot)))
+            .AddSingleton(
+                new RepositorySnapshots(
+                    configuration.Repositories.Select(repository =>
+                        CreateInitialSnapshot(repository, configuration.GetStatusId(repository))
+                    )
+                )
+            )
             .AddSingleton<OperatorState>()
             .AddSingleton(provider => provider.GetRequiredService<OperatorState>().Clusters)
             .AddScoped<ReviewedPlans>();
 
-    private static RepositorySnapshot CreateInitialSnapshot(RepositoryConfiguration repository) =>
-        new(repository.Name, repository.Url) { Links = ForgeLinks.FromUrl(repository.Url, repository.PullRequests?.Forge) };
+    private static RepositorySnapshot CreateInitialSnapshot(RepositoryConfiguration repository, string statusId) =>
+        new(repository.Name, repository.Url)
+        {
+            Links = ForgeLinks.FromUrl(repository.Url, repository.PullRequests?.Forge),
+            StatusId = statusId,
+        };
 
     public static IServiceCollection AddChangeControl(this IServiceCollection services, OperatorConfiguration configuration)
     {

@@ -152,18 +152,21 @@ internal static class RepositoryServices
         var clusters = provider.GetRequiredService<ILiveClusters>();
         var proposals = provider.GetRequiredService<Proposals>();
         var statusBranch = provider.GetService<StatusBranch>();
+        var settings = new PullRequestSettings(
+            configuration.GetStatusId(repository),
+            repository.Name,
+            PullRequestValidation.FindBranch(repository)!,
+            [.. pullRequests.TrustedAuthors]
+        )
+        {
+            Links = ForgeLinks.FromUrl(repository.Url, pullRequests.Forge),
+            PageUrl = configuration.Http.PageUrl is { Length: > 0 } pageUrl ? pageUrl : null,
+            VerdictRules = [.. pullRequests.PassingVerdicts.Select(rule => new VerdictRule(rule.Authors, rule.Verdicts))],
+        };
+        var forge = ForgeFactory.Open(forgeOptions, provider.GetRequiredService<TimeProvider>());
         return new(
-            new(
-                configuration.GetStatusId(repository),
-                repository.Name,
-                PullRequestValidation.FindBranch(repository)!,
-                [.. pullRequests.TrustedAuthors]
-            )
-            {
-                Links = ForgeLinks.FromUrl(repository.Url, pullRequests.Forge),
-                PageUrl = configuration.Http.PageUrl is { Length: > 0 } pageUrl ? pageUrl : null,
-            },
-            ForgeFactory.Open(forgeOptions, provider.GetRequiredService<TimeProvider>()),
+            settings,
+            forge,
             provider.GetRequiredService<GitMirror>(),
             proposals,
             clusters,
@@ -175,6 +178,7 @@ internal static class RepositoryServices
             provider.GetRequiredService<ILogger<PullRequestPass>>()
         )
         {
+            Rollouts = pullRequests.ReportRollouts ? CreateRolloutStatuses(provider, settings, forge) : null,
             Previewer = new(
                 provider.GetRequiredService<AlertPreviewer>(),
                 proposals.FindManifests,
@@ -182,5 +186,14 @@ internal static class RepositoryServices
                 repository.Scope.ServiceAccount
             ),
         };
+    }
+
+    private static RolloutStatuses CreateRolloutStatuses(IServiceProvider provider, PullRequestSettings settings, IForge forge)
+    {
+        var records = provider.GetRequiredService<RepositoryRecords>();
+        var key = $"{settings.Repository}.commit-statuses";
+        Func<CancellationToken, Task<string?>> readRecord = token => records.ReadAsync(key, token);
+        Func<string, CancellationToken, Task> writeRecord = (text, token) => records.WriteOptionalAsync(key, text, token);
+        return provider.Create<RolloutStatuses>(settings, forge, readRecord, writeRecord);
     }
 }

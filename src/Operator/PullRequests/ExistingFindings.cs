@@ -19,6 +19,32 @@ internal sealed class ExistingFindings(IEnumerable<Finding> existing, IEnumerabl
         return [.. WarningGroups.Combine(introducedFindings).Select(finding => finding with { Members = [] })];
     }
 
+    /// <summary>Adds the existing warnings of the edited clusters, which the pull request either resolves or leaves unchanged.</summary>
+    public static Proposal AddWarnings(Proposal proposal, ImmutableArray<Finding> beforeMerge, ImmutableArray<Finding> afterMerge)
+    {
+        var edits = proposal.Changes.Where(change => change is { Manifest: not null, PreviousManifest: not null });
+        var editedClusters = edits.Select(ClusterKey? (change) => change.Cluster).ToHashSet();
+        List<Finding> ListWarnings(ImmutableArray<Finding> findings) =>
+            [
+                .. WarningGroups
+                    .Split(findings)
+                    .Where(finding => finding.Severity == FindingSeverity.Warning && editedClusters.Contains(finding.Subject)),
+            ];
+        static (ClusterKey?, string, string) Identify(Finding warning) => (warning.Subject, warning.Field, warning.Message);
+
+        var (oldWarnings, newWarnings) = (ListWarnings(beforeMerge), ListWarnings(afterMerge));
+        // A warning that returns with other figures has not been resolved.
+        var introducedRules = proposal.Findings.Select(finding => finding.Rule).ToHashSet();
+        return proposal with
+        {
+            RemainingWarnings = [.. newWarnings.IntersectBy(oldWarnings.Select(Identify), Identify)],
+            ResolvedWarnings =
+            [
+                .. oldWarnings.ExceptBy(newWarnings.Select(Identify), Identify).Where(warning => !introducedRules.Contains(warning.Rule)),
+            ],
+        };
+    }
+
     private static IEnumerable<IGrouping<FindingIdentity, Finding>> GroupByIdentity(
         IEnumerable<Finding> findings,
         IEnumerable<SourceFile> files

@@ -21,7 +21,9 @@ internal sealed class MergeQueue(
 )
 {
     private readonly PullRequestTracker _tracker = new(settings.Repository, time, logger);
-    private readonly OptionalRequest _listing = new(settings.Repository, "the merge queue", time, logger);
+    private readonly OptionalRequest _listing = new(settings.Repository, "read the merge queue", time, logger);
+
+    public string? Error => _tracker.Error;
 
     public async Task ReviewQueuedMergesAsync(string targetRevision, CancellationToken cancellationToken)
     {
@@ -80,6 +82,13 @@ internal sealed class MergeQueue(
 
         // Only a user with write access can queue a pull request, so the entry is trusted regardless of its author.
         var review = await reviewer.ReviewAsync(proposal, offlineReason: null, cancellationToken);
+        if (!settings.VerdictRules.IsEmpty)
+        {
+            // The entry does not name its author.
+            var pull = await forge.FindPullAsync(merge.Pull.Number, cancellationToken);
+            review = settings.ApplyVerdictRules(review, pull?.Author ?? "");
+        }
+
         var plans = PullOutcome.ListReviewedPlans(merge.Pull.Number, proposal, review, reviewedPlans.Find);
         reviewedPlans.SetPlans(merge.Pull.Number, plans, isQueued: true);
         await SetStatusIfChangedAsync(merge.Pull, cache, CreateStatus(proposal, review), cancellationToken);
@@ -117,12 +126,12 @@ internal sealed class MergeQueue(
 
     /// <summary>
     /// Returns the commit status for an entry in the merge queue. A user who queues a pull request accepts its risks, so the status fails
-    /// only if a change is invalid or refused.
+    /// only if a change is invalid, refused or not allowed.
     /// </summary>
     private static CommitState GetCommitState(Review review) =>
         review.Verdict switch
         {
-            ReviewVerdict.Invalid or ReviewVerdict.Refused => CommitState.Failure,
+            _ when review.Advice == MergeAdvice.DoNotMerge => CommitState.Failure,
             ReviewVerdict.Unknown => CommitState.Pending,
             _ => CommitState.Success,
         };

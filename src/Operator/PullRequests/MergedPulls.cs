@@ -14,7 +14,8 @@ internal sealed class MergedPulls(
     ILiveClusters clusters,
     ReviewedPlans reviewedPlans,
     PullRequestTracker pulls,
-    PlanCommentWriter comments
+    PlanCommentWriter comments,
+    TimeProvider time
 )
 {
     /// <summary>
@@ -134,11 +135,14 @@ internal sealed class MergedPulls(
             return;
         }
 
-        var progress = new Progress(mirror, proposals, clusters, cache.Review).Evaluate(mergeCommit, cache.FullProposal ?? cache.Proposal!);
+        var progress = new Progress(mirror, proposals, clusters, cache.Review, time.GetUtcNow()).Evaluate(
+            mergeCommit,
+            cache.FullProposal ?? cache.Proposal!
+        );
         await comments.UpsertIfChangedAsync(
             number,
             cache,
-            comments.Render(maxLength => ProgressMarkdown.Render(progress, cache.ReviewText, maxLength)),
+            comments.Render(maxLength => ProgressMarkdown.Render(progress, settings.Environment, cache.ReviewText, maxLength)),
             createIfMissing: true,
             cancellationToken
         );

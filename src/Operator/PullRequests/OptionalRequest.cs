@@ -3,10 +3,13 @@ using GitOpsOperator.Sync.Forges;
 namespace GitOpsOperator.Operator.PullRequests;
 
 /// <summary>Gives a request its own backoff, so that its failure does not prevent the review of open pull requests.</summary>
-/// <param name="subject">What the request reads, such as "the merge queue".</param>
-internal sealed partial class OptionalRequest(string repository, string subject, TimeProvider time, ILogger logger)
+/// <param name="action">The request's purpose, such as "read the merge queue".</param>
+internal sealed partial class OptionalRequest(string repository, string action, TimeProvider time, ILogger logger)
 {
     private PullRequestBackoff? _backoff;
+
+    /// <summary>Null unless the last attempt failed.</summary>
+    public string? Error { get; private set; }
 
     public async Task RunWithBackoffAsync(Func<Task> request)
     {
@@ -19,12 +22,14 @@ internal sealed partial class OptionalRequest(string repository, string subject,
         {
             await request();
             _backoff = null;
+            Error = null;
         }
         catch (ForgeException error) when (error.Kind is not (ForgeErrorKind.Auth or ForgeErrorKind.RateLimited))
         {
+            Error = $"cannot {action}: {error.Message}";
             if (_backoff is null)
             {
-                LogUnreadable(repository, subject, error.Message);
+                LogFailed(repository, Error);
             }
 
             // A server error or timeout pauses all requests. This request waits longer, so that the other requests run first.
@@ -34,6 +39,6 @@ internal sealed partial class OptionalRequest(string repository, string subject,
         }
     }
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "repository {Repository}: cannot read {Subject}: {Error}")]
-    private partial void LogUnreadable(string repository, string subject, string error);
+    [LoggerMessage(Level = LogLevel.Warning, Message = "repository {Repository}: {Error}")]
+    private partial void LogFailed(string repository, string error);
 }

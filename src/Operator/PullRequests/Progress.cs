@@ -9,15 +9,26 @@ namespace GitOpsOperator.Operator.PullRequests;
 
 /// <summary>Determines the rollout progress of a merged pull request from the cluster reports.</summary>
 /// <param name="review">The review from before the merge, or null if it is not available.</param>
-internal sealed class Progress(GitMirror mirror, Proposals proposals, ILiveClusters clusters, Review? review)
+internal sealed class Progress(GitMirror mirror, Proposals proposals, ILiveClusters clusters, Review? review, DateTimeOffset now)
 {
+    /// <summary>Many blockers clear within this time, for example after an election or when another tool creates a Secret.</summary>
+    private static readonly TimeSpan BlockerPatience = TimeSpan.FromMinutes(1);
+
+    /// <summary>The same as a Deployment's default progress deadline.</summary>
+    private static readonly TimeSpan StepPatience = TimeSpan.FromMinutes(10);
+
     /// <param name="proposal">The changes of the merge, with the manifests from the merge commit.</param>
     public MergeProgress Evaluate(string mergeCommit, Proposal proposal)
     {
         var revision = clusters.AppliedRevision;
+        var errors = proposal.Findings.RemoveAll(finding => finding.Severity != FindingSeverity.Error);
         if (revision is null || !mirror.RevisionContainsCommit(revision, mergeCommit))
         {
-            return new(mergeCommit, [.. proposal.Changes.Select(change => new ClusterProgress(change.Cluster, ProgressStage.NotYetSeen))]);
+            return new(mergeCommit, [.. proposal.Changes.Select(change => new ClusterProgress(change.Cluster, ProgressStage.NotYetSeen))])
+            {
+                Blocker = proposal.Blocker?.Cause,
+                Errors = errors,
+            };
         }
 
         var manifests = proposals.ReadManifests(revision);
@@ -26,7 +37,11 @@ internal sealed class Progress(GitMirror mirror, Proposals proposals, ILiveClust
         var clusterProgress = proposal.Changes.Select(change =>
             EvaluateCluster(change, revision, manifests.GetValueOrDefault(change.Cluster), lastCommitsByFiles)
         );
-        return new(mergeCommit, [.. clusterProgress]) { Errors = proposals.FindRemainingErrors(proposal, revision) };
+        return new(mergeCommit, [.. clusterProgress])
+        {
+            Errors = proposals.FindRemainingErrors(proposal, revision),
+            IsInvalid = proposal.Blocker is not null || !errors.IsEmpty,
+        };
     }
 
     /// <param name="latestManifest">The cluster's manifest at the applied revision, or null if that revision has no valid manifest.</param>
@@ -58,7 +73,14 @@ internal sealed class Progress(GitMirror mirror, Proposals proposals, ILiveClust
             return new(change.Cluster, ProgressStage.OfAnotherShard);
         }
 
-        return EvaluateOwnCluster(change with { Fields = effectiveFields }, latestManifest, lastCommitsByFiles);
+        var progress = EvaluateOwnCluster(change with { Fields = effectiveFields }, latestManifest, lastCommitsByFiles);
+        var appliedFields = effectiveFields.Where(field =>
+            progress.Stage != ProgressStage.Suspended || field.Path is "spec.suspend" or "spec.paused"
+        );
+        return progress with
+        {
+            IsIncomplete = change.Fields.Except(appliedFields).Any(field => ClusterManifest.IsDesiredField(field.Path)),
+        };
     }
 
     private ClusterProgress EvaluateOwnCluster(
@@ -80,7 +102,7 @@ internal sealed class Progress(GitMirror mirror, Proposals proposals, ILiveClust
             // WorseThanReviewed. The steps of an older commit do not apply this pull request.
             return new(
                 change.Cluster,
-                GetPostponedStage(report.Blocker!),
+                GetPostponedStage(report),
                 report.Summary,
                 Remaining: isReportCurrent ? report.Remaining : [],
                 Blocker: report.Blocker
@@ -124,14 +146,25 @@ internal sealed class Progress(GitMirror mirror, Proposals proposals, ILiveClust
             : ProgressStage.NotYetSeen;
     }
 
-    private static ProgressStage GetPostponedStage(Blocker blocker) =>
-        blocker.Kind == ChangeControlBlockers.WaveNotStarted ? ProgressStage.Underway : ProgressStage.Stopped;
+    private ProgressStage GetPostponedStage(ClusterReport report)
+    {
+        var rule = report.Blocker!.Kind;
+        if (rule == ChangeControlBlockers.RolloutStopped || rule == ChangeControlBlockers.TooManyChanged)
+        {
+            return GetBlockedStage(report.BlockedSince);
+        }
+
+        return rule == ChangeControlBlockers.WaveNotStarted ? ProgressStage.Underway : ProgressStage.Stopped;
+    }
+
+    private ProgressStage GetBlockedStage(DateTimeOffset? since) =>
+        now - since >= BlockerPatience ? ProgressStage.Failed : ProgressStage.Stopped;
 
     private ClusterProgress EvaluateReport(ProposedChange change, ClusterReport report)
     {
         var skipReason = SkippedByChange.FindEditedResources(change.Fields, report.Skipped).FirstOrDefault()?.Message;
         var forecast = FindPlanIfInactive(change.Cluster, report);
-        var stopReason = skipReason ?? FindStopReason(forecast);
+        var stopReason = skipReason ?? FindStopReason(forecast) ?? report.Outage?.Message;
         var isSuspended = report.Phase == ClusterPhase.Suspended || forecast?.Verdict == PlanVerdict.Suspended;
         if (!report.IsAtRest && !isSuspended)
         {
@@ -140,7 +173,7 @@ internal sealed class Progress(GitMirror mirror, Proposals proposals, ILiveClust
 
         if (stopReason is not null)
         {
-            return new(change.Cluster, ProgressStage.Stopped, report.Summary, stopReason);
+            return new(change.Cluster, GetBlockedStage(report.PhaseTextSince), report.Summary, stopReason);
         }
 
         return new(change.Cluster, isSuspended ? ProgressStage.Suspended : ProgressStage.Done, report.Summary, stopReason);
@@ -166,10 +199,15 @@ internal sealed class Progress(GitMirror mirror, Proposals proposals, ILiveClust
     private ClusterProgress EvaluateUnfinishedCluster(ProposedChange change, ClusterReport report, string? stopReason)
     {
         var clusterReview = review?.Clusters.FirstOrDefault(cluster => cluster.Cluster == change.Cluster);
-        var stage = report.Phase == ClusterPhase.Progressing ? ProgressStage.Underway : ProgressStage.Stopped;
+        var stage = report.Phase switch
+        {
+            ClusterPhase.Progressing => now - report.StepSince >= StepPatience ? ProgressStage.Failed : ProgressStage.Underway,
+            ClusterPhase.Refused => ProgressStage.Failed,
+            _ => GetBlockedStage(report.BlockedSince),
+        };
         var isPredicted = clusterReview?.Plan is { StopsAtExistingBlocker: true, Stop: { } stop } && stop.Kind == report.Blocker?.Kind;
         var mayStop = isPredicted || clusterReview?.Plan is { HasPrerequisites: true };
-        var isUnexpected = stage == ProgressStage.Stopped && !mayStop && clusterReview is not null && clusterReview.Verdict.AllowsMerge();
+        var isUnexpected = stage != ProgressStage.Underway && !mayStop && clusterReview is not null && clusterReview.Verdict.AllowsMerge();
         return new(
             change.Cluster,
             stage,

@@ -33,6 +33,12 @@ internal sealed record Proposal(
     /// <summary>The changed quotas and LimitRanges that also apply to unchanged clusters, which get no plan.</summary>
     public ImmutableArray<string> UnplannedLimits { get; init; } = [];
 
+    /// <inheritdoc cref="Review.RemainingWarnings"/>
+    public ImmutableArray<Finding> RemainingWarnings { get; init; } = [];
+
+    /// <inheritdoc cref="Review.ResolvedWarnings"/>
+    public ImmutableArray<Finding> ResolvedWarnings { get; init; } = [];
+
     /// <summary>The estimated memory use of the proposal, in bytes.</summary>
     public long Bytes { get; init; }
 

@@ -46,6 +46,14 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<ManifestKind> k
             : Proposal.CreateUnusable(target, head, CreateMergeBlocker(mergeOutcome));
     }
 
+    /// <summary>Returns the changes of a commit that has no parent.</summary>
+    public Proposal ReadFirstCommit(string commit)
+    {
+        var state = ReadState(commit);
+        var changes = ProposedChanges.Compute(state with { Manifests = [] }, state, pathsByCluster: []);
+        return new(commit, commit, changes.Length, changes, state.Findings, ErrorsBefore: 0, Blocker: null);
+    }
+
     private static ReviewBlocker CreateMergeBlocker(MergeOutcome failedMerge) =>
         failedMerge switch
         {
@@ -65,7 +73,7 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<ManifestKind> k
             _ => throw new InvalidOperationException("Unknown merge outcome"),
         };
 
-    private void PreloadTarget(string revision) => Targets.Read(revision);
+    public void PreloadTarget(string revision) => Targets.Read(revision);
 
     private Proposal CompareWithinBudget(string target, string head, string mergedTree)
     {
@@ -117,7 +125,7 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<ManifestKind> k
             InvalidClusters = ProposedChanges.FindInvalidClusters(targetState, reviewedState, pathsByCluster),
             Bytes = mergedState.Bytes,
         };
-        proposal = AddPrerequisites(proposal, tree, content);
+        proposal = AddPrerequisites(ExistingFindings.AddWarnings(proposal, targetState.Findings, findings), tree, content);
         var unchangedClusters = mergedState.Manifests.Select(manifest => manifest.Key).Except(changes.Select(change => change.Cluster));
         return proposal with
         {

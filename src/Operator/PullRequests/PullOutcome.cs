@@ -10,7 +10,7 @@ internal static class PullOutcome
     /// <param name="url">The URL of the review comment.</param>
     public static CommitStatus CreateStatus(string context, Review review, string? url)
     {
-        var commitState = review.Verdict.ToAdvice() switch
+        var commitState = review.Advice switch
         {
             MergeAdvice.Merge => CommitState.Success,
             MergeAdvice.MergeWithCare => CommitState.Notice,

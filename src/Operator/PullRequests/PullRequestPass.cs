@@ -30,7 +30,7 @@ internal sealed partial class PullRequestPass(
     private readonly PullRequestTracker _tracker = new(settings.Repository, time, logger);
     private readonly PlanCommentWriter _comments = new(forge, PlanComment.GetMarkerPrefix(settings.OperatorId, settings.Repository), time);
     private readonly MergeQueue _queue = new(settings, forge, mirror, new(forge, mirror, proposals), reviewer, reviewedPlans, time, logger);
-    private readonly OptionalRequest _mergedSearch = new(settings.Repository, "the merged pull requests", time, logger);
+    private readonly OptionalRequest _mergedSearch = new(settings.Repository, "read the merged pull requests", time, logger);
 
     private bool _hasUnreadableRows;
     private string? _error;
@@ -42,6 +42,9 @@ internal sealed partial class PullRequestPass(
     /// <summary>Adds an alert preview to the reviews of trusted pull requests. Null if reviews have no preview.</summary>
     public ProposalPreviewer? Previewer { get; init; }
 
+    /// <summary>Null if applied commits get no status.</summary>
+    public RolloutStatuses? Rollouts { get; init; }
+
     private ReviewPublisher Publisher => field ??= new(settings, forge, reviewedPlans, _tracker, _comments, time, logger);
 
     private PullRequestReviewer PullReviewer =>
@@ -50,7 +53,7 @@ internal sealed partial class PullRequestPass(
     private ReviewScheduler Scheduler => field ??= new(settings.Repository, forge, mirror, PullReviewer, _tracker, time, logger);
 
     private MergedPulls MergedPullUpdater =>
-        field ??= new(settings, forge, mirror, proposals, clusters, reviewedPlans, _tracker, _comments);
+        field ??= new(settings, forge, mirror, proposals, clusters, reviewedPlans, _tracker, _comments, time);
 
     /// <summary>Processes every pull request once. Calls to this method never overlap.</summary>
     public async Task RunPassAsync(CancellationToken cancellationToken)
@@ -66,7 +69,8 @@ internal sealed partial class PullRequestPass(
             LogIfErrorChanged(error.Message);
         }
 
-        proposals.SetCachedBytes(_tracker.Bytes);
+        proposals.SetCachedBytes(_tracker.Bytes + (Rollouts?.Bytes ?? 0));
+        openPullRequests.SetError(Repository, _error ?? Publisher.CommentError ?? _tracker.Error ?? _queue.Error ?? Rollouts?.Error);
     }
 
     private async Task PollPullRequestsAsync(CancellationToken cancellationToken)
@@ -98,6 +102,10 @@ internal sealed partial class PullRequestPass(
         await Scheduler.ReviewAllAsync(pulls, targetRevision, cancellationToken);
         openPullRequests.Set(settings.Repository, [.. ListReviewedPulls(pulls)]);
         await UpdateClosedPullsAsync(pulls, cancellationToken);
+        if (Rollouts is not null)
+        {
+            await Rollouts.UpdateAsync(targetRevision, cancellationToken);
+        }
     }
 
     private async Task UpdateClosedPullsAsync(IReadOnlyList<PullRequest> openPulls, CancellationToken cancellationToken)

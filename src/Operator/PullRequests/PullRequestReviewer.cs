@@ -66,7 +66,11 @@ internal sealed class PullRequestReviewer(
     {
         var untrustedReason = settings.FindUntrustedReason(pull);
         var undatedReview = await reviewer.ReviewAsync(proposal, untrustedReason, cancellationToken);
-        var review = undatedReview with { AsOf = untrustedReason is null ? time.GetUtcNow() : null };
+        var review = settings.ApplyVerdictRules(undatedReview, pull.Author) with
+        {
+            Environment = settings.Environment,
+            AsOf = untrustedReason is null ? time.GetUtcNow() : null,
+        };
         if (previewer is null || review.MissingLiveStateReason is not null)
         {
             return review;

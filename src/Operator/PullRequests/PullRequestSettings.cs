@@ -1,3 +1,4 @@
+using GitOpsOperator.Reconcile.Reviews;
 using GitOpsOperator.Sync.Forges;
 
 namespace GitOpsOperator.Operator.PullRequests;
@@ -16,10 +17,25 @@ internal sealed record PullRequestSettings(string OperatorId, string Repository,
     /// <summary>The public URL of the web UI, or null if it is not configured.</summary>
     public string? PageUrl { get; init; }
 
-    /// <summary>
-    /// The name of the commit status. It is unique per operator and repository, so that statuses do not overwrite each other.
-    /// </summary>
-    public string StatusContext => $"gitops-operator/{OperatorId}/{Repository}";
+    /// <summary>The first rule that matches a pull request's author applies.</summary>
+    public ImmutableArray<VerdictRule> VerdictRules { get; init; } = [];
+
+    /// <summary>Unique per operator and repository, so that statuses do not overwrite each other.</summary>
+    public string Environment => $"{OperatorId}/{Repository}";
+
+    /// <summary>The name of a pull request's commit status.</summary>
+    public string StatusContext => $"gitops-operator/{Environment}";
+
+    /// <summary>The name of an applied commit's status. It must not match a required check such as <c>gitops-operator/*</c>.</summary>
+    public string RolloutContext => $"gitops-rollout/{Environment}";
+
+    public Review ApplyVerdictRules(Review review, string author)
+    {
+        var rule = VerdictRules.FirstOrDefault(rule =>
+            rule.Authors.Count == 0 || rule.Authors.Contains(author, StringComparer.OrdinalIgnoreCase)
+        );
+        return rule is null ? review : review with { DisallowedVerdicts = [.. PassingVerdicts.ListRequired(review).Except(rule.Verdicts)] };
+    }
 
     /// <summary>
     /// Returns the reason why a pull request must not be planned against the live clusters, or null if the pull request is trusted.
@@ -36,3 +52,6 @@ internal sealed record PullRequestSettings(string OperatorId, string Repository,
             : null;
     }
 }
+
+/// <param name="Authors">Empty if the rule applies to all authors.</param>
+internal sealed record VerdictRule(IList<string> Authors, IList<string> Verdicts);

@@ -10,6 +10,13 @@ internal sealed partial class PullRequestTracker(string repository, TimeProvider
     /// <summary>The estimated size of the cached changes of all pull requests, in bytes.</summary>
     public long Bytes => _cachesByPullNumber.Values.Sum(cache => cache.Proposal?.Bytes ?? 0);
 
+    /// <summary>The error of a pull request whose last attempt failed, or null if there is none.</summary>
+    public string? Error =>
+        _cachesByPullNumber
+            .Where(entry => entry.Value.Error is not null)
+            .Select(entry => $"cannot update pull request {entry.Key}: {entry.Value.Error}")
+            .FirstOrDefault();
+
     public PullRequestCache? Find(int number) => _cachesByPullNumber.GetValueOrDefault(number);
 
     public void Set(int number, PullRequestCache cache) => _cachesByPullNumber[number] = cache;
@@ -46,6 +53,7 @@ internal sealed partial class PullRequestTracker(string repository, TimeProvider
             // pull requests are processed first on the next attempt.
             if (error.Kind is ForgeErrorKind.Server or ForgeErrorKind.Unreachable)
             {
+                cache.Error = error.Message;
                 cache.Backoff = PullRequestBackoff.CreateNext(cache.Backoff, head, time.GetUtcNow());
             }
 
@@ -55,12 +63,13 @@ internal sealed partial class PullRequestTracker(string repository, TimeProvider
         {
             cache.Backoff = PullRequestBackoff.CreateNext(cache.Backoff, head, time.GetUtcNow());
 
-            // Log each distinct error only once.
-            if (error.Message != cache.Error)
+            // The status shows this message, and that of an unexpected error could contain sensitive data.
+            var isExpected = error is IOException or ForgeException;
+            var message = isExpected ? error.Message : $"internal error ({error.GetType().Name}). See the operator's log for details";
+            if (message != cache.Error)
             {
-                cache.Error = error.Message;
-                var errorDetails = error is IOException or ForgeException ? error.Message : $"{error}";
-                LogUnreadable(repository, number, errorDetails);
+                cache.Error = message;
+                LogUnreadable(repository, number, isExpected ? message : $"{error}");
             }
         }
     }

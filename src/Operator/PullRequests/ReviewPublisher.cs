@@ -18,6 +18,8 @@ internal sealed partial class ReviewPublisher(
     /// <summary>Comments have their own backoff, so that the commit status stays current while they fail.</summary>
     private readonly PullRequestTracker _commentAttempts = new(settings.Repository, time, logger);
 
+    public string? CommentError => _commentAttempts.Error;
+
     public void Forget(int number) => _commentAttempts.Remove(number);
 
     public async Task CheckOldestCommentForEditsAsync(IReadOnlyList<PullRequest> pulls, CancellationToken cancellationToken)

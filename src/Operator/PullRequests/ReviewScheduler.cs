@@ -18,7 +18,7 @@ internal sealed class ReviewScheduler(
     /// <summary>Pipelines in forks show no activity in the target project, so each poll also checks a few idle pull requests.</summary>
     private const int IdleChecksPerPoll = 2;
 
-    private readonly OptionalRequest _activitySearch = new(repository, "the pipelines", time, logger);
+    private readonly OptionalRequest _activitySearch = new(repository, "read the pipelines", time, logger);
 
     public async Task ReviewAllAsync(IReadOnlyList<PullRequest> pulls, string targetRevision, CancellationToken cancellationToken)
     {

@@ -38,6 +38,8 @@ internal sealed partial class Reviewer(
             TotalClusterCount = proposal.TotalClusters,
             Clusters = [.. changes.Select(change => DescribeChange(change, plannedClusters.GetValueOrDefault(change.Cluster)))],
             Findings = ListFindings(proposal, outcome),
+            RemainingWarnings = proposal.RemainingWarnings,
+            ResolvedWarnings = proposal.ResolvedWarnings,
             HoldReason = outcome.BulkRefusal?.Reason ?? rolloutForecast.BlockedReason,
             Waves = rolloutForecast.Lines,
             SkippedChecks =

@@ -2,6 +2,7 @@ using GitOpsOperator.Operator.Repositories;
 using GitOpsOperator.Specs.Kubernetes;
 using GitOpsOperator.Sync.Files;
 using GitOpsOperator.Sync.Git.Mirror;
+using GitOpsOperator.Sync.Rendering;
 
 namespace GitOpsOperator.Operator.PullRequests;
 
@@ -21,12 +22,13 @@ internal sealed class TargetRevisions(GitMirror mirror, ManifestReader reader, P
     private const int MaxFailedCommits = 20;
 
     private TargetRevision? _lastRevision;
+    private RenderMode _lastMode;
 
     /// <summary>Reads a revision. An unreadable revision is treated as empty, so every cluster in a pull request is shown as new.</summary>
     /// <exception cref="IOException">The revision is missing, or the local Git mirror is damaged.</exception>
     public TargetRevision Read(string revision)
     {
-        if (_lastRevision?.Revision == revision)
+        if (_lastRevision?.Revision == revision && _lastMode == mirror.Mode)
         {
             return _lastRevision;
         }
@@ -37,6 +39,7 @@ internal sealed class TargetRevisions(GitMirror mirror, ManifestReader reader, P
         var files = ReadLastBuildableCommit(revision, trackMemory) as RevisionFiles.Read ?? noFiles;
         var desiredState = reader.Read(files.Files, files.Refused, meter: meter);
         desiredState = desiredState with { Findings = files.Findings.AddRange(desiredState.Findings) };
+        _lastMode = mirror.Mode;
         _lastRevision = new(
             revision,
             desiredState,

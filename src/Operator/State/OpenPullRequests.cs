@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using GitOpsOperator.Reconcile.Reviews;
 
 namespace GitOpsOperator.Operator.State;
@@ -14,8 +15,15 @@ internal sealed class OpenPullRequests
         ImmutableArray<OpenPull>
     >(StringComparer.Ordinal);
 
+    private readonly ConcurrentDictionary<string, string?> _errorsByRepository = [];
+
     public IEnumerable<OpenPull> All => Volatile.Read(ref _byRepository).Values.SelectMany(pulls => pulls);
 
     public void Set(string repository, ImmutableArray<OpenPull> pulls) =>
         ImmutableInterlocked.Update(ref _byRepository, byRepository => byRepository.SetItem(repository, pulls));
+
+    /// <summary>Returns the reason why a comment or a commit status is missing or outdated, or null if all were posted.</summary>
+    public string? FindError(string repository) => _errorsByRepository.GetValueOrDefault(repository);
+
+    public void SetError(string repository, string? error) => _errorsByRepository[repository] = error;
 }

@@ -9,6 +9,9 @@ internal sealed record RepositorySnapshot(string Name, string Url)
     /// <summary>The links to the repository's web pages, or null if they are unknown.</summary>
     public ForgeLinks? Links { get; init; }
 
+    /// <summary>The name that identifies this operator in the repository's comments and commit statuses.</summary>
+    public string? StatusId { get; init; }
+
     public RepositoryReport Report { get; init; } = new(Name, null, null, []);
 
     /// <summary>The revision that is applied to the clusters, or null if no revision has been read yet.</summary>

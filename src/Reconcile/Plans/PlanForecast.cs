@@ -148,8 +148,11 @@ public readonly record struct PlanSummary(int Add, int Remove, int Replace, int 
     /// <param name="noun">The noun for the counted items, such as <c>member</c>.</param>
     public string Describe(string noun)
     {
-        var restartSuffix = Restart > 0 ? $", {Restart} to restart" : "";
-        return $"{Plural.Format(Add, noun)} to add, {Remove} to remove, {Replace} to replace{restartSuffix}";
+        (int Count, string Verb)[] changes = [(Add, "add"), (Remove, "remove"), (Replace, "replace"), (Restart, "restart")];
+        var phrases = changes
+            .Where(change => change.Count > 0)
+            .Select((change, index) => $"{(index == 0 ? Plural.Format(change.Count, noun) : change.Count)} to {change.Verb}");
+        return string.Join(", ", phrases);
     }
 }
 

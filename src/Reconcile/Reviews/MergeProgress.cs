@@ -11,8 +11,46 @@ public sealed record MergeProgress(string MergeCommit, ImmutableArray<ClusterPro
     /// </summary>
     public ImmutableArray<Finding> Errors { get; init; } = [];
 
-    /// <summary>True if the operator has no more work for this pull request on any cluster, and no validation errors remain.</summary>
-    public bool Done => Errors.IsEmpty && Clusters.All(cluster => cluster.IsFinished);
+    /// <summary>Why the operator cannot read the commit at all. Null if the commit is readable, or a later commit was applied.</summary>
+    public Blocker? Blocker { get; init; }
+
+    /// <summary>True if a part of the commit is invalid, even if a later commit has corrected that part.</summary>
+    public bool IsInvalid { get; init; }
+
+    /// <summary>True if the operator has no more work for this commit on any cluster, and no errors remain.</summary>
+    public bool Done => Outcome is RolloutOutcome.Succeeded or RolloutOutcome.Incomplete;
+
+    public RolloutOutcome Outcome
+    {
+        get
+        {
+            if (Blocker is not null || !Errors.IsEmpty || Clusters.Any(cluster => cluster.Stage == ProgressStage.Failed))
+            {
+                return RolloutOutcome.Failed;
+            }
+
+            if (!Clusters.All(cluster => cluster.IsFinished))
+            {
+                return RolloutOutcome.InProgress;
+            }
+
+            return IsInvalid || Clusters.Any(cluster => cluster.IsIncomplete) ? RolloutOutcome.Incomplete : RolloutOutcome.Succeeded;
+        }
+    }
+}
+
+public enum RolloutOutcome
+{
+    InProgress,
+
+    /// <summary>A person must act. The rollout can still succeed afterward.</summary>
+    Failed,
+
+    /// <summary>Every change of the commit is in effect.</summary>
+    Succeeded,
+
+    /// <summary>No work remains, but the operator has not seen every change take effect.</summary>
+    Incomplete,
 }
 
 /// <param name="Step">The current step, or null if no step is in progress.</param>
@@ -29,7 +67,11 @@ public sealed record ClusterProgress(
 )
 {
     /// <summary>True if this operator has finished processing the pull request for this cluster.</summary>
-    public bool IsFinished => Stage is not (ProgressStage.NotYetSeen or ProgressStage.Underway or ProgressStage.Stopped);
+    public bool IsFinished =>
+        Stage is not (ProgressStage.NotYetSeen or ProgressStage.Underway or ProgressStage.Stopped or ProgressStage.Failed);
+
+    /// <summary>True if this operator will not see all changes take effect, for example because a later commit replaced one.</summary>
+    public bool IsIncomplete { get; init; } = Stage is ProgressStage.Superseded or ProgressStage.OfAnotherShard;
 }
 
 public enum ProgressStage
@@ -39,8 +81,11 @@ public enum ProgressStage
 
     Underway,
 
-    /// <summary>The change is blocked or refused. The blocker contains the reason.</summary>
+    /// <summary>The change is postponed, or its blocker may still clear without help.</summary>
     Stopped,
+
+    /// <summary>The change needs a person. The blocker or the step contains the reason.</summary>
+    Failed,
 
     /// <summary>The cluster matches the merge commit.</summary>
     Done,

@@ -19,20 +19,34 @@ public static class ProgressMarkdown
     private const int MaxSummaryLength = 200;
     private const int ReservedLength = 300;
 
-    private const string DonePrefix = "**Done:";
+    private const string FinalMarker = " <!-- final -->";
     private const string MergedAs = " (merged as ";
     private const string DetailsStart = "\n<details><summary>The plan as it was reviewed</summary>\n\n";
     private const string DetailsEnd = "\n</details>";
 
-    public static bool IsDone(string text) => text.StartsWith(DonePrefix, StringComparison.Ordinal);
+    /// <summary>Older releases wrote no marker, and started a final comment with "Done".</summary>
+    public static bool IsDone(string text) =>
+        text.Contains(FinalMarker, StringComparison.Ordinal) || text.StartsWith("**Done:", StringComparison.Ordinal);
 
     /// <param name="reviewedPlan">
     /// The reviewed plan, which is appended in a collapsible section if it fits. Null if the plan is unknown.
     /// </param>
-    public static string Render(MergeProgress progress, string? reviewedPlan, int maxLength)
+    public static string Render(MergeProgress progress, string environment, string? reviewedPlan, int maxLength)
     {
-        var prefix = progress.Done ? DonePrefix : "**";
-        var text = new StringBuilder($"{prefix}{Summarize(progress)}**{MergedAs}{PlanText.ShortenCommit(progress.MergeCommit)})\n");
+        var symbol = progress.Outcome switch
+        {
+            RolloutOutcome.Succeeded => Headline.Good,
+            RolloutOutcome.Failed => Headline.Bad,
+            RolloutOutcome.Incomplete => Headline.Risky,
+            _ => Headline.Waiting,
+        };
+        var text = new StringBuilder(Headline.Render(symbol, environment, ProgressMessages.Summarize(progress)));
+        text.Append($"{MergedAs}{PlanText.ShortenCommit(progress.MergeCommit)}){(progress.Done ? FinalMarker : "")}\n");
+        if (progress.Blocker is { } blocker)
+        {
+            text.Append($"\n{Escape(blocker.Reason, MaxMessageLength)} [{blocker.Rule}].\n\n**Fix:** Correct or revert the commit.\n");
+        }
+
         WriteClustersAndBlockers(text, progress, maxLength);
         text.AppendWhileFits(maxLength, progress.Errors.Select(error => $"\n- {Escape(error.ToString(), MaxMessageLength)}\n"));
         var spaceForPlan = maxLength - text.Length - DetailsStart.Length - DetailsEnd.Length;
@@ -52,7 +66,7 @@ public static class ProgressMarkdown
         }
 
         var clusters = progress
-            .Clusters.OrderByDescending(cluster => cluster.Stage == ProgressStage.Stopped)
+            .Clusters.OrderByDescending(cluster => (cluster.Stage == ProgressStage.Failed, cluster.Stage == ProgressStage.Stopped))
             .ThenBy(cluster => cluster.Cluster)
             .ToArray();
         var rowCount = text.AppendWhileFits(maxLength - ReservedLength, clusters.Select(RenderRow));
@@ -64,7 +78,7 @@ public static class ProgressMarkdown
             );
         }
 
-        var blockedClusters = clusters[..rowCount].Where(cluster => cluster.Blocker is not null);
+        var blockedClusters = clusters[..rowCount].Where(cluster => cluster.Blocker is not null || cluster.Stage == ProgressStage.Failed);
         text.AppendWhileFits(maxLength, blockedClusters.Select(RenderBlocker));
     }
 
@@ -85,82 +99,28 @@ public static class ProgressMarkdown
     }
 
     private static string RenderRow(ClusterProgress cluster) =>
-        $"| {Escape(cluster.Cluster.ToString())} | {FormatStage(cluster.Stage)} | "
+        $"| {Escape(cluster.Cluster.ToString())} | {ProgressMessages.DescribeStage(cluster)} | "
         + $"{Escape(cluster.Summary, MaxSummaryLength)} | {FormatStep(cluster)} |\n";
 
     private static string RenderBlocker(ClusterProgress clusterProgress)
     {
+        var clusterName = Escape(clusterProgress.Cluster.ToString());
         if (clusterProgress.Blocker is not { } blocker)
         {
-            return "";
+            return $"\n**{clusterName}**: {Escape(clusterProgress.Step ?? clusterProgress.Summary, MaxMessageLength)}.\n\n"
+                + $"**Fix:** Correct or revert the change. For details, run `gitops-operator status {clusterProgress.Cluster}`.\n";
         }
 
-        var clusterName = Escape(clusterProgress.Cluster.ToString());
         var waitPhrase = clusterProgress.WorseThanReviewed ? DescribeUnreviewedWait(blocker) : "is waiting";
         var reason = Escape(blocker.Reason, MaxMessageLength);
         var remediation = Escape(blocker.Remediation, MaxRemediationLength);
-        return $"\n**{clusterName}** {waitPhrase} [{blocker.Rule}]: {reason}. Remediation: {remediation}.\n";
+        return $"\n**{clusterName}** {waitPhrase} [{blocker.Rule}]: {reason}.\n\n**Fix:** {remediation}.\n";
     }
 
     private static string DescribeUnreviewedWait(Blocker blocker) =>
         blocker.Kind == ReconcileBlockers.WorseThanReviewed
             ? "is waiting because the plan has become riskier since the review"
             : "is waiting for a reason that the review did not predict";
-
-    private static string Summarize(MergeProgress progress)
-    {
-        if (progress.Done)
-        {
-            return SummarizeFinishedRollout(progress);
-        }
-
-        var finishedCount = progress.Clusters.Count(cluster => cluster.IsFinished);
-        var totalText = Plural.Format(progress.Clusters.Length, "cluster");
-        if (!progress.Errors.IsEmpty)
-        {
-            var otherChangesNote = progress.Clusters.IsEmpty ? "" : $". Other changes continue ({finishedCount} of {totalText} done)";
-            return $"Waiting: {Plural.Format(progress.Errors.Length, "invalid manifest")} must be corrected{otherChangesNote}";
-        }
-
-        var blockedCount = CountClustersInStage(progress, ProgressStage.Stopped);
-        return blockedCount > 0
-            ? $"Waiting: {blockedCount} of {totalText} blocked, {finishedCount} done"
-            : $"In progress: {finishedCount} of {totalText} done";
-    }
-
-    private static string SummarizeFinishedRollout(MergeProgress progress)
-    {
-        string FormatCountIfAny(ProgressStage stage, string label)
-        {
-            var clusterCount = CountClustersInStage(progress, stage);
-            return clusterCount == 0 ? "" : $", {clusterCount} {label}";
-        }
-
-        var totalText = Plural.Format(progress.Clusters.Length, "cluster");
-        var updatedCount = CountClustersInStage(progress, ProgressStage.Done);
-        var updatedText = updatedCount == progress.Clusters.Length ? $" {totalText} updated" : $" {updatedCount} of {totalText} updated";
-        return updatedText
-            + FormatCountIfAny(ProgressStage.Suspended, "suspended")
-            + FormatCountIfAny(ProgressStage.Unmanaged, "no longer managed")
-            + FormatCountIfAny(ProgressStage.Superseded, "superseded by a later commit")
-            + FormatCountIfAny(ProgressStage.OfAnotherShard, "handled by other operator shards");
-    }
-
-    private static int CountClustersInStage(MergeProgress progress, ProgressStage stage) =>
-        progress.Clusters.Count(cluster => cluster.Stage == stage);
-
-    private static string FormatStage(ProgressStage stage) =>
-        stage switch
-        {
-            ProgressStage.NotYetSeen => "not yet observed",
-            ProgressStage.Underway => "in progress",
-            ProgressStage.Stopped => "**waiting**",
-            ProgressStage.Done => "done",
-            ProgressStage.Suspended => "suspended, so no changes are applied until the cluster resumes",
-            ProgressStage.Unmanaged => "still running, but no longer managed",
-            ProgressStage.OfAnotherShard => "handled by another operator shard (see that shard's status)",
-            _ => "superseded by a later commit",
-        };
 
     private static string FormatStep(ClusterProgress clusterProgress)
     {

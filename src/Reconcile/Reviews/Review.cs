@@ -22,6 +22,20 @@ public sealed record Review
     /// <summary>The validation errors and warnings that the pull request introduces, with file and line.</summary>
     public ImmutableArray<Finding> Findings { get; init; } = [];
 
+    /// <summary>The validation warnings of the changed clusters that the pull request does not affect.</summary>
+    public ImmutableArray<Finding> RemainingWarnings { get; init; } = [];
+
+    /// <summary>The validation warnings of the changed clusters that the pull request removes.</summary>
+    public ImmutableArray<Finding> ResolvedWarnings { get; init; } = [];
+
+    /// <summary>The operator and the repository, as in the name of the commit status. Empty if they are unknown.</summary>
+    public string Environment { get; init; } = "";
+
+    /// <summary>The <see cref="PassingVerdicts"/> that the pull request needs, but that are not configured for its author.</summary>
+    public ImmutableArray<string> DisallowedVerdicts { get; init; } = [];
+
+    public MergeAdvice Advice => DisallowedVerdicts.IsEmpty ? Verdict.ToAdvice() : MergeAdvice.DoNotMerge;
+
     /// <summary>The number of validation errors that already exist on the target branch.</summary>
     public int ExistingErrorCount { get; init; }
 

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Text;
 using GitOpsOperator.Preview;
 using GitOpsOperator.Reconcile.Plans;
@@ -27,7 +28,7 @@ public static class ReviewMarkdown
     {
         links ??= ReviewLinks.None;
         var text = new StringBuilder();
-        text.Append($"**{Escape(ReviewMessages.DescribeVerdict(review))}** (at {PlanText.ShortenCommit(review.Head)})\n");
+        WriteVerdict(text, review);
         WriteLimitations(text, review, maxLength / 4);
         if (review.Blocker is { } blocker)
         {
@@ -42,8 +43,42 @@ public static class ReviewMarkdown
         var maxPreviewLength = (maxLength - text.Length) / 3;
         text.Append(PreviewMarkdown.Render(review.Alerts, maxPreviewLength, links.GetFileUrl));
         WriteClusters(text, review, maxLength, links);
+        WriteExistingWarnings(text, review, links, maxLength - ReservedLength);
         WriteObservationTime(text, review, links);
         return text.ToString();
+    }
+
+    private static void WriteVerdict(StringBuilder text, Review review)
+    {
+        var symbol = review.Advice switch
+        {
+            MergeAdvice.Merge when review.NotChecked.IsEmpty => Headline.Good,
+            MergeAdvice.Merge or MergeAdvice.MergeWithCare => Headline.Risky,
+            MergeAdvice.Wait or MergeAdvice.ActFirst => Headline.Waiting,
+            _ => Headline.Bad,
+        };
+        text.Append(Headline.Render(symbol, review.Environment, ReviewMessages.DescribeVerdict(review)));
+        text.Append($" (at {PlanText.ShortenCommit(review.Head)})\n");
+        if (!review.DisallowedVerdicts.IsEmpty)
+        {
+            var names = string.Join(" or ", review.DisallowedVerdicts.Select(name => $"`{name}`"));
+            text.Append($"\nThe check fails, because `pullRequests.passingVerdicts` does not list {names} for this author. ");
+            text.Append("Avoid that risk, or let a permitted author open the pull request.\n");
+        }
+    }
+
+    private static void WriteExistingWarnings(StringBuilder text, Review review, ReviewLinks links, int maxLength)
+    {
+        void WriteSection(string title, ImmutableArray<Finding> warnings, ReviewLinks lineLinks)
+        {
+            var lines = string.Concat(warnings.Take(MaxFindings).Select(warning => RenderFinding(warning, lineLinks)));
+            var summary = $"{title} {Plural.Format(warnings.Length, "existing warning")}";
+            text.AppendWhileFits(maxLength, warnings.IsEmpty ? [] : [$"\n<details><summary>{summary}</summary>\n\n{lines}\n</details>\n"]);
+        }
+
+        // The line numbers of resolved warnings refer to the target branch.
+        WriteSection("Improvement: this change resolves", review.ResolvedWarnings, ReviewLinks.None);
+        WriteSection("This change does not affect", review.RemainingWarnings, links);
     }
 
     private static void WriteLimitations(StringBuilder text, Review review, int maxLength)
@@ -93,7 +128,7 @@ public static class ReviewMarkdown
 
         var rows = groups.Select(group => ClusterReviewMarkdown.RenderRow(group, links));
         var rowCount = text.AppendWhileFits(maxLength - ReservedLength, rows);
-        var verdict = review.Verdict;
+        var verdict = review.DisallowedVerdicts.IsEmpty ? review.Verdict : ReviewVerdict.Refused;
         var details = groups[..rowCount].Select(group => ClusterReviewMarkdown.RenderDetails(group, verdict));
         var detailCount = text.AppendWhileFits(maxLength - ReservedLength, details);
         if (detailCount < groups.Length)

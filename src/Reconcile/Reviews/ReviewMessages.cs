@@ -14,7 +14,8 @@ public static class ReviewMessages
     {
         var outcome = DescribeOutcome(review);
         var isPartlyChecked = review.Verdict.AllowsMerge() && !review.NotChecked.IsEmpty;
-        return isPartlyChecked ? $"Partly checked. {outcome}" : outcome;
+        var verdict = isPartlyChecked ? $"Partly checked. {outcome}" : outcome;
+        return review.DisallowedVerdicts.IsEmpty ? verdict : $"Not allowed. {verdict}";
     }
 
     private static string DescribeOutcome(Review review)
@@ -55,8 +56,8 @@ public static class ReviewMessages
             ReviewVerdict.Outage => $"Outage: {SummarizeSteps(review.Steps.Where(step => step.Risk == RiskClass.Outage))}",
             ReviewVerdict.Unplanned => $"Valid: {FormatClusterCount(review)} changed, but not checked against the live state",
             ReviewVerdict.Safe when !review.NotChecked.IsEmpty =>
-                $"No risk found: {Plural.Format(CountMajorSteps(review.Clusters), "step")} for {FormatClusterCount(review)}",
-            ReviewVerdict.Safe => $"Safe: {Plural.Format(CountMajorSteps(review.Clusters), "step")} for {FormatClusterCount(review)}",
+                $"No risk found: {FormatStepCount(review)} for {FormatClusterCount(review)}",
+            ReviewVerdict.Safe => $"Safe: {FormatStepCount(review)} for {FormatClusterCount(review)}",
             _ => throw new ArgumentOutOfRangeException(nameof(review), verdict, "Unknown review verdict"),
         };
     }
@@ -83,6 +84,9 @@ public static class ReviewMessages
             [var path] => path,
             _ => $"{paths[0]} and {Plural.Format(paths.Length - 1, "more file")}",
         };
+
+    private static string FormatStepCount(Review review) =>
+        CountMajorSteps(review.Clusters) is > 0 and var count ? Plural.Format(count, "step") : "only bookkeeping";
 
     private static string FormatClusterCount(Review review) =>
         $"{review.Clusters.Length} of {Plural.Format(review.TotalClusterCount, "cluster")}";

@@ -55,7 +55,14 @@ public interface IForge
     /// False if the operator's account cannot set the status, for example on a commit in a fork. The review result then appears only in the
     /// pull request comment.
     /// </returns>
-    Task<bool> SetStatusAsync(PullRequest pull, CommitStatus status, CancellationToken cancellationToken);
+    async Task<bool> SetStatusAsync(PullRequest pull, CommitStatus status, CancellationToken cancellationToken)
+    {
+        await SetCommitStatusAsync(pull.Head, pull.Target, status, cancellationToken);
+        return true;
+    }
+
+    /// <param name="branch">The short name of the commit's branch, for providers that store statuses per branch.</param>
+    Task SetCommitStatusAsync(string commit, string branch, CommitStatus status, CancellationToken cancellationToken);
 
     /// <summary>
     /// Returns an opaque value that identifies where a pull request's status is stored, such as a GitLab pipeline. If the value changes,
@@ -162,4 +169,7 @@ public enum CommitState
     /// </summary>
     ActionRequired,
     Failure,
+
+    /// <summary>A rollout ended without a result. No provider counts this state as a success.</summary>
+    Canceled,
 }

@@ -77,7 +77,8 @@ public sealed class CanaryTests : IDisposable
         }
     }
 
-    private static string Files(RepositoryFollower follower) => string.Concat(StatusTree.RenderFiles([], follower.Report).Values);
+    private static string Files(RepositoryFollower follower) =>
+        string.Concat(StatusTree.RenderFiles([], new(follower.Name, follower.Url) { Report = follower.Report }).Values);
 
     private async Task<string> CommittedAsync(RepositoryFollower follower, string source)
     {
@@ -91,7 +92,7 @@ public sealed class CanaryTests : IDisposable
             await branch.WriteAsync(
                 new()
                 {
-                    Files = StatusTree.RenderFiles([], follower.Report),
+                    Files = StatusTree.RenderFiles([], new(follower.Name, follower.Url) { Report = follower.Report }),
                     SourceCommit = source,
                     Time = DateTimeOffset.UnixEpoch,
                     Subject = $"status: {follower.Report.Error}",

@@ -36,6 +36,7 @@ public sealed class StoredFormatTests
         ["snapshot-retention"] = (typeof(SnapshotRetention), null),
         ["snapshot-verification"] = (typeof(SnapshotVerification), EtcdJsonOptions.Compact),
         ["suspect-resource"] = (typeof(SuspectResource), null),
+        ["tracked-commits"] = (typeof(GitOpsOperator.Operator.PullRequests.TrackedCommits), null),
         ["trust-history"] = (typeof(TrustHistory), TrustHistory.Json),
         ["valkey-operation"] = (typeof(Domains.Valkey.Live.Operation), null),
         ["valkey-record"] = (typeof(Domains.Valkey.Live.ValkeyRecord), null),

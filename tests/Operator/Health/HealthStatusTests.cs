@@ -20,7 +20,7 @@ public sealed class HealthStatusTests
         var details = StatusText.Format(status, status.Clusters[0], TerminalColors.Disabled);
 
         Assert.StartsWith("prometheus/a/main: Degraded: the cause\n", table, StringComparison.Ordinal);
-        Assert.DoesNotContain("Converged", table + details + StatusFiles.RenderRow(report, "file"), StringComparison.Ordinal);
+        Assert.DoesNotContain("Converged", table + details + StatusOverview.RenderRow(report, "file"), StringComparison.Ordinal);
         Assert.Contains("  alerting      the cause\n", details, StringComparison.Ordinal);
         Assert.Equal("Converged", status.Clusters[0].Phase);
     }

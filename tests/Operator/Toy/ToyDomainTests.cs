@@ -66,7 +66,7 @@ public sealed partial class ToyDomainTests
         var domain = host.Services.GetServices<IClusterDomain>().Single(domain => domain.Domain == "toy");
         var (plan, _) = await domain.PlanAsync(Read(Document(3)), new("", "c0ffee05"), Token);
         Assert.Contains("+  1. add a node", PlanText.Render(plan), StringComparison.Ordinal);
-        Assert.EndsWith("Plan: 2 nodes to add, 0 to remove, 0 to replace.\n", PlanText.Render(plan), StringComparison.Ordinal);
+        Assert.EndsWith("Plan: 2 nodes to add.\n", PlanText.Render(plan), StringComparison.Ordinal);
         Assert.All(plan.Steps, step => Assert.NotNull(step.Duration));
         var review = new Review
         {
@@ -74,7 +74,7 @@ public sealed partial class ToyDomainTests
             TotalClusterCount = 1,
             Clusters = [new(Box, ManifestChangeKind.Changed, [], plan)],
         };
-        Assert.StartsWith("**Safe: 2 steps for 1 of 1 cluster**", ReviewMarkdown.Render(review, 10_000), StringComparison.Ordinal);
+        Assert.StartsWith("✅ **Safe: 2 steps for 1 of 1 cluster**", ReviewMarkdown.Render(review, 10_000), StringComparison.Ordinal);
 
         // The exit codes distinguish a converged cluster from a manifest with pending changes.
         var file = world.Write("box.yaml", Document(3));

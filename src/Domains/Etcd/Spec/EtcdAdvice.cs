@@ -121,7 +121,7 @@ internal static class EtcdAdvice
         {
             WarnIfSnapshotToolMissing(spec, etcdSpec, release);
             WarnIfEndOfLife(spec, release);
-            WarnOfKnownBugs(spec, etcdSpec, release);
+            WarnOfKnownBugs(spec, etcdSpec);
         }
     }
 
@@ -151,18 +151,16 @@ internal static class EtcdAdvice
         }
     }
 
-    private static void WarnOfKnownBugs(Fields spec, EtcdSpec etcdSpec, EtcdRelease release)
+    /// <summary>The message omits the manifest's version, so that a review recognizes a bug that the previous version has too.</summary>
+    private static void WarnOfKnownBugs(Fields spec, EtcdSpec etcdSpec)
     {
-        var advisories = EtcdReleases
-            .ListAdvisories(etcdSpec.Version, hasTls: etcdSpec.Tls is not null)
-            .Select(advisory => $"{advisory.Impact} ({advisory.Source})")
-            .ToArray();
-        if (advisories.Length > 0)
+        foreach (var advisory in EtcdReleases.ListAdvisories(etcdSpec.Version, hasTls: etcdSpec.Tls is not null))
         {
-            var bugsPhrase = advisories.Length == 1 ? "a known bug" : "known bugs";
+            var latestPatches = advisory.FixedIn.Select(fix => EtcdReleases.Find(fix)!.Latest);
             spec.Warn(
                 "version",
-                $"etcd {etcdSpec.Version} has {bugsPhrase}. {string.Join(". ", advisories)}. Upgrade to {release.Latest}",
+                $"this etcd version has a known bug. {advisory.Impact} ({advisory.Source}). "
+                    + $"Upgrade to the latest patch of your release ({string.Join(", ", latestPatches)})",
                 EtcdValidationRules.EtcdRelease
             );
         }

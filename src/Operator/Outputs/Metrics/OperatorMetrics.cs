@@ -82,9 +82,15 @@ internal sealed class OperatorMetrics : IDisposable
         _meter.CreateObservableGauge("gitops_operator.repository.fault", GetErrors, null, "Alias of gitops_operator_repository_error");
         _meter.CreateObservableGauge(
             "gitops_operator.repository.status.error",
-            GetStatusWriteErrors,
+            () => MeasureRepositories(_state.StatusWriteErrors.ContainsKey),
             null,
             "1 if the operator cannot write to the repository's status branch, otherwise 0"
+        );
+        _meter.CreateObservableGauge(
+            "gitops_operator.repository.pull_request.error",
+            () => MeasureRepositories(name => _state.PullRequests.FindError(name) is not null),
+            null,
+            "1 if the operator cannot post a comment or a commit status, otherwise 0"
         );
         _meter.CreateObservableGauge(
             "gitops_operator.repository.revision.info",
@@ -227,10 +233,8 @@ internal sealed class OperatorMetrics : IDisposable
         where repository.Applied is not null
         select Measure(1, ("repository", repository.Name), ("revision", repository.Applied!.Revision));
 
-    private IEnumerable<Measurement<int>> GetStatusWriteErrors() =>
-        Repositories.Select(repository =>
-            Measure(_state.StatusWriteErrors.ContainsKey(repository.Name) ? 1 : 0, ("repository", repository.Name))
-        );
+    private IEnumerable<Measurement<int>> MeasureRepositories(Predicate<string> hasError) =>
+        Repositories.Select(repository => Measure(hasError(repository.Name) ? 1 : 0, ("repository", repository.Name)));
 
     private IEnumerable<Measurement<int>> CountWaveClusters()
     {

@@ -50,6 +50,10 @@ internal sealed class PageRoutes(
     private readonly CommandRoutes _commands = new(state, domains, settings);
     private ITimer? _sampleTimer;
 
+    /// <summary>The operator's name in comments and commit statuses, which distinguishes environments with the same operator ID.</summary>
+    private string DisplayName =>
+        state.Repositories.All.Select(repository => repository.StatusId).Distinct().ToList() is [{ } statusId] ? statusId : operatorId;
+
     public static void AddServices(IServiceCollection services) => services.AddScoped<HtmlRenderer>();
 
     public void Map(IEndpointRouteBuilder routes)
@@ -150,6 +154,7 @@ internal sealed class PageRoutes(
             [.. repository.Report.ListedFindings]
         )
         {
+            PullRequestError = state.PullRequests.FindError(repository.Name),
             Rollout = repository.Report.Rollout,
         });
 
@@ -199,7 +204,7 @@ internal sealed class PageRoutes(
         where TPage : IComponent
     {
         parameters["Operator"] = new OperatorView(
-            operatorId,
+            DisplayName,
             Version,
             state.Leadership.IsLeader,
             state.Leadership.Holder,

@@ -23,6 +23,9 @@ public sealed record RepositoryView(
 {
     /// <summary>The progress of the commit that is being rolled out in waves, or null if no rollout is in progress.</summary>
     public State.RolloutReport? Rollout { get; init; }
+
+    /// <summary>The error that prevents posting a comment or a commit status, or null if all were posted.</summary>
+    public string? PullRequestError { get; init; }
 }
 
 /// <summary>A pull request with links to the Git provider. <c>Links</c> is null if the provider's web address is unknown.</summary>

@@ -122,6 +122,9 @@ internal sealed class RepositoryStatusDto
     /// <summary>The error that prevents writing the status branch, or null if writes succeed.</summary>
     public string? StatusError { get; set; }
 
+    /// <summary>The error that prevents posting a comment or a commit status, or null if all were posted.</summary>
+    public string? PullRequestError { get; set; }
+
     public List<string>? Findings { get; set; }
 
     /// <summary>The fields of each entry in <see cref="Findings"/>. Older operators omit this list.</summary>

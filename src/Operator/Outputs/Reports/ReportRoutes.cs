@@ -93,6 +93,7 @@ internal sealed class ReportRoutes(string operatorId, string version, string con
             ErrorKind = repository.Report.ErrorKind?.ToString(),
             ReadPlain = repository.Report.IsReadPlain ? true : null,
             ReadAsKustomizeV1 = repository.Report.IsReadAsKustomizeV1,
+            PullRequestError = state.PullRequests.FindError(repository.Name),
             StatusError = state.StatusWriteErrors.GetValueOrDefault(repository.Name),
             Rollout = RolloutReportDto.FromReport(repository.Report.Rollout),
             Findings = [.. repository.Report.ListedFindings.Select(finding => finding.ToString())],

@@ -12,11 +12,11 @@ internal sealed class EarlierFiles(IReadOnlyDictionary<string, string> files)
     /// <summary>The base path of each cluster's files, as returned by <see cref="StatusFiles.GetBasePath"/>.</summary>
     private readonly SortedDictionary<ClusterKey, string> _basePathsByCluster = FindBasePathsByCluster(files);
 
-    private readonly string[] _statusRows = ReadRows(files, StatusFiles.SummaryPath);
+    private readonly string[] _statusRows = ReadRows(files, StatusOverview.SummaryPath);
     private readonly string[] _driftRows = ReadRows(files, "drift/README.md");
 
     /// <summary>The content of <c>status/README.md</c>, or null if the file does not exist.</summary>
-    public string? Summary => files.GetValueOrDefault(StatusFiles.SummaryPath);
+    public string? Summary => files.GetValueOrDefault(StatusOverview.SummaryPath);
 
     /// <summary>Returns a sorted list of the clusters whose files from before the restart must be kept.</summary>
     public ImmutableArray<ClusterKey> ListUnobserved(Func<ClusterKey, bool> isUnobserved) =>
@@ -37,7 +37,8 @@ internal sealed class EarlierFiles(IReadOnlyDictionary<string, string> files)
             basePath,
             paths.Where(files.ContainsKey).ToImmutableSortedDictionary(path => path, path => files[path], StringComparer.Ordinal),
             FindRow(_statusRows, $"]({basePath}.yaml) ") ?? "",
-            FindRow(_driftRows, $"]({basePath}.md) ")
+            FindRow(_driftRows, $"]({basePath}.md) "),
+            FindRow(_statusRows, $"]({basePath}.yaml)**")
         );
     }
 

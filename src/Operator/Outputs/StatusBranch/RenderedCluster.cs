@@ -7,12 +7,14 @@ namespace GitOpsOperator.Operator.Outputs.StatusBranch;
 /// <param name="Files">The file contents, keyed by path.</param>
 /// <param name="StatusRow">The cluster's row in <c>status/README.md</c>.</param>
 /// <param name="DriftRow">The cluster's row in <c>drift/README.md</c>, or null if the cluster has no drift entries.</param>
+/// <param name="ProblemLine">The cluster's entry in the overview's list of problems, or null if it has none.</param>
 internal sealed record RenderedCluster(
     ClusterReport Report,
     string BasePath,
     ImmutableSortedDictionary<string, string> Files,
     string StatusRow,
-    string? DriftRow
+    string? DriftRow,
+    string? ProblemLine
 )
 {
     public static RenderedCluster Render(ClusterReport report, string basePath) =>
@@ -23,7 +25,8 @@ internal sealed record RenderedCluster(
                 .Render(report, basePath)
                 .AddRange(SelectedResourceFiles.Render(report, basePath))
                 .AddRange(DriftFiles.Render(report, basePath)),
-            StatusFiles.RenderRow(report, basePath),
-            DriftFiles.RenderRow(report, basePath)
+            StatusOverview.RenderRow(report, basePath),
+            DriftFiles.RenderRow(report, basePath),
+            StatusOverview.RenderProblem(report, basePath)
         );
 }

@@ -146,7 +146,7 @@ internal sealed partial class StatusBranchWriter
     )
     {
         _tree.RenderChangedClusters(_debouncer.TakeBatch().Clusters, firstSeen);
-        var files = _tree.GetFiles(repository.Report);
+        var files = _tree.GetFiles(repository);
         var areFilesUnchanged = ReferenceEquals(files, _writtenFiles);
         var changedReports = areFilesUnchanged ? [] : ListChangedReports(files);
         var hasNewSyncError = repository.Report.Error is { } error && error != _writtenSyncError;
@@ -187,10 +187,7 @@ internal sealed partial class StatusBranchWriter
 
         var commit = new StatusCommit
         {
-            Files = ImmutableSortedDictionary<string, string>.Empty.Add(
-                StatusFiles.SummaryPath,
-                StatusFiles.WithSyncErrorBanner(summary, error)
-            ),
+            Files = StatusOverview.CreateFiles(StatusOverview.WithSyncErrorBanner(summary, error)),
             SourceCommit = null,
             Time = _time.GetUtcNow(),
             Subject = StatusSubject.SyncFailure,

@@ -54,18 +54,18 @@ internal sealed class StatusTree(
     }
 
     /// <summary>Returns all files of the branch. Returns the same instance until the content changes.</summary>
-    public ImmutableSortedDictionary<string, string> GetFiles(RepositoryReport repositoryReport)
+    public ImmutableSortedDictionary<string, string> GetFiles(RepositorySnapshot snapshot)
     {
         var unobservedKeys = _earlierFiles.ListUnobserved(IsUnobserved);
-        if (_cachedRendering is { } cache && cache.Report == repositoryReport && cache.UnobservedKeys.SequenceEqual(unobservedKeys))
+        if (_cachedRendering is { } cache && cache.Report == snapshot.Report && cache.UnobservedKeys.SequenceEqual(unobservedKeys))
         {
             return cache.Files;
         }
 
         var unobservedClusters = unobservedKeys.Select(_earlierFiles.RestoreRenderedCluster);
         var clusters = _renderedClusters.Values.Concat(unobservedClusters);
-        var files = RenderFiles([.. clusters.OrderBy(cluster => cluster.Report.Cluster)], repositoryReport);
-        _cachedRendering = new(repositoryReport, unobservedKeys, files);
+        var files = RenderFiles([.. clusters.OrderBy(cluster => cluster.Report.Cluster)], snapshot);
+        _cachedRendering = new(snapshot.Report, unobservedKeys, files);
         return files;
     }
 
@@ -93,7 +93,7 @@ internal sealed class StatusTree(
     /// <param name="clusters">The rendered clusters, in sorted order.</param>
     public static ImmutableSortedDictionary<string, string> RenderFiles(
         IReadOnlyCollection<RenderedCluster> clusters,
-        RepositoryReport report
+        RepositorySnapshot snapshot
     )
     {
         var files = ImmutableSortedDictionary.CreateBuilder<string, string>(StringComparer.Ordinal);
@@ -102,15 +102,11 @@ internal sealed class StatusTree(
             files[path] = content;
         }
 
-        var statusRows = clusters.Select(cluster => cluster.StatusRow).ToList();
-        var skipErrors = clusters.SelectMany(cluster => ListSkipErrors(cluster.Report)).ToList();
         var driftRows = clusters.Select(cluster => cluster.DriftRow).OfType<string>().ToList();
-        files[StatusFiles.SummaryPath] = StatusFiles.RenderSummary(statusRows, report, skipErrors);
+        files.AddRange(StatusOverview.CreateFiles(StatusOverview.Render(clusters, snapshot)));
         files["drift/README.md"] = DriftFiles.RenderSummary(driftRows);
         return files.ToImmutable();
     }
-
-    private static IEnumerable<string> ListSkipErrors(ClusterReport report) => report.Skipped.Select(error => $"{report.Cluster}: {error}");
 
     /// <summary>
     /// Returns the given clusters and any other clusters that would have the same status file names. A cluster's files are renamed when a

@@ -122,11 +122,16 @@ internal sealed class GitHubForge : IForge
 
     public async Task<bool> SetStatusAsync(PullRequest pull, CommitStatus status, CancellationToken cancellationToken)
     {
-        if (_checks is not null && await _checks.TryPublishCheckRunAsync(pull.Head, status, cancellationToken))
+        if (_checks is null || !await _checks.TryPublishCheckRunAsync(pull.Head, status, cancellationToken))
         {
-            return true;
+            await SetCommitStatusAsync(pull.Head, pull.Target, status, cancellationToken);
         }
 
+        return true;
+    }
+
+    public async Task SetCommitStatusAsync(string commit, string branch, CommitStatus status, CancellationToken cancellationToken)
+    {
         var body = new
         {
             status.Context,
@@ -134,13 +139,13 @@ internal sealed class GitHubForge : IForge
             {
                 CommitState.Success or CommitState.Notice => "success",
                 CommitState.Failure => "failure",
+                CommitState.Canceled => "error",
                 _ => "pending",
             },
             Description = status.TruncateDescription(MaxDescriptionLength),
             TargetUrl = status.Url,
         };
-        await _api.SendRequestAsync<GitHubStatus>(HttpMethod.Post, $"{_repositoryPath}/statuses/{pull.Head}", body, cancellationToken);
-        return true;
+        await _api.SendRequestAsync<GitHubStatus>(HttpMethod.Post, $"{_repositoryPath}/statuses/{commit}", body, cancellationToken);
     }
 
     private async Task<CommentPage> ReadCommentPageAsync(int number, int page, CancellationToken cancellationToken)

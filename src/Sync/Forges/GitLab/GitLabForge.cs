@@ -132,6 +132,12 @@ internal sealed class GitLabForge : IForge
         return await _statuses.TrySetOrDeferStatusAsync(project.Id, pull, status, cancellationToken);
     }
 
+    public async Task SetCommitStatusAsync(string commit, string branch, CommitStatus status, CancellationToken cancellationToken)
+    {
+        var project = await GetProjectAsync(cancellationToken);
+        await _statuses.SetBranchStatusAsync(project.Id, commit, branch, status, cancellationToken);
+    }
+
     public async Task<string?> FindStatusTargetAsync(int number, CancellationToken cancellationToken)
     {
         var project = await GetProjectAsync(cancellationToken);

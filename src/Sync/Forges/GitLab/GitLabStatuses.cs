@@ -37,7 +37,7 @@ internal sealed class GitLabStatuses(ForgeApi api, TimeProvider time)
             return false;
         }
 
-        var job = new Job(status.Context, FormatState(status.State), status.TruncateDescription(MaxDescriptionLength), status.Url);
+        var job = CreateJob(status);
         if (
             gate.HeadPipeline is { } headPipeline
             && await IsPipelineForCommitAsync(targetProjectId, headPipeline, pull.Head, cancellationToken)
@@ -67,6 +67,29 @@ internal sealed class GitLabStatuses(ForgeApi api, TimeProvider time)
         var sourceBranchJob = job with { Ref = gate.Request.SourceBranch };
         return await TryPostJobAsync(targetProjectId, sourceProjectId, pull.Head, sourceBranchJob, cancellationToken);
     }
+
+    /// <summary>Updates a status in its original pipeline. GitLab would choose the newest one, and leave the first job pending.</summary>
+    public async Task SetBranchStatusAsync(
+        long projectId,
+        string commit,
+        string branch,
+        CommitStatus status,
+        CancellationToken cancellationToken
+    )
+    {
+        var query = $"name={Uri.EscapeDataString(status.Context)}&ref={Uri.EscapeDataString(branch)}&per_page=100";
+        var path = $"projects/{projectId}/repository/commits/{commit}/statuses?{query}";
+        var statuses = await api.SendRequestAsync<List<GitLabStatus>>(HttpMethod.Get, path, body: null, cancellationToken);
+        var currentStatus = statuses.MaxBy(existing => existing.Id);
+        var job = CreateJob(status) with { Ref = branch, PipelineId = currentStatus?.PipelineId };
+        if (!IsUpToDate(currentStatus, job))
+        {
+            await TryPostJobAsync(projectId, projectId, commit, job, cancellationToken);
+        }
+    }
+
+    private static Job CreateJob(CommitStatus status) =>
+        new(status.Context, FormatState(status.State), status.TruncateDescription(MaxDescriptionLength), status.Url);
 
     /// <summary>
     /// Older GitLab versions make an external pipeline the head pipeline even if a merge request pipeline was created a moment earlier.
@@ -228,7 +251,7 @@ internal sealed class GitLabStatuses(ForgeApi api, TimeProvider time)
             HttpStatusCode.Forbidden or HttpStatusCode.NotFound when isForkProject => false,
             HttpStatusCode.Forbidden => throw new ForgeException(
                 ForgeErrorKind.Forbidden,
-                $"Cannot set a commit status on {Redaction.Sanitize(job.Ref ?? "")}: GitLab returned HTTP 403. If the source branch is "
+                $"Cannot set a commit status on {Redaction.Sanitize(job.Ref ?? "")}: GitLab returned HTTP 403. If the branch is "
                     + "protected, allow the token's user to merge into that branch. Otherwise, grant the token the api scope and at least "
                     + "the Developer role."
             ),
@@ -246,6 +269,7 @@ internal sealed class GitLabStatuses(ForgeApi api, TimeProvider time)
         {
             CommitState.Success or CommitState.Notice => "success",
             CommitState.Failure => "failed",
+            CommitState.Canceled => "canceled",
             _ => "pending",
         };
 

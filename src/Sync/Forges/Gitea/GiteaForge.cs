@@ -81,12 +81,13 @@ internal sealed class GiteaForge : IForge
     public async Task<ForgeComment?> EditCommentAsync(int number, long commentId, string body, CancellationToken cancellationToken) =>
         (await _api.FindAsync<GiteaComment>(HttpMethod.Patch, GetCommentPath(commentId), new { body }, cancellationToken))?.ToComment();
 
-    public async Task<bool> SetStatusAsync(PullRequest pull, CommitStatus status, CancellationToken cancellationToken)
+    public async Task SetCommitStatusAsync(string commit, string branch, CommitStatus status, CancellationToken cancellationToken)
     {
         var state = status.State switch
         {
             CommitState.Success or CommitState.Notice => "success",
             CommitState.Failure => "failure",
+            CommitState.Canceled => "warning",
             _ => "pending",
         };
         var body = new
@@ -96,13 +97,11 @@ internal sealed class GiteaForge : IForge
             description = status.Description,
             target_url = status.Url,
         };
-        var response = await _api.SendRequestAsync(HttpMethod.Post, $"{_repositoryPath}/statuses/{pull.Head}", body, cancellationToken);
+        var response = await _api.SendRequestAsync(HttpMethod.Post, $"{_repositoryPath}/statuses/{commit}", body, cancellationToken);
         if ((int)response.Status >= 300)
         {
             throw _api.CreateException(response);
         }
-
-        return true;
     }
 
     /// <summary>An unreadable row has no number. Its placeholder is never positive, so it cannot collide with a real number.</summary>

@@ -15,7 +15,7 @@ internal sealed class GiteaKind : IForgeKind
 
     public (Uri Api, string Repository)? InferEndpoint(Uri repositoryUrl)
     {
-        if (repositoryUrl.Scheme != Uri.UriSchemeHttps)
+        if (repositoryUrl is not ({ Scheme: "https" } or { Scheme: "http", IsLoopback: true }))
         {
             return null;
         }
@@ -26,7 +26,7 @@ internal sealed class GiteaKind : IForgeKind
         }
 
         var subpath = string.Concat(subpathSegments.Select(segment => segment + "/"));
-        return (new Uri($"https://{repositoryUrl.Authority}/{subpath}api/v1/"), $"{owner}/{repositoryName}");
+        return (new Uri($"{repositoryUrl.Scheme}://{repositoryUrl.Authority}/{subpath}api/v1/"), $"{owner}/{repositoryName}");
     }
 
     public bool IsValidRepositoryName(string repository) => repository.Split('/') is [{ Length: > 0 }, { Length: > 0 }];

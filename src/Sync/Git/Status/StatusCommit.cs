@@ -80,7 +80,11 @@ public sealed record StatusCommit
                 throw new ArgumentException($"The status file '{Redaction.Sanitize(path)}' {error}.");
             }
 
-            if (OwnedFolders.Length > 0 && !OwnedFolders.Any(folder => path.StartsWith(folder + "/", StringComparison.Ordinal)))
+            if (
+                OwnedFolders.Length > 0
+                && path != "README.md"
+                && !OwnedFolders.Any(folder => path.StartsWith(folder + "/", StringComparison.Ordinal))
+            )
             {
                 throw new ArgumentException(
                     $"The status file '{path}' must be in one of these folders: {string.Join(", ", OwnedFolders)}."

@@ -146,7 +146,7 @@ public sealed class DriftFilesTests
         StatusTree
             .RenderFiles(
                 [.. reports.Select(report => RenderedCluster.Render(report, StatusFiles.GetBasePath(report.Cluster)))],
-                new("platform", null, null, [])
+                new("platform", Url: "")
             )
             .Where(file => file.Key.StartsWith("drift/", StringComparison.Ordinal))
             .ToImmutableSortedDictionary(StringComparer.Ordinal);

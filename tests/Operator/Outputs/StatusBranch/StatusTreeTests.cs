@@ -57,17 +57,17 @@ public sealed class StatusTreeTests
     {
         Written(Prometheus);
         Written(Etcd);
-        var earlier = _tree.GetFiles(new(Repository, null, null, []));
+        var earlier = _tree.GetFiles(new(Repository, Url: "") { Report = new(Repository, null, null, []) });
 
         var known = new ClusterReportStore();
         var tree = new StatusTree(Repository, known, _ => []);
         tree.SetEarlierFiles(new(earlier));
         known.MarkManagedAndRemoveOldReports(Repository, Etcd);
-        Assert.Equal(earlier, tree.GetFiles(new(Repository, null, null, [])));
+        Assert.Equal(earlier, tree.GetFiles(new(Repository, Url: "") { Report = new(Repository, null, null, []) }));
 
         // The repository has now been read completely, and defines only one of the two clusters.
         known.MarkFullyListedAndUpdateOrphans(Repository, releasedClusters: [], orphans: []);
-        var files = tree.GetFiles(new(Repository, null, null, []));
+        var files = tree.GetFiles(new(Repository, Url: "") { Report = new(Repository, null, null, []) });
         Assert.Equal(
             ["status/README.md", "status/shop/etcd.prometheus-main.yaml"],
             files.Keys.Where(path => path.StartsWith("status", StringComparison.Ordinal))
@@ -76,7 +76,11 @@ public sealed class StatusTreeTests
 
         known.StoreReport(Repository, ClusterReport.CreateUnobserved(Etcd, revision: null) with { Uid = "etcd", Summary = "1/1 healthy" });
         tree.RenderChangedClusters([Etcd], FirstSeen.FromFiles([]));
-        Assert.Contains("1/1 healthy", tree.GetFiles(new(Repository, null, null, []))["status/README.md"], StringComparison.Ordinal);
+        Assert.Contains(
+            "1/1 healthy",
+            tree.GetFiles(new(Repository, Url: "") { Report = new(Repository, null, null, []) })["status/README.md"],
+            StringComparison.Ordinal
+        );
     }
 
     [Fact]
@@ -93,9 +97,9 @@ public sealed class StatusTreeTests
         );
         _tree.RenderChangedClusters([Prometheus], FirstSeen.FromFiles([]));
 
-        Assert.Contains("| 1 selected resource rejected or skipped |\n", Summary(), StringComparison.Ordinal);
-        Assert.EndsWith(
-            "## Findings\n\n- prometheus/shop/main: rules.yaml:1: PrometheusRule a/b is skipped: bad expression\n",
+        Assert.Contains("| 1 selected resource rejected or skipped |", Summary(), StringComparison.Ordinal);
+        Assert.Contains(
+            "Problems\n\n- prometheus/shop/main: rules.yaml:1: PrometheusRule a/b is skipped: bad expression\n",
             Summary(),
             StringComparison.Ordinal
         );
@@ -116,7 +120,7 @@ public sealed class StatusTreeTests
         _tree.RenderChangedClusters([Prometheus], FirstSeen.FromFiles([]));
 
         Assert.Contains("| 1005 selected resources ", Summary(), StringComparison.Ordinal);
-        Assert.Matches(@"\n- and 5 more .*\n\z", Summary());
+        Assert.Matches(@"\n- and 5 more .*\n\n", Summary());
     }
 
     [Fact]
@@ -125,8 +129,8 @@ public sealed class StatusTreeTests
         Written(Etcd);
 
         Assert.Equal(
-            StatusFiles.WithSyncErrorBanner(Summary(), "second"),
-            StatusFiles.WithSyncErrorBanner(StatusFiles.WithSyncErrorBanner(Summary(), "first"), "second")
+            StatusOverview.WithSyncErrorBanner(Summary(), "second"),
+            StatusOverview.WithSyncErrorBanner(StatusOverview.WithSyncErrorBanner(Summary(), "first"), "second")
         );
     }
 
@@ -151,9 +155,9 @@ public sealed class StatusTreeTests
 
     private ImmutableSortedDictionary<string, string> Files() =>
         _tree
-            .GetFiles(new(Repository, null, null, []))
+            .GetFiles(new(Repository, Url: "") { Report = new(Repository, null, null, []) })
             .Where(file => file.Key.EndsWith(".yaml", StringComparison.Ordinal))
             .ToImmutableSortedDictionary();
 
-    private string Summary() => _tree.GetFiles(new(Repository, null, null, []))["status/README.md"];
+    private string Summary() => _tree.GetFiles(new(Repository, Url: "") { Report = new(Repository, null, null, []) })["status/README.md"];
 }

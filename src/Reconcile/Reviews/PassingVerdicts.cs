@@ -1,0 +1,37 @@
+using System.Collections.Immutable;
+using GitOpsOperator.Reconcile.Steps;
+
+namespace GitOpsOperator.Reconcile.Reviews;
+
+/// <summary>The names with which the configuration selects the verdicts that pass the check.</summary>
+public static class PassingVerdicts
+{
+    private const string NoChanges = "noChanges";
+    private const string PartlyChecked = "partlyChecked";
+
+    private static readonly SortedDictionary<ReviewVerdict, string> NamesByVerdict = new()
+    {
+        [ReviewVerdict.NothingToDo] = NoChanges,
+        [ReviewVerdict.ReportOnly] = "reportOnly",
+        [ReviewVerdict.Safe] = "safe",
+        [ReviewVerdict.Suspended] = "suspended",
+        [ReviewVerdict.LetsGo] = "stopsManaging",
+        [ReviewVerdict.Outage] = "outage",
+        [ReviewVerdict.Irreversible] = "cannotBeUndone",
+    };
+
+    public static ImmutableArray<string> Names { get; } = [.. NamesByVerdict.Values, PartlyChecked];
+
+    /// <summary>Lists every name that a review needs in order to pass. A more severe verdict must not hide another risk.</summary>
+    public static IEnumerable<string> ListRequired(Review review)
+    {
+        if (!review.Verdict.AllowsMerge())
+        {
+            return [];
+        }
+
+        var outages = review.Steps.Where(step => step.Risk == RiskClass.Outage).Select(_ => ReviewVerdict.Outage);
+        var names = review.Clusters.Select(cluster => cluster.Verdict).Concat(outages).Select(verdict => NamesByVerdict[verdict]);
+        return names.Concat(review.NotChecked.Select(_ => PartlyChecked)).Except([NoChanges]);
+    }
+}

@@ -1,0 +1,68 @@
+using GitOpsOperator.Domains.Etcd.Tests.Planning;
+using GitOpsOperator.TestKit;
+using GitOpsOperator.TestKit.GitHub;
+using Microsoft.Extensions.Time.Testing;
+
+namespace GitOpsOperator.Forge.Tests;
+
+[Tier(Tier.Test)]
+public sealed class BotUpgradeTests
+{
+    [GitHubTheory]
+    [InlineData("bot", 3, false, "success", "✅")]
+    [InlineData("Bot", 1, false, "failure", "❌")]
+    [InlineData("bot", 3, true, "failure", "❌")]
+    [InlineData("alice", 1, false, "success", "⚠️")]
+    [InlineData("alice", 3, true, "success", "⚠️")]
+    public async Task Bot_passes_only_with_a_safe_and_complete_plan(string author, int size, bool skipsCheck, string state, string symbol)
+    {
+        await using var repository = await ProposeUpgradeAsync(author, size);
+        repository.Clusters.Amend = (_, plan) => plan with { NotChecked = skipsCheck ? ["quotas"] : [] };
+        repository.VerdictRules.Add(new(Authors: ["bot"], Verdicts: ["safe"]));
+        repository.Forget();
+
+        await repository.PassAsync();
+
+        Assert.Equal(state, Assert.Single(repository.Forge.Statuses).State);
+        Assert.StartsWith($"{symbol} **default/clusters**", repository.Comment(7), StringComparison.Ordinal);
+        Assert.Equal(state == "success", repository.Comment(7).Contains("To apply the change, merge", StringComparison.Ordinal));
+    }
+
+    [GitHubFact]
+    public async Task Upgrade_is_an_improvement_although_an_old_advisory_remains()
+    {
+        await using var repository = await ProposeUpgradeAsync("bot", 3, "  tls: {}");
+
+        await repository.PassAsync();
+
+        Assert.DoesNotContain("known bug", repository.Comment(7).Split("<details>")[0], StringComparison.Ordinal);
+        Assert.Matches("(?s)resolves 1 existing warning.*corrupt its data.*does not affect.*TLS handshakes", repository.Comment(7));
+    }
+
+    [GitHubFact]
+    public async Task Rejected_comment_is_reported_until_a_retry_succeeds()
+    {
+        await using var repository = await ProposeUpgradeAsync("bot", 3);
+        repository.Forge.Before = request =>
+            request.Path.Value!.EndsWith("/comments", StringComparison.Ordinal) ? new(403, """{"message":"no scope"}""", []) : null;
+        await repository.PassAsync();
+        await repository.PassAsync();
+        Assert.Contains("pull request 7", repository.OpenPulls.FindError("clusters"), StringComparison.Ordinal);
+
+        repository.Forge.Before = _ => null;
+        ((FakeTimeProvider)repository.Time).Advance(TimeSpan.FromMinutes(5));
+        await repository.PassAsync();
+        Assert.Null(repository.OpenPulls.FindError("clusters"));
+    }
+
+    private static async Task<ReviewedRepository> ProposeUpgradeAsync(string author, int size, string more = "# Before the upgrade")
+    {
+        var repository = await ReviewedRepository.StartAsync();
+        var manifest = ReviewedRepository.Document(size, more: more);
+        repository.Git.Commit("Prepare", (ReviewedRepository.File, manifest));
+        await repository.FollowAsync();
+        repository.Clusters.Live[EtcdTestStates.Orders] = EtcdTestStates.Running(size);
+        repository.Propose(7, author, files: (ReviewedRepository.File, manifest.Replace("3.5.16", "3.5.30", StringComparison.Ordinal)));
+        return repository;
+    }
+}

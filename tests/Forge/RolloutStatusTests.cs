@@ -1,0 +1,193 @@
+using GitOpsOperator.Domains.Etcd.Tests.Planning;
+using GitOpsOperator.Reconcile.Deciding;
+using GitOpsOperator.Reconcile.Reporting;
+using GitOpsOperator.TestKit;
+using GitOpsOperator.TestKit.Forges;
+using GitOpsOperator.TestKit.GitHub;
+using Microsoft.Extensions.Time.Testing;
+using static GitOpsOperator.Forge.Tests.ReviewedRepository;
+
+namespace GitOpsOperator.Forge.Tests;
+
+/// <summary>The status of an applied commit, and the comment about a failed rollout.</summary>
+[Tier(Tier.Test)]
+public sealed class RolloutStatusTests : IAsyncDisposable
+{
+    private const string File = ReviewedRepository.File;
+
+    private static readonly Blocker Failure = new(new("update-failed"), "orders-2 does not start", "Revert the version");
+
+    private readonly FakeTimeProvider _time = new(TimeProvider.System.GetUtcNow());
+    private ReviewedRepository _repository = null!;
+
+    public static TheoryData<string> Forges => ["github", "gitea", "gitlab"];
+
+    [GitHubTheory]
+    [MemberData(nameof(Forges))]
+    public async Task Direct_push_is_pending_until_it_converges_even_across_a_restart(string kind)
+    {
+        await StartAsync(kind);
+        var commit = await PushAsync(Document(5));
+        Assert.Equal("pending", State(commit));
+
+        var unrelated = await PushAsync("Text", "README.md");
+        _repository.Forget();
+        // GitLab may create its CI pipeline after the first status.
+        (_repository.StandIn as FakeGitLab)?.Jobs.AddPipeline(commit, "main");
+        await ReportAsync(commit, ClusterPhase.Converged);
+
+        Assert.Equal(("success", null), (State(commit), State(unrelated)));
+        Assert.DoesNotContain((_repository.StandIn as FakeGitLab)?.Jobs.All ?? [], job => job.State == "pending");
+    }
+
+    [GitHubTheory]
+    [InlineData("github", "error")]
+    [InlineData("gitea", "warning")]
+    [InlineData("gitlab", "canceled")]
+    public async Task Partly_superseded_commit_neither_succeeds_nor_stays_pending(string kind, string state)
+    {
+        await StartAsync(kind);
+        var first = await PushAsync(Document(5).Replace("3.5.16", "3.5.30", StringComparison.Ordinal));
+        var second = await PushAsync(Document(5));
+
+        await ReportAsync(second, ClusterPhase.Converged);
+
+        Assert.Equal((state, "success"), (State(first), State(second)));
+    }
+
+    [GitHubTheory]
+    [MemberData(nameof(Forges))]
+    public async Task Failure_is_announced_once_and_remains_after_the_revert(string kind)
+    {
+        await StartAsync(kind);
+        // A bot can merge before the operator has seen the pull request.
+        var head = _repository.Propose(7, files: (File, Document(5)));
+        var merge = _repository.Clusters.AppliedRevision = await _repository.MergeAsync(7);
+        await ReportAsync(head, ClusterPhase.Blocked, Failure);
+        Assert.Equal("pending", State(merge));
+        Assert.Empty(_repository.StandIn.OwnComments(7));
+
+        var recordBeforeComment = _repository.RolloutRecord;
+        await WaitAsync(minutes: 1);
+        _repository.RolloutRecord = recordBeforeComment;
+        _repository.Forget();
+        await _repository.PassAsync();
+        await ReportAsync(head, ClusterPhase.Progressing);
+        var revert = await PushAsync(Document(3));
+        await ReportAsync(revert, ClusterPhase.Converged);
+
+        Assert.Matches("(?s)^❌ .*orders-2 does not start.*Revert the version", _repository.Comment(7));
+        Assert.Equal((kind == "gitlab" ? "failed" : "failure", "success"), (State(merge), State(revert)));
+    }
+
+    [GitHubTheory]
+    [InlineData("maintenance-window", "pending")]
+    [InlineData("operator-stopped", "pending")]
+    [InlineData("rollout-stopped", "failure")]
+    [InlineData("needs-approval", "failure")]
+    [InlineData(null, "failure")]
+    public async Task Long_wait_fails_only_if_it_needs_a_person_and_can_still_succeed(string? rule, string state)
+    {
+        await StartAsync();
+        var commit = await PushAsync(Document(5));
+        await ReportAsync(
+            commit,
+            rule is null ? ClusterPhase.Progressing : ClusterPhase.Blocked,
+            rule is null ? null : new(new(rule), "Cause", "Fix")
+        );
+        await WaitAsync(minutes: 60);
+        Assert.Equal(state, State(commit));
+
+        await ReportAsync(commit, ClusterPhase.Converged);
+        Assert.Equal("success", State(commit));
+    }
+
+    [GitHubFact]
+    public async Task Invalid_commit_still_fails_after_its_correction()
+    {
+        await StartAsync();
+        var invalid = await PushAsync(Document(0));
+        var correction = await PushAsync(Document(5));
+        await ReportAsync(correction, ClusterPhase.Converged);
+
+        var status = _repository.Forge.Statuses.Single(status => status.Commit == invalid);
+        Assert.Equal(("failure", "gitops-rollout/default/clusters", "success"), (status.State, status.Context, State(correction)));
+        Assert.Contains("orders.yaml:6", status.Description, StringComparison.Ordinal);
+    }
+
+    [GitHubFact]
+    public async Task Last_commit_of_a_push_covers_the_earlier_commits()
+    {
+        await StartAsync();
+        var first = _repository.Git.Commit("Grow", (File, Document(5)));
+        var last = await PushAsync("Text", "README.md");
+
+        await ReportAsync(first, ClusterPhase.Refused, Failure);
+
+        Assert.Equal(("failure", "failure"), (State(first), State(last)));
+    }
+
+    [GitHubFact]
+    public async Task Rejected_status_is_reported_and_retried_and_does_not_prevent_the_comment()
+    {
+        await StartAsync("gitlab");
+        var protectedBranches = ((FakeGitLab)_repository.StandIn).Jobs.ProtectedBranches;
+        protectedBranches.Add("main");
+        var head = _repository.Propose(7, files: (File, Document(5)));
+        var merge = _repository.Clusters.AppliedRevision = await _repository.MergeAsync(7);
+        await ReportAsync(head, ClusterPhase.Refused, Failure);
+        Assert.Contains("403", _repository.OpenPulls.FindError("clusters"), StringComparison.Ordinal);
+        Assert.Single(_repository.StandIn.OwnComments(7));
+
+        protectedBranches.Clear();
+        await WaitAsync(minutes: 5);
+        Assert.Equal(("failed", null), (State(merge), _repository.OpenPulls.FindError("clusters")));
+    }
+
+    public ValueTask DisposeAsync() => _repository.DisposeAsync();
+
+    private async Task StartAsync(string kind = "github")
+    {
+        IForgeTestServer server = kind switch
+        {
+            "github" => await FakeGitHub.StartAsync(),
+            "gitea" => await FakeGitea.StartAsync(),
+            _ => await FakeGitLab.StartAsync(),
+        };
+        _repository = await ReviewedRepository.StartAsync(server, _time);
+        _repository.ReportsRollouts = true;
+        _repository.Forget();
+        var firstCommit = _repository.Clusters.AppliedRevision = _repository.Mirror.Revision!;
+        await ReportAsync(firstCommit, ClusterPhase.Converged);
+        Assert.Equal("success", State(firstCommit));
+    }
+
+    private async Task<string> PushAsync(string content, string file = File)
+    {
+        var commit = _repository.Clusters.AppliedRevision = _repository.Git.Commit("Change", (file, content));
+        await _repository.FollowAsync();
+        await _repository.PassAsync();
+        return commit;
+    }
+
+    private Task ReportAsync(string revision, ClusterPhase phase, Blocker? blocker = null)
+    {
+        _repository.Clusters.Reports[EtcdTestStates.Orders] = ClusterReport.CreateUnobserved(EtcdTestStates.Orders, revision) with
+        {
+            Phase = phase,
+            Blocker = blocker,
+            Since = _time.GetUtcNow(),
+            BlockedSince = _time.GetUtcNow(),
+            StepSince = _time.GetUtcNow(),
+        };
+        return _repository.PassAsync();
+    }
+
+    private Task WaitAsync(int minutes)
+    {
+        _time.Advance(TimeSpan.FromMinutes(minutes));
+        return _repository.PassAsync();
+    }
+
+    private string? State(string commit) => _repository.StandIn.CreatedStatuses.LastOrDefault(status => status.Commit == commit).State;
+}
