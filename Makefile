@@ -29,9 +29,10 @@ github-api: ## download GitHub's API description to .cache/ (without it, the pul
 browser: ## download a headless browser and axe-core to .cache/ (without them, the browser tests of the web UI are skipped)
 	@scripts/browser.sh || echo "the browser tests will be skipped"
 
-demo: ## build and run a local demo with real etcd and Prometheus (ALL=1 runs all fifteen steps, KEEP=1 keeps the demo running, OPERATOR=FILE selects another build)
-	@scripts/prepare-demo.sh $(if $(ALL),demo-all,demo)
-	@out/tools/gitops-demo local $(if $(ALL),--all) $(if $(KEEP),--keep) $(if $(OPERATOR),--operator $(OPERATOR))
+# The demo's programs are not precompiled, and the runtime compiles faster if it need not remap each page of code.
+demo: ## build and run a local demo with real etcd and Prometheus (ALL=1 runs all fifteen steps, GITEA=1 uses a real pull request, KEEP=1 keeps the demo running, OPERATOR=FILE selects another build)
+	@scripts/prepare-demo.sh $(if $(ALL),demo-all,demo) $(if $(GITEA),gitea)
+	@DOTNET_EnableWriteXorExecute=0 out/tools/gitops-demo local $(if $(GITEA),--gitea) $(if $(ALL),--all) $(if $(KEEP),--keep) $(if $(OPERATOR),--operator $(OPERATOR))
 
 demo-in-cluster: build tools binaries ## run a demo that deploys, kills and reinstalls the operator (for your own cluster, set KUBECONFIG=FILE, IMAGE=NAME and optionally SANDBOX_IMAGE=NAME)
 	out/tools/gitops-demo in-cluster $(if $(filter command,$(origin KUBECONFIG)),--kubeconfig $(KUBECONFIG) --image $(or $(IMAGE),$(error missing IMAGE: set it to an operator image that the cluster can pull. To build the image, run make image)) $(if $(SANDBOX_IMAGE),--sandbox-image $(SANDBOX_IMAGE)))

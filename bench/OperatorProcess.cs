@@ -80,10 +80,13 @@ internal sealed class OperatorProcess : IAsyncDisposable
         return new(BackgroundProgram.Start([.. enter, .. command], log), enter, log, port);
     }
 
+    /// <summary>Returns a command line that runs in the operator's namespaces and environment.</summary>
+    public string[] Inside(params string[] command) => [.. _enter, .. command];
+
     /// <summary>Returns the body of an HTTP response, or null if the operator is not listening or returns an error.</summary>
-    public async Task<string?> GetAsync(string path)
+    public async Task<string?> GetAsync(string path, params string[] curlOptions)
     {
-        string[] curl = [.. _enter, "curl", "--silent", "--fail", "--noproxy", "*", $"http://127.0.0.1:{_port}{path}"];
+        string[] curl = [.. _enter, "curl", "--silent", "--fail", "--noproxy", "*", .. curlOptions, $"http://127.0.0.1:{_port}{path}"];
         return await ProgramRun.RunAsync(curl, null, CancellationToken.None) is { ExitCode: 0, Output: var body } ? body : null;
     }
 

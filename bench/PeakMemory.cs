@@ -10,14 +10,15 @@ internal static class PeakMemory
 {
     /// <summary>Samples the memory ten times a second until canceled, and returns the peak in bytes.</summary>
     /// <param name="except">The ID of a child process to exclude, together with its descendants.</param>
-    public static async Task<long> WatchChildrenAsync(int except, CancellationToken cancellationToken)
+    /// <param name="root">The process whose descendants are measured, or null for this process.</param>
+    public static async Task<long> WatchChildrenAsync(int except, CancellationToken cancellationToken, int? root = null)
     {
         using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(100));
         var peak = 0L;
         while (!cancellationToken.IsCancellationRequested && await timer.WaitForNextTickAsync(CancellationToken.None))
         {
             var processes = Directory.EnumerateDirectories("/proc").Select(Read).OfType<Usage>().Where(process => process.Id != except);
-            peak = Math.Max(peak, Below(Environment.ProcessId, processes.ToLookup(process => process.Parent)));
+            peak = Math.Max(peak, Below(root ?? Environment.ProcessId, processes.ToLookup(process => process.Parent)));
         }
 
         return peak;

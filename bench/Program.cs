@@ -24,6 +24,7 @@ if (args is [GitServerProcess.Command, var root])
     ("prometheus", PrometheusBench.RunAsync),
     ("monitoring", MonitoringBench.RunAsync),
     ("validate", ValidateBench.RunAsync),
+    ("plan", PlanBench.RunAsync),
     ("preview", PreviewBench.RunAsync),
     ("overlay", OverlayBench.RunAsync),
     ("large", LargeRepositoryBench.RunAsync),

@@ -23,6 +23,11 @@ internal static class Targets
     public static readonly Target Upgrade = Add("Rolling upgrade of five members: seconds", "`etcdctl` with the same precautions", 1.2);
     public static readonly Target Switchover = Add("Valkey switchover: seconds without writes", "`FAILOVER` plus one second", 1);
 
+    public static readonly Target Plan = Add("`plan --revision`, the slower of two changes: seconds", "`validate`", 4);
+    public static readonly Target Comment = Add("Webhook to comment, the slower of two changes: seconds", "`validate`", 3);
+    public static readonly Target LargePlan = Add("Plan with 101 clusters and 10,000 commits: seconds", "one cluster", 1.5);
+    public static readonly Target LargePlanMemory = Add("Plan with 101 clusters and 10,000 commits: MiB", "one cluster", 1.5);
+
     public static void Print()
     {
         Console.WriteLine("\n### Summary\n\n| measurement | compared with | highest ratio | result | baseline | ratio | met |");

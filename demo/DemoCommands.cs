@@ -25,6 +25,7 @@ internal static class DemoCommands
         var example = Example();
         var deploy = Deploy();
         var keep = new Option<bool>("--keep") { Description = "Keep the demo running after the last step, until you press Ctrl-C" };
+        var gitea = new Option<bool>("--gitea") { Description = "Scale the cluster through a pull request on a local Gitea" };
         var all = new Option<bool>("--all") { Description = "Run all steps instead of only the main steps" };
         var kube = new Option<string?>("--kube-assets")
         {
@@ -43,6 +44,7 @@ internal static class DemoCommands
             deploy,
             keep,
             all,
+            gitea,
             kube,
         };
         command.SetAction(
@@ -60,7 +62,8 @@ internal static class DemoCommands
                         },
                         parsed.GetRequiredValue(example),
                         parsed.GetValue(keep),
-                        parsed.GetValue(all)
+                        parsed.GetValue(all),
+                        parsed.GetValue(gitea)
                     ),
                     Console.Out,
                     cancellationToken

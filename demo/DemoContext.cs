@@ -14,6 +14,9 @@ internal sealed class DemoContext(Terminal terminal, SandboxEnvironment environm
 
     public SandboxEnvironment Environment => environment;
 
+    /// <summary>The server that hosts the repository, or null if the sandbox hosts it.</summary>
+    public LocalGitea? Gitea { get; init; }
+
     public bool IsBrief => isBrief;
 
     /// <summary>True if the operator has executed exactly the planned steps for every change so far.</summary>
@@ -63,19 +66,17 @@ internal sealed class DemoContext(Terminal terminal, SandboxEnvironment environm
     private async Task<string> ShowPlanAsync(IReadOnlyList<string> arguments, string displayText, CancellationToken cancellationToken)
     {
         Terminal.Print(displayText);
-        var text = PlanAsync(arguments, "text", cancellationToken);
-        var json = PlanAsync(arguments, "json", cancellationToken);
-        await Task.WhenAll(text, json);
-        Terminal.Quote(await text);
-        _planned = await PlannedChange.ReadAsync(await json, _events, cancellationToken);
-        return await json;
-    }
+        var jsonFile = $"{Clone.Folder}-plan.json";
+        var plan = await environment.PlanAsync([.. arguments, "--json-file", jsonFile], cancellationToken);
+        if (plan.ExitCode is 2)
+        {
+            throw new DemoFailedException($"`plan` failed: {plan.Error}{plan.Output}");
+        }
 
-    /// <summary>Returns the output of <c>gitops-operator plan</c> in the given format.</summary>
-    private async Task<string> PlanAsync(IReadOnlyList<string> arguments, string output, CancellationToken cancellationToken)
-    {
-        var plan = await environment.PlanAsync([.. arguments, "--output", output], cancellationToken);
-        return plan.ExitCode is 2 ? throw new DemoFailedException($"`plan` failed: {plan.Error}{plan.Output}") : plan.Output;
+        Terminal.Quote(plan.Output);
+        var json = await System.IO.File.ReadAllTextAsync(jsonFile, cancellationToken);
+        _planned = await PlannedChange.ReadAsync(json, _events, cancellationToken);
+        return json;
     }
 
     /// <summary>Waits until the operator has executed a step of the most recently shown plan.</summary>

@@ -69,6 +69,12 @@ internal sealed partial class DesiredStateClone(string folder, string repository
         return await PushHeadAsync(cancellationToken);
     }
 
+    public async Task PullMainAsync(CancellationToken cancellationToken)
+    {
+        await SwitchAsync("main", cancellationToken);
+        await GitAsync(["pull", "-q", "--ff-only", "origin", "main"], cancellationToken);
+    }
+
     public async Task ReplaceAsync(string file, string before, string after, CancellationToken cancellationToken)
     {
         var path = Path.Combine(folder, file);

@@ -11,7 +11,7 @@ namespace GitOpsOperator.Demo;
 public static partial class LocalDemo
 {
     /// <summary>The file on the status branch that summarizes all clusters.</summary>
-    private const string Overview = "status/README.md";
+    private const string Overview = "README.md";
 
     /// <summary>The address of the operator's web UI inside the sandbox's network.</summary>
     private static readonly IPEndPoint PageInside = new(IPAddress.Loopback, 8080);
@@ -63,8 +63,10 @@ public static partial class LocalDemo
         var clock = Stopwatch.StartNew();
         try
         {
+            await using var gitea = options.UsesGitea ? await LocalGitea.StartAsync(maxRows: 50, cancellationToken) : null;
+            var environmentOptions = gitea is null ? options.Environment : options.Environment.WithGitea(gitea);
             await using var environment = await SandboxEnvironment.StartAsync(
-                options.Environment with
+                environmentOptions with
                 {
                     Listen = $"{PageInside}",
                     Grace = options.All ? options.Environment.Grace : ShortGrace,
@@ -82,7 +84,7 @@ public static partial class LocalDemo
                 cancellationToken
             );
             await clone.UseEtcdAsync(environment.EtcdReleases[^1], cancellationToken);
-            var context = new DemoContext(terminal, environment, clone, isBrief: !options.All);
+            var context = new DemoContext(terminal, environment, clone, isBrief: !options.All) { Gitea = gitea };
             var page = environment.ShowPage(PageInside);
             terminal.Print($"Web UI (available once the operator starts in step 1): {page}");
             terminal.Print(
@@ -209,6 +211,17 @@ public static partial class LocalDemo
               kubectl --kubeconfig {folder}/kubeconfig exec orders-0-0 -- etcdctl member list -w table
             """
         );
+        if (context.Gitea is { } gitea)
+        {
+            context.Terminal.Print(
+                $"""
+                  Gitea: {gitea.WebUrl} (user {LocalGitea.Owner}, password {gitea.Password})
+                  Status branch: {gitea.WebUrl}/src/branch/{DemoContext.StatusBranch}
+                To see another plan, edit {DemoContext.File} in Gitea and open a pull request.
+                """
+            );
+        }
+
         await Task.Delay(Timeout.Infinite, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 }

@@ -59,7 +59,7 @@ internal sealed partial class Terminal(TextWriter output, bool colour)
 
     private string Colour(string text, int code) => colour ? $"\x1b[{code}m{text}\x1b[0m" : text;
 
-    /// <summary>Matches a backslash with the character that it escapes, or the zero-width space that disables a mention.</summary>
-    [GeneratedRegex(@"\\(.)|\u200b")]
+    /// <summary>Matches a backslash with the character that it escapes, the zero-width space that disables a mention, or HTML.</summary>
+    [GeneratedRegex(@"\\(.)|\u200b|</?(?:details|summary)>|<!--.*-->")]
     private static partial Regex EscapeCharacter();
 }

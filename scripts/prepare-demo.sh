@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Checks the prerequisites, and then builds the demo and downloads its programs in parallel. Prints the duration of each phase.
-# Usage: prepare-demo.sh demo|demo-all
+# Usage: prepare-demo.sh demo|demo-all [gitea]
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
@@ -16,5 +16,5 @@ run_phase() {
 run_phase "Checking the prerequisites" scripts/prerequisites.sh "$1"
 # Both commands of a pipeline run in parallel and receive Ctrl-C. A background job would ignore that signal.
 exec 3>&1
-run_phase "Downloading the demo's programs" scripts/binaries.sh demo "$1" >&3 \
+run_phase "Downloading the demo's programs" scripts/binaries.sh demo "$@" >&3 \
   | run_phase "Building the operator, the sandbox and the demo" scripts/build.sh operator tools

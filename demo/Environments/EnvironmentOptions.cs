@@ -36,4 +36,22 @@ public sealed record EnvironmentOptions(DemoPrograms Programs, string Folder, st
     /// both.
     /// </summary>
     public string Listen { get; init; } = "";
+
+    /// <summary>The server that hosts the repository, or null if the sandbox hosts it.</summary>
+    public LocalGitea? Gitea { get; private init; }
+
+    public EnvironmentOptions WithGitea(LocalGitea gitea) =>
+        this with
+        {
+            Gitea = gitea,
+            Reach = [.. Reach, gitea.Root.Port],
+            RepositorySettings =
+            [
+                $"tokenFile: {gitea.TokenFile}",
+                "pullRequests:",
+                "  forge: gitea",
+                "  interval: 2s",
+                .. RepositorySettings,
+            ],
+        };
 }

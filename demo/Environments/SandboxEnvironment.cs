@@ -49,6 +49,7 @@ internal sealed class SandboxEnvironment : IAsyncDisposable
         _sandbox = sandbox;
         Git = git;
         GitInside = gitInside;
+        Repository = options.Gitea?.BareRepository ?? RepositoryIn(_folder);
     }
 
     /// <summary>True if a real kube-apiserver replaces the sandbox's built-in API server.</summary>
@@ -72,7 +73,7 @@ internal sealed class SandboxEnvironment : IAsyncDisposable
     public string Kubeconfig => Path.Combine(SandboxFolder, "kubeconfig");
 
     /// <summary>Folder of the bare repository that is served at <see cref="Git"/>.</summary>
-    public string Repository => RepositoryIn(_folder);
+    public string Repository { get; }
 
     public string HistoryPath => Path.Combine(_folder, "history.jsonl");
 
@@ -165,8 +166,11 @@ internal sealed class SandboxEnvironment : IAsyncDisposable
                 );
             }
 
-            await ConfigureOperatorAsync(options, kubeconfig, state.GitInside, cancellationToken);
-            return new(options, heard, sandbox, new Uri($"{state.Git}/clusters.git"), $"{state.GitInside}/clusters.git");
+            var (pushUrl, operatorUrl) = options.Gitea is { } gitea
+                ? (gitea.GetRemote(LocalGitea.Owner), $"{gitea.WebUrl}.git")
+                : ($"{state.Git}/clusters.git", $"{state.GitInside}/clusters.git");
+            await ConfigureOperatorAsync(options, kubeconfig, operatorUrl, cancellationToken);
+            return new(options, heard, sandbox, new Uri(pushUrl), operatorUrl);
         }
         catch
         {
@@ -460,7 +464,7 @@ internal sealed class SandboxEnvironment : IAsyncDisposable
               listen: "{options.Listen}"
             repositories:
               - name: clusters
-                url: {git}/clusters.git
+                url: {git}
                 path: clusters
                 interval: 2s
             {string.Concat(options.RepositorySettings.Select(line => $"    {line}\n"))}

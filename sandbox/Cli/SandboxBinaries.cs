@@ -12,21 +12,19 @@ internal static class SandboxBinaries
     public static string Folder() =>
         Environment.GetEnvironmentVariable("GITOPS_ETCD_RELEASES") is { Length: > 0 } ? Path.Combine(Fetched(), "releases") : Fetched();
 
-    private static string Fetched()
-    {
-        if (Environment.GetEnvironmentVariable("GITOPS_SANDBOX_BINARIES") is { Length: > 0 } named)
-        {
-            return named;
-        }
+    private static string Fetched() =>
+        Environment.GetEnvironmentVariable("GITOPS_SANDBOX_BINARIES") is { Length: > 0 } named ? named : FindInCache("binaries");
 
+    public static string FindInCache(string path)
+    {
         for (var folder = new DirectoryInfo(AppContext.BaseDirectory); folder is not null; folder = folder.Parent)
         {
             if (File.Exists(Path.Combine(folder.FullName, "GitOpsOperator.sln")))
             {
-                return Path.Combine(folder.FullName, ".cache", "binaries");
+                return Path.Combine(folder.FullName, ".cache", path);
             }
         }
 
-        return Path.Combine(".cache", "binaries");
+        return Path.Combine(".cache", path);
     }
 }

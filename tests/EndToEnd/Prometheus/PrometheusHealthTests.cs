@@ -26,7 +26,7 @@ public sealed class PrometheusHealthTests
 
         await run.UntilStatusAsync("both problems", HasBothProblems, Token);
         await run.UntilFileAsync(
-            StatusFiles.SummaryPath,
+            StatusOverview.SummaryPath,
             "a degraded row",
             text => text.Contains("| Degraded |", StringComparison.Ordinal),
             Token
