@@ -1,3 +1,4 @@
+using GitOpsOperator.Reconcile.Health;
 using GitOpsOperator.Domains.Etcd.Tests.Planning;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Reporting;
@@ -102,8 +103,24 @@ public sealed class RolloutStatusTests : IAsyncDisposable
         Assert.Equal("success", State(commit));
     }
 
-    [GitHubFact]
-    public async Task Invalid_commit_still_fails_after_its_correction()
+    [GitHubTheory]
+    [InlineData(-1, "success")]
+    [InlineData(1, "failure")]
+    public async Task Failed_health_check_counts_only_if_it_began_after_the_commit(int minutes, string state)
+    {
+        await StartAsync();
+        var commit = await PushAsync(Document(5));
+        var since = _repository.Mirror.ReadRevisionInfo(commit).Time.AddMinutes(minutes);
+        var check = HealthCheck.All.First(check => !check.IsAdvisory);
+        var reports = _repository.Clusters.Reports;
+        reports[EtcdTestStates.Orders] = reports[EtcdTestStates.Orders] with { Revision = commit, Conditions = [new(check.Type, false, "Failing", "no alert is delivered") { Since = since }] };
+
+        await WaitAsync(minutes: 60);
+
+        Assert.Equal(state, State(commit));
+    }
+
+    [GitHubFact] public async Task Invalid_commit_still_fails_after_its_correction()
     {
         await StartAsync();
         var invalid = await PushAsync(Document(0));

@@ -65,6 +65,13 @@ public sealed class GitLabJobs
             return Refuse(400, "ref is missing, or description is too long (maximum is 255 characters)");
         }
 
+        // The states and parameters of GitLab's API description for POST /projects/:id/statuses/:sha.
+        var hasUnknownField = body.Any(field => field.Key is not ("state" or "ref" or "name" or "target_url" or "description" or "pipeline_id"));
+        if (hasUnknownField || state is not ("pending" or "running" or "success" or "failed" or "canceled"))
+        {
+            return Refuse(400, "unknown parameter, or state does not have a valid value");
+        }
+
         var requestedId = body["pipeline_id"]?.GetValue<long>();
         if (ProtectedBranches.Contains(reference))
         {

@@ -86,8 +86,7 @@ public sealed class FaultWalkTests(ITestOutputHelper output)
     public void Timed_out_check_reports_its_state_count_and_later_checks_are_skipped()
     {
         var checks = new FaultChecks(new FakeTimeProvider { AutoAdvanceAmount = TimeSpan.FromMilliseconds(100) });
-        var found = Enumerable
-            .Range(4, 4)
+        var plans = Enumerable.Range(4, 4)
             .Select(size => EtcdTestStates.Desired(size))
             .Select(desired =>
                 checks
@@ -97,11 +96,11 @@ public sealed class FaultWalkTests(ITestOutputHelper output)
                         EtcdForecast.ComputePlan(desired, EtcdTestStates.Running(3), EtcdTestStates.Hashes),
                         EtcdTestStates.Hashes
                     )
-                    .Faults
-            )
-            .ToArray();
+                    ).ToArray();
+var found = Array.ConvertAll(plans, plan => plan.Faults);
 
-        Assert.False(found[0]!.Complete);
+Assert.All(plans, plan => Assert.Single(plan.NotChecked));
+Assert.False(found[0]!.Complete);
         var explored = Assert.Single(found[0]!.Details, detail => detail.Contains("reached its limit", StringComparison.Ordinal));
         Assert.Contains($" {found[0]!.States} state", explored, StringComparison.Ordinal);
         Assert.Null(found[^1]);

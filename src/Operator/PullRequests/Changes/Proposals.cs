@@ -43,7 +43,7 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<ManifestKind> k
         var mergeOutcome = mirror.Merge(target, head);
         return mergeOutcome is MergeOutcome.Merged merge
             ? CompareWithinBudget(target, head, merge.Tree)
-            : Proposal.CreateUnusable(target, head, CreateMergeBlocker(mergeOutcome));
+            : Proposal.CreateUnusable(target, head, UnusableProposals.CreateMergeBlocker(mergeOutcome));
     }
 
     /// <summary>Returns the changes of a commit that has no parent.</summary>
@@ -53,25 +53,6 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<ManifestKind> k
         var changes = ProposedChanges.Compute(state with { Manifests = [] }, state, pathsByCluster: []);
         return new(commit, commit, changes.Length, changes, state.Findings, ErrorsBefore: 0, Blocker: null);
     }
-
-    private static ReviewBlocker CreateMergeBlocker(MergeOutcome failedMerge) =>
-        failedMerge switch
-        {
-            MergeOutcome.Conflict conflict => new(
-                ProposalBlockers.MergeConflict,
-                "The branch has merge conflicts with the target branch",
-                "Merge the target branch into this branch, resolve the conflicts, and push",
-                conflict.Paths
-            ),
-            MergeOutcome.TooLarge tooLarge => CreateSizeBlocker(tooLarge.Message),
-            MergeOutcome.Unrelated => new(
-                ProposalBlockers.UnrelatedHistory,
-                "The branch has no common history with the target branch",
-                "Recreate the branch from the target branch",
-                []
-            ),
-            _ => throw new InvalidOperationException("Unknown merge outcome"),
-        };
 
     public void PreloadTarget(string revision) => Targets.Read(revision);
 
@@ -95,7 +76,7 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<ManifestKind> k
     private Proposal CompareMergedFiles(string target, string head, string tree, RevisionFiles files, IReadingMeter? meter)
     {
         files = files.RejectLostSource(Targets.Read(target).Sources, path => mirror.HasInTree(tree, path));
-        if (FindReadBlocker(files) is { } blocker)
+        if (UnusableProposals.FindReadBlocker(files) is { } blocker)
         {
             return Proposal.CreateUnusable(target, head, blocker);
         }
@@ -306,34 +287,6 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<ManifestKind> k
     private bool IsCluster(ClusterKey key) => kinds.Any(kind => kind.DefinesCluster && kind.Domain == key.Domain);
 
     private static bool IsError(Finding finding) => finding.Severity == FindingSeverity.Error;
-
-    private static ReviewBlocker? FindReadBlocker(RevisionFiles files) =>
-        files switch
-        {
-            RevisionFiles.PathMissing missing => new ReviewBlocker(
-                ProposalBlockers.PathMissing,
-                missing.Message.TrimEnd('.'),
-                "Restore the folder that the operator watches",
-                []
-            ),
-            RevisionFiles.Empty empty => new ReviewBlocker(
-                ProposalBlockers.NoManifests,
-                empty.Message.TrimEnd('.'),
-                "Keep at least one YAML file in the folder that the operator watches",
-                []
-            ),
-            RevisionFiles.TooLarge tooLarge => CreateSizeBlocker(tooLarge.Message),
-            RevisionFiles.BuildFailed { Error: var error } => new ReviewBlocker(
-                ProposalBlockers.BuildFailed,
-                $"{error.Location}: {error.Message.TrimEnd('.')}",
-                "Correct the error and push again. If you merge now, the operator cannot update any cluster until the build is fixed",
-                []
-            ),
-            _ => null,
-        };
-
-    private static ReviewBlocker CreateSizeBlocker(string message) =>
-        new(ProposalBlockers.TooLarge, message.TrimEnd('.'), "Reduce the size of the pull request", []);
 
     private DesiredState ReadState(string revision) => Targets.Read(revision).State;
 }

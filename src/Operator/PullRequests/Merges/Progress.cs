@@ -34,15 +34,22 @@ internal sealed class Progress(GitMirror mirror, Proposals proposals, ILiveClust
         var manifests = proposals.ReadManifests(revision);
         var files = proposal.Changes.Select(change => manifests.GetValueOrDefault(change.Cluster)?.Files).OfType<ManifestFiles>();
         var lastCommitsByFiles = mirror.FindLastChanges(revision, files);
-        var clusterProgress = proposal.Changes.Select(change =>
+        var committedAt = mirror.ReadRevisionInfo(mergeCommit).Time;
+var clusterProgress = proposal.Changes.Select(change =>
             EvaluateCluster(change, revision, manifests.GetValueOrDefault(change.Cluster), lastCommitsByFiles)
         );
-        return new(mergeCommit, [.. clusterProgress])
+        return new(mergeCommit, [.. clusterProgress.Select(progress => HoldIfDegraded(progress, committedAt))])
         {
             Errors = proposals.FindRemainingErrors(proposal, revision),
             IsInvalid = proposal.Blocker is not null || !errors.IsEmpty,
         };
     }
+
+    /// <summary>A health check that already failed before the commit is not its result.</summary>
+    private ClusterProgress HoldIfDegraded(ClusterProgress progress, DateTimeOffset committedAt) =>
+        progress.Stage == ProgressStage.Done && clusters.FindReport(progress.Cluster)?.Degradation is { } failure && failure.Since >= committedAt
+            ? progress with { Stage = GetBlockedStage(failure.Since), Step = failure.Message }
+            : progress;
 
     /// <param name="latestManifest">The cluster's manifest at the applied revision, or null if that revision has no valid manifest.</param>
     /// <param name="lastCommitsByFiles">The last commit that changed each manifest.</param>
@@ -75,7 +82,7 @@ internal sealed class Progress(GitMirror mirror, Proposals proposals, ILiveClust
 
         var progress = EvaluateOwnCluster(change with { Fields = effectiveFields }, latestManifest, lastCommitsByFiles);
         var appliedFields = effectiveFields.Where(field =>
-            progress.Stage != ProgressStage.Suspended || field.Path is "spec.suspend" or "spec.paused"
+            progress.Stage != ProgressStage.Suspended || ClusterManifest.IsSuspendField(field.Path)
         );
         return progress with
         {

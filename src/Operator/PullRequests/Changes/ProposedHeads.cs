@@ -51,7 +51,7 @@ internal sealed class ProposedHeads(IForge forge, GitMirror mirror, Proposals pr
             SyncErrorKind.TooLarge => Proposal.CreateUnusable(
                 targetRevision,
                 head,
-                new(ProposalBlockers.TooLarge, error.Message.TrimEnd('.'), "Reduce the size of the pull request", [])
+                UnusableProposals.CreateSizeBlocker(error.Message)
             ),
             SyncErrorKind.Full => Proposal.CreateOverBudget(targetRevision, head, error.Message),
             _ => throw new IOException(error.Message),
