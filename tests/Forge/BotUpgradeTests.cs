@@ -1,5 +1,4 @@
 using GitOpsOperator.Domains.Etcd.Tests.Planning;
-using GitOpsOperator.TestKit;
 using GitOpsOperator.TestKit.GitHub;
 using Microsoft.Extensions.Time.Testing;
 

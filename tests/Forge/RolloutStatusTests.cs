@@ -2,7 +2,6 @@ using GitOpsOperator.Reconcile.Health;
 using GitOpsOperator.Domains.Etcd.Tests.Planning;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Reporting;
-using GitOpsOperator.TestKit;
 using GitOpsOperator.TestKit.Forges;
 using GitOpsOperator.TestKit.GitHub;
 using Microsoft.Extensions.Time.Testing;

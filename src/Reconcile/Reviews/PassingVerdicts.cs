@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using GitOpsOperator.Reconcile.Steps;
 
 namespace GitOpsOperator.Reconcile.Reviews;

@@ -1,5 +1,3 @@
-using GitOpsOperator.Specs;
-
 namespace GitOpsOperator.Reconcile.Reviews;
 
 /// <summary>Summarizes a rollout for the first line of a comment and for a commit status.</summary>

@@ -1,11 +1,8 @@
-using System.Security.Cryptography;
-using System.Text.Json;
 using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Planning;
 using GitOpsOperator.Domains.Etcd.Rendering;
 using GitOpsOperator.Domains.Etcd.Steps;
 using GitOpsOperator.Reconcile.Deciding;
-using GitOpsOperator.Reconcile.Recording;
 
 namespace GitOpsOperator.Domains.Etcd.Faults;
 

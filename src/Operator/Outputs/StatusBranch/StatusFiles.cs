@@ -1,7 +1,5 @@
-using System.Text;
 using GitOpsOperator.Drift.Comparison;
 using GitOpsOperator.Operator.Outputs.Reports;
-using GitOpsOperator.Operator.State;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Reporting;
 using YamlDotNet.Core;

@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using System.Globalization;
 using System.Text;
 using System.Text.RegularExpressions;
@@ -6,7 +5,6 @@ using GitOpsOperator.Operator.State;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Reporting;
 using GitOpsOperator.Reconcile.Reviews;
-using GitOpsOperator.Specs;
 using static GitOpsOperator.Specs.MarkdownText;
 
 namespace GitOpsOperator.Operator.Outputs.StatusBranch;

@@ -1,5 +1,4 @@
 using GitOpsOperator.Operator.Repositories;
-using GitOpsOperator.Reconcile.Reviews;
 using GitOpsOperator.Specs.Kubernetes;
 using GitOpsOperator.Sync.Files;
 using GitOpsOperator.Sync.Git.Mirror;

@@ -1,4 +1,3 @@
-using GitOpsOperator.Reconcile.Reviews;
 using GitOpsOperator.Sync.Forges;
 using GitOpsOperator.Sync.Git;
 using GitOpsOperator.Sync.Git.Mirror;
