@@ -1,6 +1,6 @@
-using GitOpsOperator.Reconcile.Health;
 using GitOpsOperator.Domains.Etcd.Tests.Planning;
 using GitOpsOperator.Reconcile.Deciding;
+using GitOpsOperator.Reconcile.Health;
 using GitOpsOperator.Reconcile.Reporting;
 using GitOpsOperator.TestKit.Forges;
 using GitOpsOperator.TestKit.GitHub;
@@ -42,7 +42,7 @@ public sealed class RolloutStatusTests : IAsyncDisposable
 
     [GitHubTheory]
     [InlineData("github", "error")]
-    [InlineData("gitea", "warning")]
+    [InlineData("gitea", "error")]
     [InlineData("gitlab", "canceled")]
     public async Task Partly_superseded_commit_neither_succeeds_nor_stays_pending(string kind, string state)
     {
@@ -72,6 +72,7 @@ public sealed class RolloutStatusTests : IAsyncDisposable
         _repository.RolloutRecord = recordBeforeComment;
         _repository.Forget();
         await _repository.PassAsync();
+        await WaitAsync(minutes: 1);
         await ReportAsync(head, ClusterPhase.Progressing);
         var revert = await PushAsync(Document(3));
         await ReportAsync(revert, ClusterPhase.Converged);
@@ -102,24 +103,55 @@ public sealed class RolloutStatusTests : IAsyncDisposable
         Assert.Equal("success", State(commit));
     }
 
-    [GitHubTheory]
-    [InlineData(-1, "success")]
-    [InlineData(1, "failure")]
-    public async Task Failed_health_check_counts_only_if_it_began_after_the_commit(int minutes, string state)
+    [GitHubFact]
+    public async Task Converged_commit_waits_for_the_health_checks_and_fails_with_them()
     {
         await StartAsync();
         var commit = await PushAsync(Document(5));
-        var since = _repository.Mirror.ReadRevisionInfo(commit).Time.AddMinutes(minutes);
         var check = HealthCheck.All.First(check => !check.IsAdvisory);
-        var reports = _repository.Clusters.Reports;
-        reports[EtcdTestStates.Orders] = reports[EtcdTestStates.Orders] with { Revision = commit, Conditions = [new(check.Type, false, "Failing", "no alert is delivered") { Since = since }] };
+        var converged = _repository.Clusters.Reports[EtcdTestStates.Orders] with { Revision = commit };
+        _repository.Clusters.Reports[EtcdTestStates.Orders] = converged with { Health = [new(check, []) { IsSettling = true }] };
+        await WaitAsync(minutes: 1);
+        Assert.Equal("pending", State(commit));
 
-        await WaitAsync(minutes: 60);
-
-        Assert.Equal(state, State(commit));
+        var failure = new Condition(check.Type, false, "Failing", "no alert is delivered") { Since = _time.GetUtcNow() };
+        _repository.Clusters.Reports[EtcdTestStates.Orders] = converged with { Conditions = [failure] };
+        await WaitAsync(minutes: 1);
+        Assert.Equal("failure", State(commit));
     }
 
-    [GitHubFact] public async Task Invalid_commit_still_fails_after_its_correction()
+    [GitHubFact]
+    public async Task Fix_of_another_field_gets_its_own_time_and_leaves_the_first_commit_failed()
+    {
+        await StartAsync();
+        var broken = await PushAsync(Document(5));
+        await ReportAsync(broken, ClusterPhase.Blocked, Failure);
+        await WaitAsync(minutes: 15);
+        var fix = await PushAsync(Document(5).Replace("512Mi", "1Gi", StringComparison.Ordinal));
+        _repository.Clusters.Reports[EtcdTestStates.Orders] = _repository.Clusters.Reports[EtcdTestStates.Orders] with { Revision = fix };
+        await _repository.PassAsync();
+        Assert.Equal("pending", State(fix));
+
+        await ReportAsync(fix, ClusterPhase.Converged);
+        Assert.Equal(("failure", "success"), (State(broken), State(fix)));
+    }
+
+    [GitHubFact]
+    public async Task Pull_request_is_not_blamed_for_another_merge_of_the_same_poll()
+    {
+        await StartAsync();
+        var head = _repository.Propose(7, files: (File, Document(5)));
+        _repository.MergeUnnoticed(7);
+        _repository.Propose(8, files: ("README.md", "Text"));
+        _repository.Clusters.AppliedRevision = await _repository.MergeAsync(8);
+
+        await ReportAsync(head, ClusterPhase.Refused, Failure);
+
+        Assert.Equal((1, 0), (_repository.StandIn.OwnComments(7).Count, _repository.StandIn.OwnComments(8).Count));
+    }
+
+    [GitHubFact]
+    public async Task Invalid_commit_still_fails_after_its_correction()
     {
         await StartAsync();
         var invalid = await PushAsync(Document(0));

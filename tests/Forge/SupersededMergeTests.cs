@@ -45,6 +45,28 @@ public sealed class SupersededMergeTests
         Assert.StartsWith(heading, repository.Headline(7), StringComparison.Ordinal);
     }
 
+    [GitHubTheory]
+    [InlineData(true, "**Done")]
+    [InlineData(false, "**Waiting")]
+    public async Task Loaded_rule_is_done_although_an_earlier_commit_blocks_the_server(bool isLoaded, string heading)
+    {
+        await using var repository = await ReviewedRepository.StartAsync();
+        var earlier = repository.Git.Commit("A Prometheus", ("main.yaml", Prometheus));
+        await repository.FollowAsync();
+        repository.Propose(7, fork: true, files: Rule("a", "up == 0"));
+        await repository.PassAsync();
+        repository.Clusters.AppliedRevision = await repository.MergeAsync(7);
+        repository.Clusters.Reports[Main] = ClusterReport.CreateUnobserved(Main, earlier) with
+        {
+            Blocker = new(new("replacement-cannot-start"), "Cause", "Fix"),
+            SelectedResources = [new("PrometheusRule default/a", "a.yaml:1", isLoaded, "")],
+        };
+
+        await repository.PassAsync();
+
+        Assert.StartsWith(heading, repository.Headline(7), StringComparison.Ordinal);
+    }
+
     [GitHubFact]
     public async Task Later_change_to_another_field_of_the_cluster_does_not_end_tracking()
     {

@@ -72,6 +72,8 @@ internal sealed class PullRequestCache
     /// </summary>
     public PullRequest? MergedPull { get; set; }
 
+    public DateTimeOffset? MergeSeenAt { get; set; }
+
     public bool HasMergedManifests { get; set; }
 
     /// <summary>Records where the commit status is stored. If that location has changed, the operator sets the status again.</summary>

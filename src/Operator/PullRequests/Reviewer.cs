@@ -2,8 +2,10 @@ using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Operator.ChangeControl;
 using GitOpsOperator.Operator.Planning;
 using GitOpsOperator.Operator.Repositories;
+using GitOpsOperator.Operator.Rollouts;
 using GitOpsOperator.Reconcile.Commands;
 using GitOpsOperator.Reconcile.Modules;
+using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.References;
 using GitOpsOperator.Reconcile.Reviews;
 using GitOpsOperator.Reconcile.Writing;
@@ -45,6 +47,7 @@ internal sealed partial class Reviewer(
             SkippedChecks =
             [
                 .. canUseLiveState ? DescribeOtherShards(proposal) : [],
+                .. plannedClusters.Values.Select(DescribeAssumedRecovery).OfType<string>(),
                 .. proposal.UnplannedLimits.Select(name => $"whether the pods of unchanged clusters can still restart under {name}"),
             ],
             ExistingErrorCount = proposal.ErrorsBefore,
@@ -63,6 +66,15 @@ internal sealed partial class Reviewer(
         }
 
         return [.. findings];
+    }
+
+    /// <summary>A plan assumes that restarted pods become healthy, which is doubtful if one of them is already failing.</summary>
+    private string? DescribeAssumedRecovery(ClusterReview review)
+    {
+        var report = review.Plan is { Verdict: PlanVerdict.Changes } ? clusters.FindReport(review.Cluster) : null;
+        return ClusterOutcomes.IsBlocked(report) && report!.Members.Any(member => !member.Healthy)
+            ? $"whether this change repairs {review.Cluster}, which is blocked: {report.Blocker!.Reason}"
+            : null;
     }
 
     private ImmutableArray<string> DescribeOtherShards(Proposal proposal)

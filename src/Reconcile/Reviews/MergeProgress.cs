@@ -70,6 +70,9 @@ public sealed record ClusterProgress(
     public bool IsFinished =>
         Stage is not (ProgressStage.NotYetSeen or ProgressStage.Underway or ProgressStage.Stopped or ProgressStage.Failed);
 
+    /// <summary>True if a later commit has changed the cluster again.</summary>
+    public bool IsAmended { get; init; }
+
     /// <summary>True if this operator will not see all changes take effect, for example because a later commit replaced one.</summary>
     public bool IsIncomplete { get; init; } = Stage is ProgressStage.Superseded or ProgressStage.OfAnotherShard;
 }

@@ -91,6 +91,10 @@ public sealed class TwoEnvironmentsTests
         var overview = _gitea.TrySend(HttpMethod.Get, $"repos/{LocalGitea.Repository}/raw/README.md?ref=gitops-status/staging").Text;
         Assert.Matches($"(?s){merge[..8]}.*Problems.*Fix:", overview);
 
+        var (_, botHead) = await ProposeAsync("cpu: 20m", "cpu: 25m", [Staging], Bot);
+        await _gitea.UntilAsync("both checks", () => _gitea.ListStatuses(botHead).DistinctBy(status => status.Name).Count() == 2, Token);
+        Assert.Contains(_gitea.ListStatuses(botHead), status => status.State != "success");
+
         await _run.Environment.KillOperatorAsync();
         _run.Environment.StartOperator();
         var (revert, _) = await ProposeAsync(MissingImage, "# image", [Staging]);

@@ -66,7 +66,9 @@ public sealed class GitLabJobs
         }
 
         // The states and parameters of GitLab's API description for POST /projects/:id/statuses/:sha.
-        var hasUnknownField = body.Any(field => field.Key is not ("state" or "ref" or "name" or "target_url" or "description" or "pipeline_id"));
+        var hasUnknownField = body.Any(field =>
+            field.Key is not ("state" or "ref" or "name" or "target_url" or "description" or "pipeline_id")
+        );
         if (hasUnknownField || state is not ("pending" or "running" or "success" or "failed" or "canceled"))
         {
             return Refuse(400, "unknown parameter, or state does not have a valid value");

@@ -193,7 +193,7 @@ internal static class DriftFiles
     {
         if (drift.ResolvedAt is { } repairedAt)
         {
-            return $"corrected at {DriftTime.ToText(repairedAt)}";
+            return $"resolved at {DriftTime.ToText(repairedAt)}";
         }
 
         return drift.When is { } timing ? $"{drift.Action}, {timing}" : drift.Action;

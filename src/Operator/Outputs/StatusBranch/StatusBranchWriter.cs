@@ -146,7 +146,7 @@ internal sealed partial class StatusBranchWriter
     )
     {
         _tree.RenderChangedClusters(_debouncer.TakeBatch().Clusters, firstSeen);
-        var files = _tree.GetFiles(repository);
+        var files = _tree.GetFiles(repository, _state.StopReason);
         var areFilesUnchanged = ReferenceEquals(files, _writtenFiles);
         var changedReports = areFilesUnchanged ? [] : ListChangedReports(files);
         var hasNewSyncError = repository.Report.Error is { } error && error != _writtenSyncError;

@@ -1,6 +1,4 @@
-using GitOpsOperator.Drift.Comparison;
 using GitOpsOperator.Operator.Outputs.Reports;
-using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Reporting;
 using YamlDotNet.Core;
 using YamlDotNet.Serialization;

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text;
 using System.Text.RegularExpressions;
+using GitOpsOperator.Drift.Ledger;
 using GitOpsOperator.Operator.State;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Reporting;
@@ -43,11 +44,11 @@ internal static partial class StatusOverview
             .Add(SummaryPath, summary)
             .Add("README.md", RelativeLinkStart().Replace(summary, link => link.Groups["parent"].Success ? "](" : "](status/"));
 
-    public static string Render(IReadOnlyCollection<RenderedCluster> clusters, RepositorySnapshot repository)
+    public static string Render(IReadOnlyCollection<RenderedCluster> clusters, RepositorySnapshot repository, string? emergencyStop)
     {
         var name = $"{repository.StatusId}/{repository.Name}".TrimStart('/');
         var text = new StringBuilder($"# Status of {Escape(name)}\n\n{RenderCommit(repository)} · [Drift reports](../drift/README.md)\n\n");
-        WriteProblems(text, clusters, repository.Report);
+        WriteProblems(text, clusters, repository.Report, emergencyStop);
         text.Append("## Clusters\n\n");
         if (repository.Report.Rollout is { } rollout)
         {
@@ -95,6 +96,9 @@ internal static partial class StatusOverview
             report.DataRisk?.Message,
             report.BackupFailure?.Message,
             report.CountDrift() > 0 ? "The cluster has drifted from Git" : null,
+            DriftEntry.RenderLinesToKeep(report.Drifts) is null
+                ? null
+                : "To keep the manual edits, first commit the lines in the drift report. Otherwise, resuming or approving reverts them",
             report.Blocker?.Reason,
         ];
         var sentences = string.Concat(causes.OfType<string>().Distinct().Select(cause => $"<br>{Escape(cause)}."));
@@ -114,13 +118,19 @@ internal static partial class StatusOverview
         return $"Applied commit: {link} {Escape(commit.Subject, 100)}";
     }
 
-    private static void WriteProblems(StringBuilder text, IReadOnlyCollection<RenderedCluster> clusters, RepositoryReport repository)
+    private static void WriteProblems(
+        StringBuilder text,
+        IReadOnlyCollection<RenderedCluster> clusters,
+        RepositoryReport repository,
+        string? emergencyStop
+    )
     {
         var skipErrors = clusters
             .SelectMany(cluster => cluster.Report.Skipped.Select(error => $"{cluster.Report.Cluster}: {error}"))
             .ToList();
         string?[] lines =
         [
+            emergencyStop is null ? null : $"- **No changes or repairs run:** {Escape(emergencyStop)}\n",
             repository.Rollout?.Stopped is { } stopReason ? $"- **Stopped:** {Escape(stopReason)}\n" : null,
             .. clusters.Select(cluster => cluster.ProblemLine),
             .. RenderFindings(repository, FindingSeverity.Error),

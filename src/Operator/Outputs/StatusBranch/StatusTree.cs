@@ -54,18 +54,22 @@ internal sealed class StatusTree(
     }
 
     /// <summary>Returns all files of the branch. Returns the same instance until the content changes.</summary>
-    public ImmutableSortedDictionary<string, string> GetFiles(RepositorySnapshot snapshot)
+    public ImmutableSortedDictionary<string, string> GetFiles(RepositorySnapshot snapshot, string? emergencyStop = null)
     {
         var unobservedKeys = _earlierFiles.ListUnobserved(IsUnobserved);
-        if (_cachedRendering is { } cache && cache.Report == snapshot.Report && cache.UnobservedKeys.SequenceEqual(unobservedKeys))
+        if (
+            _cachedRendering is { } cache
+            && (cache.Report, cache.EmergencyStop) == (snapshot.Report, emergencyStop)
+            && cache.UnobservedKeys.SequenceEqual(unobservedKeys)
+        )
         {
             return cache.Files;
         }
 
         var unobservedClusters = unobservedKeys.Select(_earlierFiles.RestoreRenderedCluster);
         var clusters = _renderedClusters.Values.Concat(unobservedClusters);
-        var files = RenderFiles([.. clusters.OrderBy(cluster => cluster.Report.Cluster)], snapshot);
-        _cachedRendering = new(snapshot.Report, unobservedKeys, files);
+        var files = RenderFiles([.. clusters.OrderBy(cluster => cluster.Report.Cluster)], snapshot, emergencyStop);
+        _cachedRendering = new(snapshot.Report, emergencyStop, unobservedKeys, files);
         return files;
     }
 
@@ -93,7 +97,8 @@ internal sealed class StatusTree(
     /// <param name="clusters">The rendered clusters, in sorted order.</param>
     public static ImmutableSortedDictionary<string, string> RenderFiles(
         IReadOnlyCollection<RenderedCluster> clusters,
-        RepositorySnapshot snapshot
+        RepositorySnapshot snapshot,
+        string? emergencyStop = null
     )
     {
         var files = ImmutableSortedDictionary.CreateBuilder<string, string>(StringComparer.Ordinal);
@@ -103,7 +108,7 @@ internal sealed class StatusTree(
         }
 
         var driftRows = clusters.Select(cluster => cluster.DriftRow).OfType<string>().ToList();
-        files.AddRange(StatusOverview.CreateFiles(StatusOverview.Render(clusters, snapshot)));
+        files.AddRange(StatusOverview.CreateFiles(StatusOverview.Render(clusters, snapshot, emergencyStop)));
         files["drift/README.md"] = DriftFiles.RenderSummary(driftRows);
         return files.ToImmutable();
     }
@@ -131,6 +136,7 @@ internal sealed class StatusTree(
 
     private sealed record Rendering(
         RepositoryReport Report,
+        string? EmergencyStop,
         ImmutableArray<ClusterKey> UnobservedKeys,
         ImmutableSortedDictionary<string, string> Files
     );

@@ -45,8 +45,8 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<ManifestKind> k
             : Proposal.CreateUnusable(target, head, UnusableProposals.CreateMergeBlocker(mergeOutcome));
     }
 
-    /// <summary>Returns the changes of a commit that has no parent.</summary>
-    public Proposal ReadFirstCommit(string commit)
+    /// <summary>Returns the changes of a commit that has no predecessor.</summary>
+    public Proposal ReadAllAsNew(string commit)
     {
         var state = ReadState(commit);
         var changes = ProposedChanges.Compute(state with { Manifests = [] }, state, pathsByCluster: []);

@@ -47,11 +47,7 @@ internal sealed class ProposedHeads(IForge forge, GitMirror mirror, Proposals pr
         return error.Kind switch
         {
             SyncErrorKind.RefMissing => null,
-            SyncErrorKind.TooLarge => Proposal.CreateUnusable(
-                targetRevision,
-                head,
-                UnusableProposals.CreateSizeBlocker(error.Message)
-            ),
+            SyncErrorKind.TooLarge => Proposal.CreateUnusable(targetRevision, head, UnusableProposals.CreateSizeBlocker(error.Message)),
             SyncErrorKind.Full => Proposal.CreateOverBudget(targetRevision, head, error.Message),
             _ => throw new IOException(error.Message),
         };

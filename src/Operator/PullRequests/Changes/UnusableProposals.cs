@@ -1,6 +1,6 @@
-using GitOpsOperator.Sync.Git.Mirror;
-using GitOpsOperator.Sync.Files;
 using GitOpsOperator.Reconcile.Reviews;
+using GitOpsOperator.Sync.Files;
+using GitOpsOperator.Sync.Git.Mirror;
 
 namespace GitOpsOperator.Operator.PullRequests;
 
@@ -53,5 +53,4 @@ internal static class UnusableProposals
 
     public static ReviewBlocker CreateSizeBlocker(string message) =>
         new(ProposalBlockers.TooLarge, message.TrimEnd('.'), "Reduce the size of the pull request", []);
-
 }

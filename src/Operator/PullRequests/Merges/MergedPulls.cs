@@ -135,7 +135,8 @@ internal sealed class MergedPulls(
             return;
         }
 
-        var progress = new Progress(mirror, proposals, clusters, cache.Review, time.GetUtcNow()).Evaluate(
+        cache.MergeSeenAt ??= time.GetUtcNow();
+        var progress = new Progress(mirror, proposals, clusters, cache.Review, cache.MergeSeenAt.Value, time.GetUtcNow()).Evaluate(
             mergeCommit,
             cache.FullProposal ?? cache.Proposal!
         );

@@ -1,4 +1,5 @@
 using GitOpsOperator.Operator.ChangeControl;
+using GitOpsOperator.Operator.Rollouts;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Reporting;
@@ -9,7 +10,15 @@ namespace GitOpsOperator.Operator.PullRequests;
 
 /// <summary>Determines the rollout progress of a merged pull request from the cluster reports.</summary>
 /// <param name="review">The review from before the merge, or null if it is not available.</param>
-internal sealed class Progress(GitMirror mirror, Proposals proposals, ILiveClusters clusters, Review? review, DateTimeOffset now)
+/// <param name="seenAt">When the commit was first evaluated. A fix must not inherit the age of the problem that it fixes.</param>
+internal sealed class Progress(
+    GitMirror mirror,
+    Proposals proposals,
+    ILiveClusters clusters,
+    Review? review,
+    DateTimeOffset seenAt,
+    DateTimeOffset now
+)
 {
     /// <summary>Many blockers clear within this time, for example after an election or when another tool creates a Secret.</summary>
     private static readonly TimeSpan BlockerPatience = TimeSpan.FromMinutes(1);
@@ -34,22 +43,35 @@ internal sealed class Progress(GitMirror mirror, Proposals proposals, ILiveClust
         var manifests = proposals.ReadManifests(revision);
         var files = proposal.Changes.Select(change => manifests.GetValueOrDefault(change.Cluster)?.Files).OfType<ManifestFiles>();
         var lastCommitsByFiles = mirror.FindLastChanges(revision, files);
-        var committedAt = mirror.ReadRevisionInfo(mergeCommit).Time;
-var clusterProgress = proposal.Changes.Select(change =>
+        var clusterProgress = proposal.Changes.Select(change =>
             EvaluateCluster(change, revision, manifests.GetValueOrDefault(change.Cluster), lastCommitsByFiles)
         );
-        return new(mergeCommit, [.. clusterProgress.Select(progress => HoldIfDegraded(progress, committedAt))])
+        return new(mergeCommit, [.. clusterProgress.Select(HoldUntilHealthy)])
         {
             Errors = proposals.FindRemainingErrors(proposal, revision),
             IsInvalid = proposal.Blocker is not null || !errors.IsEmpty,
         };
     }
 
-    /// <summary>A health check that already failed before the commit is not its result.</summary>
-    private ClusterProgress HoldIfDegraded(ClusterProgress progress, DateTimeOffset committedAt) =>
-        progress.Stage == ProgressStage.Done && clusters.FindReport(progress.Cluster)?.Degradation is { } failure && failure.Since >= committedAt
-            ? progress with { Stage = GetBlockedStage(failure.Since), Step = failure.Message }
-            : progress;
+    /// <summary>A server that has loaded a change can still fail its health checks, which need some time to notice.</summary>
+    private ClusterProgress HoldUntilHealthy(ClusterProgress progress)
+    {
+        var report = progress.Stage == ProgressStage.Done ? clusters.FindReport(progress.Cluster) : null;
+        if (report is null)
+        {
+            return progress;
+        }
+
+        var failures = report.Checks.IntersectBy(HealthFailures.ListUnrecoveredChecks(report), outcome => outcome.Check);
+        var failure = failures.FirstOrDefault(outcome => !outcome.Check.IsAdvisory).Condition;
+        var isAwaitingResult = report.Health.Any(result => !result.Check.IsAdvisory && (result.IsPending || !result.IsObserved));
+        if (isAwaitingResult)
+        {
+            return progress with { Stage = GetRunningStage(report.Since), Step = "waiting for the health checks" };
+        }
+
+        return failure is null ? progress : progress with { Stage = GetBlockedStage(failure.Since), Step = failure.Message };
+    }
 
     /// <param name="latestManifest">The cluster's manifest at the applied revision, or null if that revision has no valid manifest.</param>
     /// <param name="lastCommitsByFiles">The last commit that changed each manifest.</param>
@@ -86,6 +108,7 @@ var clusterProgress = proposal.Changes.Select(change =>
         );
         return progress with
         {
+            IsAmended = latestManifest is not null && latestManifest.DiffersFrom(manifest),
             IsIncomplete = change.Fields.Except(appliedFields).Any(field => ClusterManifest.IsDesiredField(field.Path)),
         };
     }
@@ -165,7 +188,12 @@ var clusterProgress = proposal.Changes.Select(change =>
     }
 
     private ProgressStage GetBlockedStage(DateTimeOffset? since) =>
-        now - since >= BlockerPatience ? ProgressStage.Failed : ProgressStage.Stopped;
+        HasLasted(since, BlockerPatience) ? ProgressStage.Failed : ProgressStage.Stopped;
+
+    private ProgressStage GetRunningStage(DateTimeOffset? since) =>
+        HasLasted(since, StepPatience) ? ProgressStage.Failed : ProgressStage.Underway;
+
+    private bool HasLasted(DateTimeOffset? since, TimeSpan duration) => now - since >= duration && now - seenAt >= duration;
 
     private ClusterProgress EvaluateReport(ProposedChange change, ClusterReport report)
     {
@@ -173,7 +201,7 @@ var clusterProgress = proposal.Changes.Select(change =>
         var forecast = FindPlanIfInactive(change.Cluster, report);
         var stopReason = skipReason ?? FindStopReason(forecast) ?? report.Outage?.Message;
         var isSuspended = report.Phase == ClusterPhase.Suspended || forecast?.Verdict == PlanVerdict.Suspended;
-        if (!report.IsAtRest && !isSuspended)
+        if (!report.IsAtRest && !isSuspended && !IsLoadedDespiteBlocker(change, report))
         {
             return EvaluateUnfinishedCluster(change, report, stopReason);
         }
@@ -195,6 +223,13 @@ var clusterProgress = proposal.Changes.Select(change =>
         return report.IsAtRest && isBlockedOrDown ? clusters.FindCurrentPlan(cluster) : null;
     }
 
+    /// <summary>A server reloads its rules and monitors even while the restart for an earlier commit is blocked.</summary>
+    private static bool IsLoadedDespiteBlocker(ProposedChange change, ClusterReport report)
+    {
+        var activeResources = report.SelectedResources.Where(resource => resource.IsActive).Select(resource => resource.Name);
+        return ClusterOutcomes.IsBlocked(report) && !change.Fields.Select(field => field.Resource).Except(activeResources).Any();
+    }
+
     private static string? FindStopReason(PlanForecast? forecast) =>
         forecast?.Verdict switch
         {
@@ -208,7 +243,7 @@ var clusterProgress = proposal.Changes.Select(change =>
         var clusterReview = review?.Clusters.FirstOrDefault(cluster => cluster.Cluster == change.Cluster);
         var stage = report.Phase switch
         {
-            ClusterPhase.Progressing => now - report.StepSince >= StepPatience ? ProgressStage.Failed : ProgressStage.Underway,
+            ClusterPhase.Progressing => GetRunningStage(report.StepSince),
             ClusterPhase.Refused => ProgressStage.Failed,
             _ => GetBlockedStage(report.BlockedSince),
         };

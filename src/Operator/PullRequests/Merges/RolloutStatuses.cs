@@ -26,7 +26,7 @@ internal sealed class RolloutStatuses(
 
     public string? Error =>
         _cachesByCommit
-            .Values.Select(cache => cache.StatusRequest.Error ?? cache.CommentRequest.Error)
+            .Values.Select(cache => cache.StatusRequest.Error ?? cache.CommentRequest.Error ?? _pullSearch.Error)
             .LastOrDefault(error => error is not null);
 
     public long Bytes => _cachesByCommit.Values.Sum(cache => cache.Proposal?.Bytes ?? 0);
@@ -62,6 +62,12 @@ internal sealed class RolloutStatuses(
         foreach (var commit in tracked.Commits)
         {
             commit.PullNumber ??= mergedPulls.Find(pull => pull.MergeCommit == commit.Id)?.Number;
+        }
+
+        // If one poll finds several merges, each pull request answers only for its own changes.
+        foreach (var merges in tracked.Commits.Where(commit => commit.PullNumber is not null).ToLookup(commit => commit.Base))
+        {
+            merges.Zip(merges.Skip(1)).ToList().ForEach(pair => pair.Second.Base = pair.First.Id);
         }
     }
 
@@ -111,12 +117,14 @@ internal sealed class RolloutStatuses(
             return;
         }
 
-        var progress = cache.Progress = new Progress(mirror, proposals, clusters, review: null, time.GetUtcNow()).Evaluate(
+        var progress = cache.Progress = new Progress(mirror, proposals, clusters, review: null, cache.SeenAt, time.GetUtcNow()).Evaluate(
             commit.Id,
             proposal
         );
         var state = progress.Outcome switch
         {
+            // A commit that needed a later fix must not be promoted without it.
+            RolloutOutcome.Succeeded when commit.HasFailed && progress.Clusters.Any(cluster => cluster.IsAmended) => CommitState.Failure,
             RolloutOutcome.Succeeded => CommitState.Success,
             RolloutOutcome.Failed => CommitState.Failure,
             RolloutOutcome.Incomplete => CommitState.Canceled,
@@ -132,7 +140,7 @@ internal sealed class RolloutStatuses(
 
     private Proposal ReadChanges(TrackedCommit commit)
     {
-        var proposal = commit.Base is null ? proposals.ReadFirstCommit(commit.Id) : proposals.CompareWithTarget(commit.Base, commit.Id);
+        var proposal = commit.Base is null ? proposals.ReadAllAsNew(commit.Id) : proposals.CompareWithTarget(commit.Base, commit.Id);
         return proposals.MeasureOrRejectOverBudget(proposal, isTrusted: true);
     }
 
@@ -157,7 +165,11 @@ internal sealed class RolloutStatuses(
         {
             var maxLength = forge.MaxCommentLength - PlanComment.MaxMarkerLength;
             var text = ProgressMarkdown.Render(progress, settings.Environment, reviewedPlan: null, maxLength);
-            await forge.PostCommentAsync(pullNumber, $"{marker}\n{text}", cancellationToken);
+            await forge.PostCommentAsync(
+                pullNumber,
+                $"{marker}\n{text}\nThe merge commit's status shows the latest result.\n",
+                cancellationToken
+            );
         }
     }
 
@@ -166,11 +178,12 @@ internal sealed class RolloutStatuses(
         OptionalRequest CreateRequest(string action) =>
             new(settings.Repository, $"{action} of commit {PlanText.ShortenCommit(commit.Id)}", time, logger);
         return _cachesByCommit[commit.Id] =
-            _cachesByCommit.GetValueOrDefault(commit.Id) ?? new(CreateRequest("set the status"), CreateRequest("comment on the failure"));
+            _cachesByCommit.GetValueOrDefault(commit.Id)
+            ?? new(CreateRequest("set the status"), CreateRequest("comment on the failure"), time.GetUtcNow());
     }
 
     /// <summary>The status and the comment have separate backoffs, because a token may permit only one of them.</summary>
-    private sealed record CommitCache(OptionalRequest StatusRequest, OptionalRequest CommentRequest)
+    private sealed record CommitCache(OptionalRequest StatusRequest, OptionalRequest CommentRequest, DateTimeOffset SeenAt)
     {
         public Proposal? Proposal { get; set; }
 

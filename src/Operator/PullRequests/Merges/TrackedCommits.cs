@@ -5,11 +5,14 @@ using GitOpsOperator.Sync.Git.Mirror;
 namespace GitOpsOperator.Operator.PullRequests;
 
 /// <summary>A commit of the tracked branch that has no final status yet.</summary>
-/// <param name="Base">
-/// The branch's previous tip, or null for its first commit. If one push has several commits, the status of the last must cover them all.
-/// </param>
-internal sealed record TrackedCommit([property: JsonPropertyName("commit")] string Id, [property: JsonPropertyName("base")] string? Base)
+internal sealed record TrackedCommit([property: JsonPropertyName("commit")] string Id)
 {
+    /// <summary>
+    /// The branch's previous tip, because the last commit of a push must cover the whole push. Null if the status covers all clusters.
+    /// </summary>
+    [JsonPropertyName("base")]
+    public string? Base { get; set; }
+
     /// <summary>The pull request that was merged as this commit, or null if none is known.</summary>
     [JsonPropertyName("pull")]
     public int? PullNumber { get; set; }
@@ -61,7 +64,13 @@ internal sealed record TrackedCommits(
             return this;
         }
 
-        var start = mirror.FindMergeBase(Tip ?? "", newTip) ?? mirror.FindParent(newTip);
+        if (Tip is not null && !mirror.RevisionContainsCommit(newTip, Tip))
+        {
+            // A force push can undo a change to any cluster.
+            return new(newTip, [.. Commits.UnionBy([new TrackedCommit(newTip)], commit => commit.Id)]);
+        }
+
+        var start = Tip ?? mirror.FindParent(newTip);
         bool IsNew(string commit) => start is null || (commit != start && mirror.RevisionContainsCommit(commit, start));
         Stack<TrackedCommit> newCommits = [];
         for (
@@ -70,7 +79,7 @@ internal sealed record TrackedCommits(
             commit = mirror.FindParent(commit)
         )
         {
-            newCommits.Push(new(commit, start));
+            newCommits.Push(new(commit) { Base = start });
         }
 
         return new(newTip, [.. Commits.UnionBy(newCommits, commit => commit.Id)]);

@@ -87,7 +87,7 @@ internal sealed class GiteaForge : IForge
         {
             CommitState.Success or CommitState.Notice => "success",
             CommitState.Failure => "failure",
-            CommitState.Canceled => "warning",
+            CommitState.Canceled => "error",
             _ => "pending",
         };
         var body = new

@@ -86,21 +86,22 @@ public sealed class FaultWalkTests(ITestOutputHelper output)
     public void Timed_out_check_reports_its_state_count_and_later_checks_are_skipped()
     {
         var checks = new FaultChecks(new FakeTimeProvider { AutoAdvanceAmount = TimeSpan.FromMilliseconds(100) });
-        var plans = Enumerable.Range(4, 4)
+        var plans = Enumerable
+            .Range(4, 4)
             .Select(size => EtcdTestStates.Desired(size))
             .Select(desired =>
-                checks
-                    .AddFaultAnalysis(
-                        desired,
-                        EtcdTestStates.Running(3),
-                        EtcdForecast.ComputePlan(desired, EtcdTestStates.Running(3), EtcdTestStates.Hashes),
-                        EtcdTestStates.Hashes
-                    )
-                    ).ToArray();
-var found = Array.ConvertAll(plans, plan => plan.Faults);
+                checks.AddFaultAnalysis(
+                    desired,
+                    EtcdTestStates.Running(3),
+                    EtcdForecast.ComputePlan(desired, EtcdTestStates.Running(3), EtcdTestStates.Hashes),
+                    EtcdTestStates.Hashes
+                )
+            )
+            .ToArray();
+        var found = Array.ConvertAll(plans, plan => plan.Faults);
 
-Assert.All(plans, plan => Assert.Single(plan.NotChecked));
-Assert.False(found[0]!.Complete);
+        Assert.All(plans, plan => Assert.Single(plan.NotChecked));
+        Assert.False(found[0]!.Complete);
         var explored = Assert.Single(found[0]!.Details, detail => detail.Contains("reached its limit", StringComparison.Ordinal));
         Assert.Contains($" {found[0]!.States} state", explored, StringComparison.Ordinal);
         Assert.Null(found[^1]);

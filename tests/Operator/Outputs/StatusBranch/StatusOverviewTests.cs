@@ -55,11 +55,12 @@ public sealed class StatusOverviewTests
     }
 
     [Fact]
-    public void Sync_error_replaces_the_claim_that_there_are_no_problems()
+    public void Sync_error_or_emergency_stop_replaces_the_claim_that_there_are_no_problems()
     {
         var overview = Render(Healthy)["README.md"];
 
         Assert.Contains("No problems", overview, StringComparison.Ordinal);
+        Assert.Matches("(?s)Problems.*incident", StatusOverview.Render([], Repository, emergencyStop: "incident"));
         Assert.DoesNotContain("No problems", StatusOverview.WithSyncErrorBanner(overview, "timeout"), StringComparison.Ordinal);
     }
 
