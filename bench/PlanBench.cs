@@ -44,7 +44,7 @@ internal static class PlanBench
         var validation = await MeasureAsync(
             repository,
             running.Inside(OperatorProcess.Executable, "validate", $"{repository.Work}/{ManifestPath}"),
-            "valid"
+            " 0 errors"
         );
         List<(double Plan, double Comment)> results = [];
         foreach (var (change, size, version) in new[] { ("grow", 5, Version), ("upgrade", 3, Binaries.Etcd(Binaries.Newest)) })
