@@ -44,11 +44,11 @@ public sealed class RolloutStatusTests : IAsyncDisposable
     [InlineData("github", "error")]
     [InlineData("gitea", "error")]
     [InlineData("gitlab", "canceled")]
-    public async Task Partly_superseded_commit_neither_succeeds_nor_stays_pending(string kind, string state)
+    public async Task Amended_commit_neither_succeeds_nor_stays_pending(string kind, string state)
     {
         await StartAsync(kind);
-        var first = await PushAsync(Document(5).Replace("3.5.16", "3.5.30", StringComparison.Ordinal));
-        var second = await PushAsync(Document(5));
+        var first = await PushAsync(Document(5));
+        var second = await PushAsync(Document(5).Replace("512Mi", "1Gi", StringComparison.Ordinal));
 
         await ReportAsync(second, ClusterPhase.Converged);
 
@@ -103,8 +103,12 @@ public sealed class RolloutStatusTests : IAsyncDisposable
         Assert.Equal("success", State(commit));
     }
 
-    [GitHubFact]
-    public async Task Converged_commit_waits_for_the_health_checks_and_fails_with_them()
+    [GitHubTheory]
+    [InlineData(true, 0, "success")]
+    [InlineData(false, 0, "failure")]
+    [InlineData(false, 60, "error")]
+    [InlineData(null, 0, "error")]
+    public async Task Converged_commit_waits_for_the_health_checks_and_answers_only_for_new_failures(bool? isHealthy, int age, string state)
     {
         await StartAsync();
         var commit = await PushAsync(Document(5));
@@ -114,10 +118,10 @@ public sealed class RolloutStatusTests : IAsyncDisposable
         await WaitAsync(minutes: 1);
         Assert.Equal("pending", State(commit));
 
-        var failure = new Condition(check.Type, false, "Failing", "no alert is delivered") { Since = _time.GetUtcNow() };
-        _repository.Clusters.Reports[EtcdTestStates.Orders] = converged with { Conditions = [failure] };
-        await WaitAsync(minutes: 1);
-        Assert.Equal("failure", State(commit));
+        var result = new Condition(check.Type, isHealthy, "Reason", "Message") { Since = _time.GetUtcNow().AddMinutes(-age) };
+        _repository.Clusters.Reports[EtcdTestStates.Orders] = converged with { Conditions = [result] };
+        await WaitAsync(minutes: 10);
+        Assert.Equal(state, State(commit));
     }
 
     [GitHubFact]

@@ -22,7 +22,7 @@ public sealed class SupersededMergeTests
     [GitHubTheory]
     [InlineData("other", "**Waiting: 1 cluster on hold")]
     [InlineData("b", "**Waiting: 1 cluster on hold")]
-    [InlineData("a", "**Incomplete: 1 cluster partly superseded")]
+    [InlineData("a", "**Incomplete: 1 cluster updated, but changed again")]
     [InlineData("a b", "**Incomplete: 1 cluster superseded")]
     public async Task Merged_rule_is_tracked_until_a_later_commit_edits_that_rule(string edited, string heading)
     {
@@ -46,9 +46,9 @@ public sealed class SupersededMergeTests
     }
 
     [GitHubTheory]
-    [InlineData(true, "**Done")]
+    [InlineData(true, "**Incomplete: 1 cluster updated, but blocked")]
     [InlineData(false, "**Waiting")]
-    public async Task Loaded_rule_is_done_although_an_earlier_commit_blocks_the_server(bool isLoaded, string heading)
+    public async Task Loaded_rule_does_not_fail_although_an_earlier_commit_blocks_the_server(bool isLoaded, string heading)
     {
         await using var repository = await ReviewedRepository.StartAsync();
         var earlier = repository.Git.Commit("A Prometheus", ("main.yaml", Prometheus));

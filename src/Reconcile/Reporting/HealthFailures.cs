@@ -7,7 +7,7 @@ namespace GitOpsOperator.Reconcile.Reporting;
 /// Remembers a cluster's failed health checks until their items succeed or leave the configuration, and creates an event at each end.
 /// A restarted server has forgotten its errors, so the absence of a problem is not a recovery.
 /// </summary>
-public sealed class HealthFailures(Action<ClusterEvent> notify)
+internal sealed class HealthFailures(Action<ClusterEvent> notify)
 {
     /// <summary>The open problems of each failed check. The list is empty if only a previous operator process has seen them.</summary>
     private readonly Dictionary<HealthCheck, List<HealthProblem>> _openProblemsByCheck = [];

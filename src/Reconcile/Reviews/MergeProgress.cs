@@ -70,11 +70,10 @@ public sealed record ClusterProgress(
     public bool IsFinished =>
         Stage is not (ProgressStage.NotYetSeen or ProgressStage.Underway or ProgressStage.Stopped or ProgressStage.Failed);
 
-    /// <summary>True if a later commit has changed the cluster again.</summary>
-    public bool IsAmended { get; init; }
+    /// <summary>Why a finished cluster does not prove that the commit works, as a phrase that follows "but". Otherwise null.</summary>
+    public string? Caveat { get; init; }
 
-    /// <summary>True if this operator will not see all changes take effect, for example because a later commit replaced one.</summary>
-    public bool IsIncomplete { get; init; } = Stage is ProgressStage.Superseded or ProgressStage.OfAnotherShard;
+    public bool IsIncomplete => Caveat is not null || Stage is ProgressStage.Superseded or ProgressStage.OfAnotherShard;
 }
 
 public enum ProgressStage

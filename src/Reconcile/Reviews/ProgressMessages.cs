@@ -31,7 +31,7 @@ public static class ProgressMessages
             ProgressStage.Underway => "being updated",
             ProgressStage.Stopped => "on hold",
             ProgressStage.Failed => "blocked",
-            ProgressStage.Done when cluster.IsIncomplete => "partly superseded by a later commit",
+            ProgressStage.Done when cluster.Caveat is { } caveat => $"updated, but {caveat}",
             ProgressStage.Done => "updated",
             ProgressStage.Suspended => "suspended",
             ProgressStage.Unmanaged => "still running, but no longer managed",

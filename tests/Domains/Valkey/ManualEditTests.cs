@@ -257,5 +257,7 @@ public sealed class ManualEditTests
         var live = Converge(Desire()).WithServer(0, server => server with { Settings = edited });
 
         Assert.Equal($"{edited.GetMaxMemory()}", DataChecks.FindHeldMaxMemory(new(desired, live), desired.Spec));
+        var lower = Desire("resources: {limits: {memory: 2Gi}}", "config: {maxmemory: 850mb}");
+        Assert.Null(DataChecks.FindHeldMaxMemory(new(lower, live), lower.Spec));
     }
 }

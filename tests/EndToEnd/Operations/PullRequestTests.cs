@@ -28,7 +28,12 @@ public sealed class PullRequestTests
 
         await CommentAsync(forge, Grow, "add member orders-3 as a learner", cancellationToken);
         await CommentAsync(forge, Nothing, "clusters/orders.yaml:6", cancellationToken);
-        await EventuallyAsync("both statuses", () => forge.Statuses.Count >= 2, () => string.Join('\n', forge.Requests), cancellationToken);
+        await EventuallyAsync(
+            "both statuses",
+            () => forge.Statuses.Select(status => status.Commit).Intersect([grow, nothing]).Count() == 2,
+            () => string.Join('\n', forge.Requests),
+            cancellationToken
+        );
         Assert.Equal("success", forge.Statuses.Last(status => status.Commit == grow).State);
         Assert.Equal("failure", forge.Statuses.Last(status => status.Commit == nothing).State);
 

@@ -117,7 +117,7 @@ internal static class DataChecks
     {
         // The primary's value is higher than the recorded one after a manual edit, which the new spec may adopt or exceed.
         var runningMaxMemory = context.Record.IsApplied ? context.Live.Primary.Server?.Settings?.GetMaxMemory() : null;
-        var adoptedMaxMemory = runningMaxMemory <= spec.Settings.GetMaxMemory() ? runningMaxMemory.Value : 0;
+        var adoptedMaxMemory = Math.Min(runningMaxMemory ?? 0, spec.Settings.GetMaxMemory());
         var currentMaxMemory = Math.Max(context.Record.Settings.GetMaxMemory(), adoptedMaxMemory);
         // A pod that has not started may fit no node, and its revert must not count as a lower maxmemory.
         var awaitsStart = context is { Record.HeldMaxMemory: not null, Live.Primary.Pod: null or { HasNeverStarted: true } };

@@ -62,15 +62,30 @@ internal sealed class Progress(
             return progress;
         }
 
-        var failures = report.Checks.IntersectBy(HealthFailures.ListUnrecoveredChecks(report), outcome => outcome.Check);
-        var failure = failures.FirstOrDefault(outcome => !outcome.Check.IsAdvisory).Condition;
-        var isAwaitingResult = report.Health.Any(result => !result.Check.IsAdvisory && (result.IsPending || !result.IsObserved));
-        if (isAwaitingResult)
+        var conditions = report.Checks.Where(outcome => !outcome.Check.IsAdvisory).Select(outcome => outcome.Condition).ToList();
+        if (conditions.Find(condition => condition.Status == false && condition.Since >= seenAt) is { } failure)
         {
-            return progress with { Stage = GetRunningStage(report.Since), Step = "waiting for the health checks" };
+            return progress with { Stage = GetBlockedStage(failure.Since), Step = failure.Message };
         }
 
-        return failure is null ? progress : progress with { Stage = GetBlockedStage(failure.Since), Step = failure.Message };
+        // An older failure or a check that cannot run is not the commit's fault, but prevents a success.
+        var openCheck = conditions.Find(condition => condition.Status != true);
+        if (openCheck is null && !report.Health.Any(result => !result.Check.IsAdvisory && result.IsPending))
+        {
+            return progress;
+        }
+
+        return HasLasted(report.Since, StepPatience)
+            ? progress with
+            {
+                Caveat = "not confirmed as healthy",
+                Step = openCheck?.Message,
+            }
+            : progress with
+            {
+                Stage = ProgressStage.Underway,
+                Step = "waiting for the health checks",
+            };
     }
 
     /// <param name="latestManifest">The cluster's manifest at the applied revision, or null if that revision has no valid manifest.</param>
@@ -103,14 +118,21 @@ internal sealed class Progress(
         }
 
         var progress = EvaluateOwnCluster(change with { Fields = effectiveFields }, latestManifest, lastCommitsByFiles);
-        var appliedFields = effectiveFields.Where(field =>
-            progress.Stage != ProgressStage.Suspended || ClusterManifest.IsSuspendField(field.Path)
-        );
-        return progress with
+        return progress with { Caveat = progress.Caveat ?? FindCaveat(change, progress.Stage, latestManifest) };
+    }
+
+    private static string? FindCaveat(ProposedChange change, ProgressStage stage, ClusterManifest? latestManifest)
+    {
+        if (latestManifest is not null && latestManifest.DiffersFrom(change.Manifest!))
         {
-            IsAmended = latestManifest is not null && latestManifest.DiffersFrom(manifest),
-            IsIncomplete = change.Fields.Except(appliedFields).Any(field => ClusterManifest.IsDesiredField(field.Path)),
-        };
+            // The later commit may be a fix, without which this commit must not be promoted.
+            return "changed again by a later commit";
+        }
+
+        var changesSettings = change.Fields.Any(field =>
+            ClusterManifest.IsDesiredField(field.Path) && !ClusterManifest.IsSuspendField(field.Path)
+        );
+        return stage == ProgressStage.Suspended && changesSettings ? "not updated" : null;
     }
 
     private ClusterProgress EvaluateOwnCluster(
@@ -190,9 +212,6 @@ internal sealed class Progress(
     private ProgressStage GetBlockedStage(DateTimeOffset? since) =>
         HasLasted(since, BlockerPatience) ? ProgressStage.Failed : ProgressStage.Stopped;
 
-    private ProgressStage GetRunningStage(DateTimeOffset? since) =>
-        HasLasted(since, StepPatience) ? ProgressStage.Failed : ProgressStage.Underway;
-
     private bool HasLasted(DateTimeOffset? since, TimeSpan duration) => now - since >= duration && now - seenAt >= duration;
 
     private ClusterProgress EvaluateReport(ProposedChange change, ClusterReport report)
@@ -211,7 +230,10 @@ internal sealed class Progress(
             return new(change.Cluster, GetBlockedStage(report.PhaseTextSince), report.Summary, stopReason);
         }
 
-        return new(change.Cluster, isSuspended ? ProgressStage.Suspended : ProgressStage.Done, report.Summary, stopReason);
+        return new(change.Cluster, isSuspended ? ProgressStage.Suspended : ProgressStage.Done, report.Summary)
+        {
+            Caveat = report.IsAtRest || isSuspended ? null : "blocked for another reason",
+        };
     }
 
     /// <summary>
@@ -243,7 +265,7 @@ internal sealed class Progress(
         var clusterReview = review?.Clusters.FirstOrDefault(cluster => cluster.Cluster == change.Cluster);
         var stage = report.Phase switch
         {
-            ClusterPhase.Progressing => GetRunningStage(report.StepSince),
+            ClusterPhase.Progressing => HasLasted(report.StepSince, StepPatience) ? ProgressStage.Failed : ProgressStage.Underway,
             ClusterPhase.Refused => ProgressStage.Failed,
             _ => GetBlockedStage(report.BlockedSince),
         };

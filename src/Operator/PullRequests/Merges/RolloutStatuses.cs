@@ -123,8 +123,6 @@ internal sealed class RolloutStatuses(
         );
         var state = progress.Outcome switch
         {
-            // A commit that needed a later fix must not be promoted without it.
-            RolloutOutcome.Succeeded when commit.HasFailed && progress.Clusters.Any(cluster => cluster.IsAmended) => CommitState.Failure,
             RolloutOutcome.Succeeded => CommitState.Success,
             RolloutOutcome.Failed => CommitState.Failure,
             RolloutOutcome.Incomplete => CommitState.Canceled,

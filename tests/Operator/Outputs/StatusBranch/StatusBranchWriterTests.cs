@@ -135,7 +135,7 @@ public sealed class StatusBranchWriterTests : IDisposable
         Assert.Equal([Of(7)], RenderedSince(before));
         Assert.Equal(["README.md", .. Enumerable.Range(0, Many).Select(number => $"default/c{number:00}.yaml")], Files("status"));
         Assert.Equal("status(etcd/c07): 2/3 healthy", Subject());
-        Assert.Equal(["status/README.md", "status/default/c07.yaml"], Changed());
+        Assert.Equal(["README.md", "status/README.md", "status/default/c07.yaml"], Changed());
     }
 
     /// <summary>The operator exits if a writer stops, so a writer must survive every error.</summary>
