@@ -248,16 +248,4 @@ public sealed class ManualEditTests
         Assert.Null(forecast.Stop);
         Assert.All(forecast.Actions.OfType<WriteRecord>(), write => Assert.Equal(desired.Spec.Settings, write.Record.Settings));
     }
-
-    [Fact]
-    public void Commit_that_exceeds_a_manual_maxmemory_holds_that_value_during_the_restarts()
-    {
-        var edited = Desire("config: {maxmemory: 900mb}").Spec.Settings;
-        var desired = Desire("resources: {limits: {memory: 2Gi}}", "config: {maxmemory: 1500mb}");
-        var live = Converge(Desire()).WithServer(0, server => server with { Settings = edited });
-
-        Assert.Equal($"{edited.GetMaxMemory()}", DataChecks.FindHeldMaxMemory(new(desired, live), desired.Spec));
-        var lower = Desire("resources: {limits: {memory: 2Gi}}", "config: {maxmemory: 850mb}");
-        Assert.Null(DataChecks.FindHeldMaxMemory(new(lower, live), lower.Spec));
-    }
 }

@@ -115,14 +115,13 @@ internal static class DataChecks
     /// <summary>Replicas must hold whatever the primary accepts, so maxmemory falls before the restarts and rises after them.</summary>
     public static string? FindHeldMaxMemory(PlanningContext context, ValkeySpec spec)
     {
-        // The primary's value is higher than the recorded one after a manual edit, which the new spec may adopt or exceed.
-        var runningMaxMemory = context.Record.IsApplied ? context.Live.Primary.Server?.Settings?.GetMaxMemory() : null;
-        var adoptedMaxMemory = Math.Min(runningMaxMemory ?? 0, spec.Settings.GetMaxMemory());
-        var currentMaxMemory = Math.Max(context.Record.Settings.GetMaxMemory(), adoptedMaxMemory);
+        var currentMaxMemory = context.Record.Settings.GetMaxMemory();
         // A pod that has not started may fit no node, and its revert must not count as a lower maxmemory.
         var awaitsStart = context is { Record.HeldMaxMemory: not null, Live.Primary.Pod: null or { HasNeverStarted: true } };
         bool MembersCanHoldMore() => !awaitsStart && AllMembersHaveEnoughMemory(context, spec);
-        if (context.IsBootstrapping || MembersCanHoldMore())
+        var adoptsManualValue =
+            context.Record.IsApplied && context.Live.Primary.Server?.Settings?.GetMaxMemory() == spec.Settings.GetMaxMemory();
+        if (context.IsBootstrapping || adoptsManualValue || MembersCanHoldMore())
         {
             return null;
         }
