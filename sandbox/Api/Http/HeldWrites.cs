@@ -8,7 +8,7 @@ internal static class HeldWrites
 {
     public static async Task HandleAsync(Holds holds, HttpContext context, Func<HttpContext, Task> handle)
     {
-        if (await IsPruneProtectionAsync(context))
+        if (context.Request.Query.ContainsKey("dryRun") || await IsPruneProtectionAsync(context))
         {
             await handle(context);
             return;
