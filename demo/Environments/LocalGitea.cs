@@ -114,7 +114,7 @@ public sealed class LocalGitea : IAsyncDisposable
         }
     }
 
-    /// <summary>Returns the pull request's number. Gitea processes pushes asynchronously, and returns 404 until it knows the branch.</summary>
+    /// <summary>Returns the pull request's number. Gitea returns 404 until it has processed the push.</summary>
     public async Task<int> OpenPullAsync(
         string branch,
         string title,
