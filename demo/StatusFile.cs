@@ -8,6 +8,8 @@ internal sealed class StatusFile
 {
     public string Phase { get; set; } = "";
 
+    public string? Uid { get; set; }
+
     public string Summary { get; set; } = "";
 
     public string Revision { get; set; } = "";
@@ -47,6 +49,8 @@ internal sealed class StatusFile
         public string Type { get; set; } = "";
 
         public string Status { get; set; } = "";
+
+        public string Reason { get; set; } = "";
 
         public string Message { get; set; } = "";
     }

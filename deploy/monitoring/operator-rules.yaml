@@ -193,3 +193,16 @@ spec:
           annotations:
             summary: An emergency stop of GitOps Operator has lasted for more than an hour.
             description: The operator applies no commits, repairs no clusters and renews no certificates. Run "gitops-operator resume" to end the stop.
+        - alert: GitOpsOperatorBackupNeverStarted
+          expr: max by (domain, cluster_namespace, cluster) (gitops_operator_cluster_backup_keys_dropped) unless on (domain, cluster_namespace, cluster) (gitops_operator_cluster_backup_due_timestamp_seconds or gitops_operator_cluster_backup_timestamp_seconds)
+          for: 1h
+          labels: {severity: warning, namespace: "{{ $labels.cluster_namespace }}"}
+          annotations:
+            summary: Cluster {{ $labels.cluster_namespace }}/{{ $labels.cluster }} has a backup schedule, but its first backup has not started for an hour.
+            description: A backup waits for a stable cluster. Check the cluster's status for the cause.
+        - alert: GitOpsOperatorBackupKeysDropped
+          expr: max by (domain, cluster_namespace, cluster) (gitops_operator_cluster_backup_keys_dropped) == 1
+          labels: {severity: info, namespace: "{{ $labels.cluster_namespace }}"}
+          annotations:
+            summary: The latest backup of cluster {{ $labels.cluster_namespace }}/{{ $labels.cluster }} has less than half the keys of an earlier one.
+            description: The earlier backup is kept for 14 days. If the keys were deleted by mistake, run "gitops-operator backups {{ $labels.domain }}/{{ $labels.cluster_namespace }}/{{ $labels.cluster }}" and restore it.

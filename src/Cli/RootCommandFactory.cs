@@ -1,4 +1,5 @@
 using System.CommandLine;
+using GitOpsOperator.Cli.Backups;
 using GitOpsOperator.Cli.Checking;
 using GitOpsOperator.Cli.Completing;
 using GitOpsOperator.Cli.Running;
@@ -18,9 +19,11 @@ internal static class RootCommandFactory
         var root = CreateRootWithBuiltInCommands(modules);
         var program = new ProgramAccess(OpenApiConnection, () => OperatorLogging.Create(LogLevel.Warning));
         root.Subcommands.Add(ConvertCommand.Create(Modules.CreateConverters(), program));
+        root.Subcommands.Add(SnapshotCommand.Create(modules, program));
+        root.Subcommands.Add(BackupsCommand.Create(modules, program));
         root.Subcommands.Add(StoreCommands.CreateFetchCommand());
         root.Subcommands.Add(StoreBackupCommand.Create());
-        modules().SelectMany(module => module.CreateCommands(program)).ToList().ForEach(root.Subcommands.Add);
+        modules().SelectMany(module => module.CreateCommands()).ToList().ForEach(root.Subcommands.Add);
         return root;
     }
 

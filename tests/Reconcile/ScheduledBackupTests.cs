@@ -34,8 +34,8 @@ public sealed class ScheduledBackupTests
     {
         var backups = Create(RunAttempt(history: null, error: null), Idle with { ClaimUid = null });
 
-        Assert.False(Assert.Single(backups.ListConditions("backups")).Status);
-        Assert.Equal(new(LastBackupAt: null, NextBackupAt: Noon), backups.CreateReport());
+        Assert.False(backups.Schedule!.CreateCondition(new([]), "backups", isOverdue: false).Status);
+        Assert.Equal(new(LastBackupAt: null, NextBackupAt: Noon), backups.Schedule.CreateReport(areLost: true));
         Assert.IsType<BackupAction.Start>(backups.DecideNextAction());
     }
 
@@ -44,9 +44,26 @@ public sealed class ScheduledBackupTests
     [InlineData(17, "Overdue")]
     public void Backup_that_does_not_start_is_reported_after_an_hour(int hours, string reason)
     {
-        var backups = Create(RunAttempt(history: null, error: null), Idle with { Now = Noon.AddHours(hours) });
+        var history = RunAttempt(history: null, error: null);
+        var schedule = Create(history, Idle).Schedule!;
 
-        Assert.Equal(reason, Assert.Single(backups.ListConditions("backups")).Reason);
+        Assert.Equal(
+            reason,
+            schedule.CreateCondition(new([history.LastSuccess!]), "backups", schedule.IsOverdue(Noon.AddHours(hours))).Reason
+        );
+    }
+
+    [Fact]
+    public void Request_gets_one_attempt_that_starts_after_it()
+    {
+        var live = Idle with { Request = "now.db" };
+        BackupAction? Decide(BackupHistory? history, BackupPod? pod = null) =>
+            new ScheduledBackups(settings: null, history, live with { Pod = pod }, "uid").DecideNextAction();
+        var start = Assert.IsType<BackupAction.Start>(Decide(history: null));
+        var earlierPod = new BackupPod("pod", start.At, start.Settings) { Error = "no space" };
+
+        Assert.IsType<BackupAction.Start>(Decide(Assert.IsType<BackupAction.Record>(Decide(history: null, earlierPod)).History));
+        Assert.Null(Decide(Assert.IsType<BackupAction.Record>(Decide(history: null, earlierPod with { Request = start.Request })).History));
     }
 
     [Fact]
@@ -54,7 +71,7 @@ public sealed class ScheduledBackupTests
     {
         var history = RunAttempt(RunAttempt(history: null, "no space"), "no space", minutes: 10);
 
-        Assert.Equal(new(LastBackupAt: null, NextBackupAt: Noon), Create(history, Idle).CreateReport());
+        Assert.Equal(new(LastBackupAt: null, NextBackupAt: Noon), Create(history, Idle).Schedule!.CreateReport(areLost: true));
     }
 
     [Theory]
@@ -95,14 +112,14 @@ public sealed class ScheduledBackupTests
     public async Task Pruning_spares_other_files_and_the_backups_of_a_previous_cluster()
     {
         var volume = Directory.CreateTempSubdirectory("backups-");
-        string[] kept = ["old/20260101-000000.rdb", "uid/20261229-030000.rdb", "uid/before-upgrade.rdb"];
+        string[] kept = ["old/20260101-000000.rdb", "uid/20261229-030000.rdb", "uid/before-upgrade.rdb", "uid/20261201-030000.rdb"];
         foreach (var path in kept.Concat(["uid/20261228-030000.rdb", "partial"]).Select(name => Path.Combine(volume.FullName, name)))
         {
             Directory.CreateDirectory(Path.GetDirectoryName(path)!);
             await File.WriteAllTextAsync(path, "data", TestContext.Current.CancellationToken);
         }
 
-        var file = new BackupFile(volume.FullName, "shop/carts", "uid", Noon, ".rdb", Keep: 2);
+        var file = new BackupFile(volume.FullName, "shop/carts", "uid", Noon, ".rdb", Keep: 2) { Spared = [kept[^1]] };
         var stored = await file.StoreAndPruneAsync(store: null, TestContext.Current.CancellationToken);
         var remaining = volume
             .GetFiles("*", SearchOption.AllDirectories)
@@ -110,8 +127,8 @@ public sealed class ScheduledBackupTests
         volume.Delete(recursive: true);
 
         Assert.Equal("uid/20261230-120000.rdb", stored.File);
-        Assert.Equal(["20261229-030000.rdb"], stored.OlderFiles!);
-        Assert.Equal(kept.Append(stored.File).ToHashSet(), remaining.ToHashSet());
+        Assert.Equal(4, stored.Bytes);
+        Assert.Equal(kept.Append(stored.File!).ToHashSet(), remaining.ToHashSet());
     }
 
     private static ScheduledBackups Create(BackupHistory? history, BackupLive live) => new(Nightly, history, live, "uid");

@@ -314,3 +314,25 @@ tests:
             exp_annotations:
               summary: An emergency stop of GitOps Operator has lasted for more than an hour.
               description: The operator applies no commits, repairs no clusters and renews no certificates. Run "gitops-operator resume" to end the stop.
+  - interval: 1m
+    input_series:
+      - {series: 'gitops_operator_cluster_backup_keys_dropped{domain="valkey", cluster_namespace="shop", cluster="new"}', values: "0x70"}
+      - {series: 'gitops_operator_cluster_backup_keys_dropped{domain="valkey", cluster_namespace="shop", cluster="carts"}', values: "0x9 1x60"}
+      - {series: 'gitops_operator_cluster_backup_due_timestamp_seconds{domain="valkey", cluster_namespace="shop", cluster="carts"}', values: "86400x70"}
+    alert_rule_test:
+      - {eval_time: 55m, alertname: GitOpsOperatorBackupNeverStarted, exp_alerts: []}
+      - eval_time: 65m
+        alertname: GitOpsOperatorBackupNeverStarted
+        exp_alerts:
+          - exp_labels: {severity: warning, domain: valkey, namespace: shop, cluster_namespace: shop, cluster: new}
+            exp_annotations:
+              summary: Cluster shop/new has a backup schedule, but its first backup has not started for an hour.
+              description: A backup waits for a stable cluster. Check the cluster's status for the cause.
+      - {eval_time: 5m, alertname: GitOpsOperatorBackupKeysDropped, exp_alerts: []}
+      - eval_time: 15m
+        alertname: GitOpsOperatorBackupKeysDropped
+        exp_alerts:
+          - exp_labels: {severity: info, domain: valkey, namespace: shop, cluster_namespace: shop, cluster: carts}
+            exp_annotations:
+              summary: The latest backup of cluster shop/carts has less than half the keys of an earlier one.
+              description: The earlier backup is kept for 14 days. If the keys were deleted by mistake, run "gitops-operator backups valkey/shop/carts" and restore it.

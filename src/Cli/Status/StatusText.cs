@@ -36,7 +36,7 @@ internal static class StatusText
         [
             string.Join('\n', StatusProblems.FormatLines(status, colors)),
             status.Clusters is { Count: > 0 } ? FormatTable(status, colors, width).TrimEnd('\n') : "No clusters.",
-            string.Join('\n', rollouts.Concat(ListBackupFailures(status)).Select(ToPrintable)),
+            string.Join('\n', rollouts.Concat(ListBackupWarnings(status)).Select(ToPrintable)),
             string.Join('\n', warnings.Select(ToPrintable)),
         ];
         return string.Join("\n\n", sections.Where(section => section.Length > 0)) + "\n";
@@ -133,7 +133,7 @@ internal static class StatusText
         var failedSpread = report.Conditions.FirstOrDefault(condition => condition is { Type: "Spread", Status: false });
         AppendRow(text, "placement", failedSpread?.Message);
         AppendRow(text, "backup", report.Backup?.Describe(now));
-        AppendRow(text, label: "", report.BackupFailure?.Message);
+        AppendRow(text, label: "", report.BackupWarning?.Message);
         foreach (var condition in report.Conditions.Where(condition => RetainedDataLabels.ContainsKey(condition.Type)))
         {
             AppendRow(text, RetainedDataLabels[condition.Type], condition.Message);
@@ -277,13 +277,13 @@ internal static class StatusText
     /// <summary>Keeps a value on one line, so that it cannot break the layout.</summary>
     private static string ToPrintable(string text) => MarkdownText.ToPrintable(text);
 
-    private static IEnumerable<string> ListBackupFailures(OperatorStatusDto status)
+    private static IEnumerable<string> ListBackupWarnings(OperatorStatusDto status)
     {
         foreach (var cluster in status.Clusters ?? [])
         {
-            if (cluster.ToReport() is { BackupFailure: { } failure } report)
+            if (cluster.ToReport() is { BackupWarning: { } warning } report)
             {
-                yield return $"{report.Cluster}: {failure.Message}";
+                yield return $"{report.Cluster}: {warning.Message}";
             }
         }
     }

@@ -3,6 +3,7 @@ using GitOpsOperator.Domains.Etcd.Cli;
 using GitOpsOperator.Domains.Etcd.Live.Access;
 using GitOpsOperator.Domains.Etcd.Migration;
 using GitOpsOperator.Domains.Etcd.Spec;
+using GitOpsOperator.Reconcile.Backups;
 using GitOpsOperator.Reconcile.Commands;
 using GitOpsOperator.Reconcile.Modules;
 
@@ -28,6 +29,8 @@ public sealed class EtcdModule : IDomainModule
 
     public ImmutableArray<string> Meters { get; } = [EtcdMetrics.MeterName];
 
+    public IBackupRecords Backups { get; } = new EtcdBackupRecords();
+
     public ManifestTemplate Template =>
         new(
             "etcd",
@@ -36,13 +39,8 @@ public sealed class EtcdModule : IDomainModule
             () => ManifestTemplate.ReadResource(typeof(EtcdModule), "schema.json")
         );
 
-    public IEnumerable<Command> CreateCommands(ProgramAccess program) =>
-        [
-            SnapshotCommand.Create(program),
-            VerifySnapshotCommand.Create(),
-            CheckSnapshotCommand.Create(),
-            .. DisableRestoredAuthCommands.Create(),
-        ];
+    public IEnumerable<Command> CreateCommands() =>
+        [VerifySnapshotCommand.Create(), CheckSnapshotCommand.Create(), .. DisableRestoredAuthCommands.Create()];
 
     public IClusterDomain CreateDomain(ManifestKind clusterKind, DomainServices services) => new EtcdDomain(services, _options);
 }

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using GitOpsOperator.Domains.Valkey.Backups;
 using GitOpsOperator.Domains.Valkey.Spec;
+using GitOpsOperator.Reconcile.Backups;
 using GitOpsOperator.Reconcile.Commands;
 using GitOpsOperator.Reconcile.Members;
 using GitOpsOperator.Reconcile.Modules;
@@ -29,7 +30,9 @@ public sealed class ValkeyModule : IDomainModule
             () => EditorSchema.RenderJsonSchema(Kinds[0], ValkeyFields.Table, ValkeyFields.Spec)
         );
 
-    public IEnumerable<Command> CreateCommands(ProgramAccess program) => [SaveCommand.Create()];
+    public IBackupRecords Backups { get; } = new ValkeyBackupRecords();
+
+    public IEnumerable<Command> CreateCommands() => [SaveCommand.Create()];
 
     public IClusterDomain CreateDomain(ManifestKind clusterKind, DomainServices services) => new ValkeyDomain(services, _options);
 }

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using GitOpsOperator.Reconcile.Backups;
 using GitOpsOperator.Reconcile.Checking;
 using GitOpsOperator.Reconcile.Commands;
 
@@ -42,7 +43,10 @@ public interface IDomainModule
     /// <summary>The names of the meters through which this module publishes metrics.</summary>
     ImmutableArray<string> Meters => [];
 
-    IEnumerable<Command> CreateCommands(ProgramAccess program) => [];
+    IEnumerable<Command> CreateCommands() => [];
+
+    /// <summary>The source of the commands <c>snapshot</c> and <c>backups</c>, or null if this module takes no backups.</summary>
+    IBackupRecords? Backups => null;
 
     /// <summary>The template for new manifests, or null if this module has no template.</summary>
     ManifestTemplate? Template => null;

@@ -106,7 +106,14 @@ public sealed record ClusterReport
     public ImmutableArray<CertificateReport> Certificates { get; init; } = [];
 
     /// <summary>Null unless the last backup has failed or is lost.</summary>
-    public Condition? BackupFailure => Conditions.FirstOrDefault(condition => condition is { Type: "BackedUp", Status: false });
+    public Condition? BackupFailure => BackedUp is { Status: false } ? BackedUp : null;
+
+    /// <summary>Null unless a backup has failed, has lost most keys, or could not prune its predecessors.</summary>
+    public Condition? BackupWarning => BackedUp is { Status: false } or { Status: true, Reason: not "Verified" } ? BackedUp : null;
+
+    public bool HaveBackupKeysDropped => BackedUp is { Reason: "KeysDropped" };
+
+    private Condition? BackedUp => Conditions.FirstOrDefault(condition => condition.Type == "BackedUp");
 
     /// <summary>The state of scheduled backups, or null if the cluster has no backup schedule.</summary>
     public BackupReport? Backup { get; init; }

@@ -24,7 +24,6 @@ public sealed class ManifestTests
     [InlineData("failover: {after: 1s}", "spec.failover.after")]
     [InlineData("failover: {mode: manual}", "spec.failover.mode")]
     [InlineData("restore: {claim: backups, file: ../a.rdb}", "spec.restore.file")]
-    [InlineData("restore: {file: a.rdb}", "spec.restore.claim")]
     [InlineData("restore: {claim: backups, file: a.rdb, s3: {bucket: backups}}", "spec.restore.claim")]
     [InlineData("backup:", "spec.backup")]
     [InlineData("backup: {keep: 3}", "spec.backup.schedule")]

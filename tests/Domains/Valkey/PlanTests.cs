@@ -50,7 +50,7 @@ public sealed class PlanTests
     [Theory]
     [InlineData("storage: {size: 1Gi}", "storage-change")]
     [InlineData("storage: {ephemeral: true}", "storage-change")]
-    [InlineData("restore: {claim: backups, file: a.rdb}", "valkey-has-data")]
+    [InlineData("restore: {claim: backups, file: a.rdb}", "needs-approval")]
     [InlineData("importFrom: {endpoint: 'old:6379'}", "valkey-has-data")]
     [InlineData("resources: {limits: {memory: 200Mi}}", "valkey-memory-limit")]
     [InlineData("config: {maxmemory: 200Mi}", "needs-approval")]

@@ -9,7 +9,7 @@ namespace GitOpsOperator.EndToEnd.Tests.Installation;
 [Tier(Tier.Nightly)]
 public sealed partial class OperatorUpgradeTests
 {
-    private const string Release = "00829e0a";
+    private const string Backup = "backup: {schedule: '0 3 1 1 *'}";
 
     private static CancellationToken Token => ValkeyRun.Token;
 
@@ -49,11 +49,9 @@ public sealed partial class OperatorUpgradeTests
     [Fact]
     public async Task Upgrade_restarts_no_pod_and_changes_no_record()
     {
-        await using var run = await ValkeyRun.StartWithoutOperatorAsync();
+        await using var run = await ValkeyRun.StartWithoutOperatorAsync(release: await BuildReleaseAsync("00829e0a"));
         await RemoveNewerOptionsAsync(Path.Combine(run.Sandbox.EnvironmentFolder, "operator.yaml"));
-        run.Sandbox.Environment.StartOperator([
-            Environment.GetEnvironmentVariable("TEST_RELEASED_OPERATOR") ?? await BuildReleaseAsync(run.Sandbox.Folder),
-        ]);
+        run.Sandbox.Environment.StartOperator();
         await PrometheusAccess.GrantAsync(run.Sandbox.Environment, Token);
         var manifest = run.Carts.WriteManifest(3, fields: "config: {maxmemory-policy: volatile-lru}");
         await CommitAsync(run, manifest, comment: "");
@@ -61,8 +59,7 @@ public sealed partial class OperatorUpgradeTests
         Assert.All(before, Assert.NotEmpty);
         await run.Carts.StartWritingAsync();
 
-        await run.Sandbox.Environment.KillOperatorAsync();
-        run.Sandbox.Environment.StartOperator();
+        await UpgradeAsync(run);
         await run.WaitUntilAsync(
             "the new permissions",
             async () => await run.Carts.AdministerAsync(2, "ACL", "DRYRUN", "default", "ROLE") == "OK"
@@ -77,6 +74,49 @@ public sealed partial class OperatorUpgradeTests
         Assert.Empty(await run.Carts.FindLostWritesAsync());
     }
 
+    [Fact]
+    public async Task Backups_of_the_last_release_are_listed_and_restored()
+    {
+        await using var run = await ValkeyRun.StartWithoutOperatorAsync(release: await BuildReleaseAsync("909c1663"));
+        run.Sandbox.Environment.StartOperator();
+        await PrometheusAccess.GrantAsync(run.Sandbox.Environment, Token);
+        await CommitAsync(run, run.Carts.WriteManifest(3, fields: "tls: {client: {mode: Allowed}}"), comment: "");
+        await run.Carts.SendAsync("SET", "before", "the upgrade");
+        string[] fields = ["tls: {client: {mode: Allowed}}", Backup];
+        await run.CommitAsync(run.Carts.WriteManifest(3, fields: fields));
+        await ValkeyBackups.WaitForSuccessAsync(run);
+        var kubeconfig = run.Sandbox.Environment.Kubeconfig;
+        var (etcdBackups, valkeyBackups) = (
+            new BackupCommands(kubeconfig, "etcd/orders", Token),
+            new BackupCommands(kubeconfig, "valkey/carts", Token)
+        );
+        await etcdBackups.TakeAsync();
+        await run.KubectlAsync("wait", "--for=delete", "pod/orders-snapshot", "pod/valkey-carts-backup", TestWaitLimit.Argument);
+        var before = await ReadPodsAndRecordsAsync(run);
+
+        await UpgradeAsync(run);
+        await CommitAsync(run, run.Carts.WriteManifest(3, fields: fields), comment: "\n# A changed file makes the new operator report.\n");
+
+        Assert.Equal(before, await ReadPodsAndRecordsAsync(run));
+        await run.Carts.SendAsync("FLUSHALL");
+        var restore = run.Carts.WriteManifest(3, fields: [.. fields, Assert.Single(await valkeyBackups.ListAsync()).RestoreLines[0]]);
+        await run.CommitAsync(
+            ValkeyRun.Annotate(restore, "approve", (await run.CommitAsync(restore, "needs-approval")).Blocked!.Remediation)
+        );
+        Assert.Equal("the upgrade", await run.Carts.SendAsync("GET", "before"));
+        var copy = OtherManifestsByFile["orders.yaml"].Replace("name: orders", "name: copy", StringComparison.Ordinal);
+        var etcdRestore = Assert.Single(await etcdBackups.ListAsync()).RestoreLines[0];
+        await File.WriteAllTextAsync(Path.Combine(run.Sandbox.Clone.Folder, "clusters", "copy.yaml"), $"{copy}\n  {etcdRestore}\n", Token);
+        await run.Sandbox.Clone.PushAsync("Restore etcd", Token);
+        await run.WaitForTextAsync("status/default/copy.yaml", "phase: Converged");
+    }
+
+    private static async Task UpgradeAsync(ValkeyRun run)
+    {
+        await run.Sandbox.Environment.KillOperatorAsync();
+        run.Sandbox.Environment.StartOperator([DemoPrograms.Beside.Operator]);
+    }
+
     /// <summary>The release does not know <c>valkey.image</c>, and this test takes no backups.</summary>
     private static async Task RemoveNewerOptionsAsync(string configuration)
     {
@@ -84,12 +124,16 @@ public sealed partial class OperatorUpgradeTests
         await File.WriteAllLinesAsync(configuration, lines.Where(line => !line.StartsWith("  image:", StringComparison.Ordinal)), Token);
     }
 
-    private static async Task<string> BuildReleaseAsync(string folder)
+    /// <summary>Returns the folder of a built checkout, which later runs reuse.</summary>
+    private static async Task<string> BuildReleaseAsync(string commit)
     {
-        const string Script = """mkdir "$3" && git -C "$1" archive "$2" | tar -x -C "$3" && "$3/scripts/build.sh" operator""";
-        var source = Path.Combine(folder, "release");
-        await ProgramRun.OutputAsync(["bash", "-o", "pipefail", "-c", Script, "-", Checkout.Root, Release, source], null, Token);
-        return Path.Combine(source, "out", "gitops-operator");
+        const string Script = """
+            [ ! -e "$3/built" ] || exit 0
+            mkdir -p "$3" && git -C "$1" archive "$2" | tar -x -C "$3" && "$3/scripts/build.sh" operator && touch "$3/built"
+            """;
+        var folder = Checkout.File(".cache", "releases", commit);
+        await ProgramRun.OutputAsync(["bash", "-o", "pipefail", "-c", Script, "-", Checkout.Root, commit, folder], null, Token);
+        return folder;
     }
 
     private static async Task CommitAsync(ValkeyRun run, string valkeyManifest, string comment)

@@ -1,3 +1,4 @@
+using GitOpsOperator.Demo;
 using GitOpsOperator.Demo.Environments;
 
 namespace GitOpsOperator.EndToEnd.Tests.Valkey;
@@ -39,6 +40,71 @@ public sealed class ValkeyBackupTests
         Assert.Equal("10", await copy.SendAsync("HGET", "coupons", "spring"));
 
         string WriteRestore(string key) => copy.WriteManifest(1, fields: $"restore: {{file: '{key}', {ValkeyBackups.Store}}}");
+    }
+
+    /// <param name="source">The index of the restore line, which selects the PVC or the bucket.</param>
+    [Theory]
+    [InlineData(3, 0)]
+    [InlineData(1, 1)]
+    public async Task Data_that_was_flushed_three_backups_ago_is_restored_in_place(int size, int source)
+    {
+        await using var run = await ValkeyRun.StartAsync();
+        await ValkeyBackups.StartStoreAsync(run);
+        var commands = new BackupCommands(run.Sandbox.Environment.Kubeconfig, "valkey/carts", ValkeyRun.Token);
+        var schedule = $"backup: {{schedule: '0 3 1 1 *', {ValkeyBackups.Store}}}";
+        await run.CommitAsync(run.Carts.WriteManifest(size, fields: schedule));
+        await run.Carts.SendAsync("MSET", "a", "1", "b", "2", "c", "3");
+        await commands.TakeAsync();
+        await run.Carts.SendAsync("FLUSHALL");
+        await run.Carts.SendAsync("SET", "later", "4");
+
+        await commands.TakeAsync(count: 3);
+
+        var backups = await commands.ListAsync();
+        Assert.Equal(["1", "1", "3"], backups.Select(backup => backup.Keys));
+        Assert.Equal(3, (await ValkeyBackups.ListFilesAsync(run)).Length);
+        await ValkeyBackups.WaitForConditionAsync(run, "the warning", condition => condition.Reason == "KeysDropped");
+
+        var restore = backups[2].RestoreLines[source];
+        var failed = await ApproveAsync(restore.Replace(".rdb", "-typo.rdb", StringComparison.Ordinal), "valkey-member-down");
+        Assert.Contains("gitops-operator backups valkey/carts", failed.Blocked!.Remediation, StringComparison.Ordinal);
+        Assert.Equal("4", await run.Carts.SendAsync("GET", "later"));
+
+        await ApproveAsync(restore, rule: null);
+        for (var member = 0; member < size; member++)
+        {
+            Assert.Equal("1\n2\n3", await run.Carts.AdministerAsync(member, "MGET", "a", "b", "c", "later"));
+        }
+
+        Assert.Equal("OK", await run.Carts.SendAsync("SET", "d", "5"));
+        Assert.Equal(size, (await run.KubectlAsync("get", "statefulsets", "-o", "name")).Trim().Split('\n').Length);
+        Assert.Equal(backups[2].RestoreLines, (await commands.ListAsync())[2].RestoreLines);
+
+        async Task<StatusFile> ApproveAsync(string line, string? rule)
+        {
+            var manifest = run.Carts.WriteManifest(size, fields: [schedule, line]);
+            var blocked = await run.CommitAsync(manifest, "needs-approval");
+            return await run.CommitAsync(ValkeyRun.Annotate(manifest, "approve", blocked.Blocked!.Remediation), rule);
+        }
+    }
+
+    [Fact]
+    public async Task Snapshot_without_a_schedule_is_listed_and_restored_after_the_cluster_is_deleted()
+    {
+        await using var run = await ValkeyRun.StartAsync();
+        var commands = new BackupCommands(run.Sandbox.Environment.Kubeconfig, "valkey/carts", ValkeyRun.Token);
+        var created = await run.CommitAsync(run.Carts.WriteManifest(1));
+        await run.Carts.SendAsync("SET", "a", "1");
+        await commands.TakeAsync();
+        await run.CommitAsync(
+            ValkeyRun.Annotate(run.Carts.WriteManifest(1, fields: "deleteVolumes: true"), "tombstone", $"\"{created.Uid}\"")
+        );
+
+        var line = Assert.Single(Assert.Single(await commands.ListAsync()).RestoreLines);
+        await run.CommitAsync(run.Carts.WriteManifest(1, fields: line));
+
+        Assert.Equal("1", await run.Carts.SendAsync("GET", "a"));
+        Assert.Equal([line], Assert.Single(await commands.ListAsync()).RestoreLines);
     }
 
     private static async Task CommitBackupAsync(ValkeyRun run, string settings) =>

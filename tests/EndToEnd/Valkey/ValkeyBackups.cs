@@ -8,34 +8,30 @@ internal static partial class ValkeyBackups
 {
     public const string Store = "s3: {bucket: backups, endpoint: 'http://store.default.svc:9000', credentialsSecret: store}";
 
-    public static async Task StartStoreAsync(ValkeyRun run)
-    {
-        await ApplyAsync(
-            run,
-            """
-            apiVersion: v1
-            kind: Secret
-            metadata: {name: store}
-            stringData: {AWS_ACCESS_KEY_ID: sandbox, AWS_SECRET_ACCESS_KEY: sandbox}
-            ---
-            apiVersion: v1
-            kind: Pod
-            metadata: {name: store, labels: {app: store}}
-            spec:
-              containers:
-                - name: store
-                  image: gitops-sandbox
-                  args: [objects, --directory, /data, --port, "9000", --bucket, backups]
-                  volumeMounts: [{name: data, mountPath: /data}]
-              volumes: [{name: data, emptyDir: {}}]
-            ---
-            apiVersion: v1
-            kind: Service
-            metadata: {name: store}
-            spec: {selector: {app: store}, ports: [{port: 9000}]}
-            """
-        );
-    }
+    public const string StoreObjects = """
+        apiVersion: v1
+        kind: Secret
+        metadata: {name: store}
+        stringData: {AWS_ACCESS_KEY_ID: sandbox, AWS_SECRET_ACCESS_KEY: sandbox}
+        ---
+        apiVersion: v1
+        kind: Pod
+        metadata: {name: store, labels: {app: store}}
+        spec:
+          containers:
+            - name: store
+              image: gitops-sandbox
+              args: [objects, --directory, /data, --port, "9000", --bucket, backups]
+              volumeMounts: [{name: data, mountPath: /data}]
+          volumes: [{name: data, emptyDir: {}}]
+        ---
+        apiVersion: v1
+        kind: Service
+        metadata: {name: store}
+        spec: {selector: {app: store}, ports: [{port: 9000}]}
+        """;
+
+    public static Task StartStoreAsync(ValkeyRun run) => ApplyAsync(run, StoreObjects);
 
     /// <param name="previous">A backup that the result must differ from.</param>
     public static async Task<Backup> WaitForSuccessAsync(ValkeyRun run, Backup? previous = null)

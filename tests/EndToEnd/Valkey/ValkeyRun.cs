@@ -22,7 +22,8 @@ internal sealed class ValkeyRun(SandboxRun sandbox) : IAsyncDisposable
         return run;
     }
 
-    public static async Task<ValkeyRun> StartWithoutOperatorAsync(string? assets = null)
+    /// <param name="release">A built checkout of an earlier release, which provides the operator, its image and its permissions.</param>
+    public static async Task<ValkeyRun> StartWithoutOperatorAsync(string? assets = null, string? release = null)
     {
         await SandboxSupport.SkipUnlessAvailableAsync();
         Assert.SkipUnless(Directory.Exists(Path.Combine(Binaries.Folder, "valkey-server")), "Valkey is missing. Run make binaries");
@@ -31,9 +32,11 @@ internal sealed class ValkeyRun(SandboxRun sandbox) : IAsyncDisposable
             Environment.GetEnvironmentVariable("TEST_KUBERNETES") == "real"
                 ? Environment.GetEnvironmentVariable("KUBEBUILDER_ASSETS")
                 : null;
+        var programs = release is null ? DemoPrograms.Beside : DemoPrograms.With(Path.Combine(release, "out", DemoPrograms.OperatorName));
+        var deploy = release is null ? Checkout.Deploy : Path.Combine(release, "deploy");
         var sandbox = await SandboxRun.StartAsync(
             folder,
-            new(DemoPrograms.Beside, SandboxRun.EnvironmentFolderIn(folder), Binaries.Folder, assets) { Deploy = Checkout.Deploy },
+            new(programs, SandboxRun.EnvironmentFolderIn(folder), Binaries.Folder, assets) { Deploy = deploy },
             Token
         );
 

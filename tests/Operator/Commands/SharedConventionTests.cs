@@ -56,6 +56,13 @@ public sealed class SharedConventionTests : IDisposable
         Assert.Equal(TimeSpan.FromSeconds(seconds), timeout);
     }
 
+    [Fact]
+    public void Snapshot_waits_longer_than_the_operator_waits_for_a_node() =>
+        Assert.True(
+            RootCommandFactory.Create(Modules.Create).Parse("snapshot etcd/orders").GetValue<TimeSpan>("--timeout")
+                > Reconcile.Pods.PodLimits.Provisioning
+        );
+
     private static async Task<(int Code, string Output)> RunAsync(params string[] arguments)
     {
         using var output = new StringWriter();

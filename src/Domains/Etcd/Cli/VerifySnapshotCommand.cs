@@ -31,6 +31,7 @@ internal static class VerifySnapshotCommand
         var purpose = new Option<string>("--purpose");
         var keep = new Option<int>("--keep");
         var retain = new Option<string?>("--retain");
+        var spare = new Option<string[]>("--spare");
         var command = new OperatorCommand(
             "prove-snapshot",
             "Verify a snapshot by querying a temporary etcd server restored from it, then upload the snapshot.",
@@ -44,6 +45,7 @@ internal static class VerifySnapshotCommand
             purpose,
             keep,
             retain,
+            spare,
         };
         command.Hidden = true;
         command.SetAction(
@@ -62,22 +64,20 @@ internal static class VerifySnapshotCommand
                     return ExitCode.Success;
                 }
 
-                var objectName = await StoreCommands.UploadAndPruneAsync(
+                var upload = await StoreCommands.UploadAndPruneAsync(
                     objectStore,
                     parsed.GetRequiredValue(file),
                     parsed.GetRequiredValue(folder),
                     parsed.GetRequiredValue(purpose),
                     parsed.GetRequiredValue(keep),
                     ParseRetention(parsed.GetValue(retain)),
+                    parsed.GetValue(spare) ?? [],
                     cancellationToken
                 );
-
-                // Omit the CA bundle, because Kubernetes limits a termination message to 4 KiB.
-                var reportedStore = objectStore with
-                {
-                    Authorities = null,
-                };
-                await WriteResultAsync(new SnapshotVerification(testRestore, objectName) { Store = reportedStore }, cancellationToken);
+                await WriteResultAsync(
+                    new SnapshotVerification(testRestore, upload.Object) { Store = upload.Store, PruningError = upload.PruningError },
+                    cancellationToken
+                );
                 return ExitCode.Success;
             }
         );
@@ -100,7 +100,18 @@ internal static class VerifySnapshotCommand
     )
     {
         using var etcd = new EtcdEndpoint(url, EtcdEndpoints.DefaultDeadline, time);
-        return await PollUntilServingAsync(() => ReadContentAsync(etcd, cancellationToken), timeout, time, cancellationToken);
+        var result = await PollUntilServingAsync(() => ReadContentAsync(etcd, cancellationToken), timeout, time, cancellationToken);
+        return result.Content is null ? result with { KeysInMetrics = await CountKeysInMetricsAsync(url, cancellationToken) } : result;
+    }
+
+    /// <summary>Returns null if this release of etcd lacks the metric, which is not part of its stable API.</summary>
+    private static async Task<long?> CountKeysInMetricsAsync(string url, CancellationToken cancellationToken)
+    {
+        const string Prefix = "etcd_debugging_mvcc_keys_total ";
+        using var client = new HttpClient(new SocketsHttpHandler { UseProxy = false }) { Timeout = TimeSpan.FromMinutes(1) };
+        var metrics = await client.GetStringAsync(new Uri($"{url}/metrics"), cancellationToken);
+        var sample = Array.Find(metrics.Split('\n'), line => line.StartsWith(Prefix, StringComparison.Ordinal));
+        return double.TryParse(sample?[Prefix.Length..], CultureInfo.InvariantCulture, out var keyCount) ? (long)keyCount : null;
     }
 
     /// <inheritdoc cref="QueryRestoredServerAsync" path="/exception"/>

@@ -104,6 +104,9 @@ public sealed record EtcdLive : LiveState
     /// <summary>True if the most recently stored snapshot is too old to serve as a rollback point for a change.</summary>
     public bool IsSnapshotOld { get; init; }
 
+    /// <summary>True if a scheduled snapshot should have started long ago.</summary>
+    public bool IsBackupOverdue { get; init; }
+
     /// <summary>
     /// True if the restore pod (<see cref="Restore"/>) has finished but the restored data is too old. The age limit is the same as for
     /// <c>IsSnapshotOld</c>.

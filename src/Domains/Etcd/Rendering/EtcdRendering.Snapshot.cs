@@ -17,7 +17,7 @@ public static partial class EtcdRendering
     /// Renders the snapshot PVC, or returns null for ephemeral storage. The snapshot PVC is at least as large as a member's PVC. It has
     /// room for all retained snapshots plus a new one, even if the database reaches its quota.
     /// </summary>
-    public static V1PersistentVolumeClaim? RenderSnapshotClaim(EtcdTarget desired)
+    public static V1PersistentVolumeClaim? RenderSnapshotClaim(EtcdTarget desired, EtcdRecord? record = null)
     {
         if (desired.Spec.Storage is not MemberStorage.Persistent storage)
         {
@@ -25,14 +25,16 @@ public static partial class EtcdRendering
         }
 
         var names = new EtcdNames(desired.Cluster);
-        var claim = RenderClaimTemplate(desired, memberIndex: 0, storage with { Size = ComputeSnapshotCapacity(desired, storage) });
+        var claim = RenderClaimTemplate(desired, memberIndex: 0, storage with { Size = ComputeSnapshotCapacity(desired, storage, record) });
         claim.Metadata = RenderMetadata(desired, names.SnapshotClaim, GetToolLabels(desired, names.SnapshotPod));
         return claim;
     }
 
-    private static Quantity ComputeSnapshotCapacity(EtcdTarget desired, MemberStorage.Persistent storage)
+    private static Quantity ComputeSnapshotCapacity(EtcdTarget desired, MemberStorage.Persistent storage, EtcdRecord? record)
     {
-        var requiredBytes = (desired.Spec.KeptSnapshots + 1) * desired.Quota;
+        var fileCount = desired.Spec.KeptSnapshots + 1;
+        var bytesWithProtectedFiles = record is null ? 0 : KeptSnapshot.ReadCatalog(record).EstimateBytes(fileCount);
+        var requiredBytes = Math.Max(fileCount * desired.Quota, bytesWithProtectedFiles);
         var minSize = Quantity.FromMebibytes((requiredBytes + EtcdVolumeSizing.Mebibyte - 1) / EtcdVolumeSizing.Mebibyte);
         return storage.Size < minSize ? minSize : storage.Size;
     }
@@ -132,7 +134,7 @@ public static partial class EtcdRendering
         string purpose
     )
     {
-        var uploadArguments = ListUploadArguments(desired, verifier.Incarnation, snapshotPath, purpose);
+        var uploadArguments = ListUploadArguments(desired, verifier, snapshotPath, purpose);
         return ToolPods.RenderOperatorTool(
             SnapshotLive.VerifyingContainer,
             verifier.Image,
@@ -142,7 +144,7 @@ public static partial class EtcdRendering
         );
     }
 
-    private static string[] ListUploadArguments(EtcdTarget desired, string incarnation, string snapshotPath, string purpose)
+    private static string[] ListUploadArguments(EtcdTarget desired, SnapshotVerifierSettings verifier, string snapshotPath, string purpose)
     {
         var backup = desired.Spec.Backup;
         if (backup?.Store is null)
@@ -156,12 +158,13 @@ public static partial class EtcdRendering
             "--file",
             snapshotPath,
             "--folder",
-            $"{desired.Cluster.Namespace}/{desired.Cluster.Name}/{incarnation}",
+            $"{desired.Cluster.Namespace}/{desired.Cluster.Name}/{verifier.Incarnation}",
             "--purpose",
             purpose,
             "--keep",
             backup.Keep.ToString(CultureInfo.InvariantCulture),
             .. retainArguments,
+            .. verifier.SparedObjects.Select(objectKey => $"--spare={objectKey}"),
         ];
     }
 }

@@ -10,4 +10,7 @@ public sealed record SnapshotVerifierSettings(string Image, string Etcd, string 
     /// version starts with the manifest's flags.
     /// </summary>
     public bool IsTrial { get; init; }
+
+    /// <summary>The keys of the objects that pruning must keep.</summary>
+    public ValueList<string> SparedObjects { get; init; } = [];
 }

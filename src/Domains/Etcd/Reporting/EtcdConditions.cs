@@ -1,6 +1,7 @@
 using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Planning;
 using GitOpsOperator.Domains.Etcd.Steps;
+using GitOpsOperator.Reconcile.Backups;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Reporting;
 
@@ -117,7 +118,7 @@ internal static class EtcdConditions
                 "FormerAuthorityTrusted",
                 true,
                 "Overlap",
-                $"Certificates from the previous CA are accepted until {RestoreRequest.FormatTime(overlapEnd.Value)}. "
+                $"Certificates from the previous CA are accepted until {StoredBackup.FormatTime(overlapEnd.Value)}. "
                     + $"Each member then restarts to stop trusting that CA. {DescribeCertificateSwitch(context)}"
                     + "To stop trusting it now, set spec.tls.overlap to 0s"
             ),
@@ -194,6 +195,6 @@ internal static class EtcdConditions
 
         var switchTime = authority.ReplacedAtByKeyId[signerKeyId] + tls.EffectiveOverlap;
         return "Clients must load the new ca.crt before the members switch their certificates at "
-            + $"{RestoreRequest.FormatTime(switchTime)}. A further rotation waits until then. ";
+            + $"{StoredBackup.FormatTime(switchTime)}. A further rotation waits until then. ";
     }
 }

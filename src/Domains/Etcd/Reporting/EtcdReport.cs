@@ -140,23 +140,9 @@ public static class EtcdReport
 
     private static BackupReport? ReportBackup(EtcdPlanningContext context)
     {
-        var record = context.Live.Record;
-        var backup = context.Accepted.Spec.Backup;
-        if (record is null || backup is null || IsStopped(context))
-        {
-            return null;
-        }
-
-        var lastSuccessTime = record.Scheduled?.LastSuccess;
-        var lastAvailableBackupTime = SnapshotConditions.AreAllLost(context.Live) ? null : lastSuccessTime;
-        var nextDueTime = lastSuccessTime is { } takenAt
-            ? backup.GetNextStart(takenAt, record.Incarnation)
-            : FindFirstAttemptTime(record.Scheduled, context.Live.Snapshot);
-        return new(lastAvailableBackupTime, nextDueTime);
+        var schedule = IsStopped(context) ? null : ScheduledSnapshots.FindSchedule(context.Live.Record, context.Live.Snapshot?.File);
+        return schedule?.CreateReport(SnapshotConditions.AreAllLost(context.Live));
     }
-
-    private static DateTimeOffset? FindFirstAttemptTime(ScheduledSnapshot? lastAttempt, SnapshotLive? snapshotPod) =>
-        lastAttempt?.FirstAttempt ?? lastAttempt?.AttemptedAt ?? BackupSchedule.ParseStartTime(snapshotPod?.File ?? "");
 
     private static ImmutableArray<CertificateReport> ReportCertificates(EtcdPlanningContext context)
     {

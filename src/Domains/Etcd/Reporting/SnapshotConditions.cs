@@ -68,29 +68,27 @@ internal static class SnapshotConditions
     private static string DescribeSnapshot(KeptSnapshot snapshot)
     {
         var origin = snapshot.Object is { } name ? $"object {name}" : snapshot.Purpose;
-        var time = snapshot.TakenAt is { } takenAt ? RestoreRequest.FormatTime(takenAt) : null;
+        var time = snapshot.TakenAt is { } takenAt ? StoredBackup.FormatTime(takenAt) : null;
         var details = new[] { origin, time }.OfType<string>().ToArray();
         var description = $"{snapshot.File} from etcd {snapshot.Version}";
         return details.Length == 0 ? description : $"{description} ({string.Join(", ", details)})";
     }
 
+    /// <summary>Adds the fixes for etcd's snapshot PVC to the shared condition.</summary>
     public static ImmutableArray<Condition> ReportBackup(EtcdPlanningContext context)
     {
-        var record = context.Live.Record;
-        var backup = context.Accepted.Spec.Backup;
-        if (record is null || backup is null)
+        var live = context.Live;
+        if (live.Record is not { } record || ScheduledSnapshots.FindSchedule(record, live.Snapshot?.File) is not { } schedule)
         {
             return [];
         }
 
-        var lastAttempt = record.Scheduled;
-
-        var lastBackupText = lastAttempt?.LastSuccess is { } lastSuccessTime
-            ? $"The latest backup was taken at {RestoreRequest.FormatTime(lastSuccessTime)}"
+        var lastBackupText = schedule.LastSuccess is { } lastSuccessTime
+            ? $"The latest backup was taken at {StoredBackup.FormatTime(lastSuccessTime)}"
             : "There is no backup yet";
-        if (lastAttempt is { Error: null } && AreAllLost(context.Live))
+        if (record.Scheduled is { Error: null } && AreAllLost(live))
         {
-            return [ReportLostSnapshots(context.Live, "BackedUp", lastBackupText)];
+            return [ReportLostSnapshots(live, "BackedUp", lastBackupText)];
         }
 
         // The attempt fails only after the provisioning limit, but no new node helps if the volume is lost.
@@ -101,30 +99,12 @@ internal static class SnapshotConditions
             return [new("BackedUp", false, "Failed", message)];
         }
 
-        return [ReportLastBackupAttempt(context, record, backup, lastBackupText)];
-    }
-
-    private static Condition ReportLastBackupAttempt(
-        EtcdPlanningContext context,
-        EtcdRecord record,
-        BackupSettings backup,
-        string lastBackupText
-    )
-    {
-        if (record.Scheduled is not { } lastAttempt)
-        {
-            return new("BackedUp", null, "NotYet", "The first backup will be taken when a member is healthy");
-        }
-
-        if (lastAttempt.Error is { } error)
-        {
-            var failure = $"{lastBackupText}. The backup attempt at {RestoreRequest.FormatTime(lastAttempt.AttemptedAt)} failed: {error}";
-            var suggestion = KeptSnapshots.SuggestNewClaim(context, error, lastAttempt.WasVolumeUnreachable).ToString();
-            return new("BackedUp", false, "Failed", failure + suggestion);
-        }
-
-        var nextBackup = backup.GetNextStart(lastAttempt.AttemptedAt, record.Incarnation);
-        var outlook = nextBackup is { } dueAt ? $"The next backup is due at {RestoreRequest.FormatTime(dueAt)}" : "No backup is scheduled";
-        return new("BackedUp", true, "Verified", $"{lastBackupText}. {outlook}");
+        var catalog = KeptSnapshot
+            .ReadCatalog(record)
+            .OnClaim(live.SnapshotClaim is { IsLost: false, Terminating: false } claim ? claim.Uid : null);
+        var isOverdue = live.IsBackupOverdue && record is { Hibernates: false, Deleted: null };
+        var condition = schedule.CreateCondition(catalog, context.Names.SnapshotClaim, isOverdue);
+        var suggestion = KeptSnapshots.SuggestNewClaim(context, schedule.Error, record.Scheduled is { WasVolumeUnreachable: true });
+        return [condition with { Message = condition.Message + suggestion.ToString() }];
     }
 }

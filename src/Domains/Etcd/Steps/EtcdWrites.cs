@@ -111,7 +111,7 @@ internal sealed class EtcdWrites(EtcdTarget accepted, EtcdLive live, EtcdHashes 
     /// </summary>
     private IEnumerable<ObjectWrite> ListSnapshotWrites(EtcdStep.TakeSnapshot step)
     {
-        if (EtcdRendering.RenderSnapshotClaim(accepted) is { } claim)
+        if (EtcdRendering.RenderSnapshotClaim(accepted, live.Record) is { } claim)
         {
             yield return new ObjectWrite.Apply(claim);
         }

@@ -17,7 +17,8 @@ internal sealed class BackupRendering(ValkeyDesired desired, ValkeyRecord record
     private const string Volume = "backups";
 
     private readonly ValkeyNames _names = new(desired.Cluster);
-    private readonly BackupSettings _settings = record.Spec.Backup!;
+    private readonly BackupSettings? _settings = record.Spec.Backup;
+    private readonly int _keep = record.CountKeptBackups();
 
     /// <summary>An RDB file is smaller than the same data in memory.</summary>
     public static long EstimateBytes(ValkeySpec spec) =>
@@ -28,7 +29,8 @@ internal sealed class BackupRendering(ValkeyDesired desired, ValkeyRecord record
     {
         const int TemporaryFileCount = 2;
         const int GibibyteShift = 30;
-        var totalBytes = (_settings.Keep + TemporaryFileCount) * EstimateBytes(record.Spec);
+        var fileCount = (_settings?.Keep ?? BackupSettings.MinKept) + TemporaryFileCount;
+        var totalBytes = Math.Max(fileCount * EstimateBytes(record.Spec), record.ReadCatalog().EstimateBytes(fileCount));
         var gibibytes = (totalBytes >> GibibyteShift) + 1;
         return new V1PersistentVolumeClaim
         {
@@ -53,7 +55,11 @@ internal sealed class BackupRendering(ValkeyDesired desired, ValkeyRecord record
     {
         var serverContainer = memberPodSpec.Containers.First(container => container.Name == ValkeyNames.Application);
         var cluster = $"{desired.Cluster.Namespace}/{desired.Cluster.Name}";
-        var file = new BackupFile($"/{Volume}", cluster, record.Uid, attempt.At, ".rdb", _settings.Keep) { Retain = _settings.Retain };
+        var file = new BackupFile($"/{Volume}", cluster, record.Uid, attempt.At, ".rdb", _keep)
+        {
+            Retain = _settings?.Retain,
+            Spared = [.. ListSparedNames(attempt.At)],
+        };
         string[] storeArguments = [StoreBackupCommand.Name, JsonSerializer.Serialize(file)];
         V1Container[] initContainers =
         [
@@ -63,7 +69,7 @@ internal sealed class BackupRendering(ValkeyDesired desired, ValkeyRecord record
         var storeContainer = ToolPods.RenderOperatorTool(
             BackupPod.StoreContainer,
             operatorImage,
-            _settings.Store,
+            _settings?.Store,
             storeArguments,
             RenderVolumeMount()
         );
@@ -88,6 +94,15 @@ internal sealed class BackupRendering(ValkeyDesired desired, ValkeyRecord record
         }.Initialize();
     }
 
+    /// <summary>A restore can wait for its approval or for a window, while the backups continue.</summary>
+    private IEnumerable<string> ListSparedNames(DateTimeOffset now) =>
+        record
+            .ReadCatalog()
+            .SelectSurvivors(_keep, _settings?.Retain, now)
+            .Backups.SelectMany(backup => new[] { backup.File, backup.Object })
+            .Append(desired.Spec.Restore?.File)
+            .OfType<string>();
+
     private V1Container RenderSaveContainer(MemberLive sourceMember, BackupFile file, string operatorImage)
     {
         // While TLS is being disabled, the NetworkPolicy admits only members to the TLS port.
@@ -110,9 +125,9 @@ internal sealed class BackupRendering(ValkeyDesired desired, ValkeyRecord record
     private V1Container RenderCheckContainer(V1Container serverContainer, BackupFile file) =>
         new()
         {
-            Name = "check",
+            Name = BackupPod.CheckContainer,
             Image = serverContainer.Image,
-            Command = ["/bin/sh", "-c", $"valkey-check-rdb {file.PartialPath}"],
+            Command = ["/bin/sh", "-c", RenderCheckScript(file.PartialPath)],
             Resources = new()
             {
                 Requests = new Dictionary<string, ResourceQuantity> { ["cpu"] = new("50m"), ["memory"] = new("32Mi") },
@@ -120,6 +135,12 @@ internal sealed class BackupRendering(ValkeyDesired desired, ValkeyRecord record
             },
             VolumeMounts = [RenderVolumeMount()],
         };
+
+    private static string RenderCheckScript(string path) =>
+        $$"""
+            report=$(valkey-check-rdb {{path}}) || { echo "$report"; exit 1; }
+            echo "$report" | sed -n 's/^.info. \([0-9]*\) keys read$/\1/p' >/dev/termination-log
+            """;
 
     /// <summary>Omits the labels by which the members' required anti-affinity could keep the pod off every node.</summary>
     private Dictionary<string, string> ListSchedulableLabels(V1PodSpec memberPodSpec)

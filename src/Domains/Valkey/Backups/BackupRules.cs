@@ -73,15 +73,18 @@ internal static class BackupRules
 
     public static ClusterReport AddBackupStatus(ClusterReport report, ValkeyDesired desired, ValkeyLive live)
     {
-        if (FindBackups(desired, live) is not { } backups)
+        if (live is not { Record: { } record, Backup: { } backupLive } || FindBackups(desired, live)?.Schedule is not { } schedule)
         {
             return report;
         }
 
+        var catalog = record.ReadCatalog().OnClaim(backupLive.ClaimUid);
+        var isOverdue = backupLive.Pod is null && schedule.IsOverdue(backupLive.Now);
         return report with
         {
-            Backup = backups.CreateReport(),
-            Conditions = report.Conditions.AddRange(backups.ListConditions(live.Names.BackupClaim)),
+            // No backup is due while an import waits for its cutover.
+            Backup = record.Operation is Operation.Bootstrap ? null : schedule.CreateReport(areLost: catalog.Backups.Count == 0),
+            Conditions = report.Conditions.Add(schedule.CreateCondition(catalog, live.Names.BackupClaim, isOverdue)),
         };
     }
 
@@ -92,8 +95,9 @@ internal static class BackupRules
             return null;
         }
 
-        var settings = desired.RequestsDeletion(live.Record) ? null : live.Record.Spec.Backup;
-        return new(settings, live.Record.Backups, live.Backup, live.Record.Uid);
+        return desired.RequestsDeletion(live.Record)
+            ? new(settings: null, live.Record.Backups, live.Backup with { Request = null }, live.Record.Uid)
+            : new(live.Record.Spec.Backup, live.Record.Backups, live.Backup, live.Record.Uid);
     }
 
     private static bool IsServing(ValkeyDesired desired, ValkeyLive live) =>

@@ -51,8 +51,11 @@ internal sealed class BackupRunner(DomainServices services, KubernetesView view,
     {
         var pod = view.Pods.Find(live.Cluster.Namespace, live.Names.BackupPod);
         var ownedPod = pod is not null && Ownership.IsOwned(pod.Metadata, services.Owner) ? pod : null;
+        var requestConfigMap = view.ConfigMaps.Find(live.Cluster.Namespace, live.Names.SnapshotRequest);
+        var isRequestOwned = requestConfigMap is not null && Ownership.IsOwned(requestConfigMap.Metadata, services.Owner);
+        var request = isRequestOwned ? SnapshotRequest.ReadFileName(requestConfigMap) : null;
         var record = live.Record;
-        var usesBackups = record?.Spec.Backup is not null || ownedPod is not null;
+        var usesBackups = record?.Spec.Backup is not null || ownedPod is not null || request is not null;
         if (record is null || !usesBackups)
         {
             return null;
@@ -60,7 +63,7 @@ internal sealed class BackupRunner(DomainServices services, KubernetesView view,
 
         var claim = view.Claims.Find(live.Cluster.Namespace, live.Names.BackupClaim);
         var limits = new BackupLimits(services.GracePeriod, BackupRendering.EstimateBytes(record.Spec));
-        var backup = BackupLive.Read(ownedPod, claim, services.Time.GetUtcNow(), limits);
+        var backup = BackupLive.Read(ownedPod, claim, services.Time.GetUtcNow(), limits) with { Request = request };
         return _startErrorByCluster.TryGetValue(live.Cluster, out var error) ? backup with { StartError = error } : backup;
     }
 
@@ -94,7 +97,7 @@ internal sealed class BackupRunner(DomainServices services, KubernetesView view,
     private static bool LacksRestoreImage(ValkeyDesired desired, ValkeyRecord? record) =>
         desired.OperatorImage is null
         && (desired.Spec.Restore ?? record?.Spec.Restore)?.Store is not null
-        && record is null or { IsDeleted: true } or { Operation: Operation.Bootstrap };
+        && (record is null or { IsDeleted: true } or { Operation: Operation.Bootstrap } || desired.RequestsRestore(record));
 
     /// <summary>Returns the error instead of throwing it, because a rejected backup must not block the cluster.</summary>
     private async Task<string?> StartBackupOrReturnErrorAsync(

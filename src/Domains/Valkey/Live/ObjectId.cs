@@ -89,7 +89,7 @@ internal readonly record struct ObjectId(ObjectType Type, int Index = 0)
     public string ComputeHash(ValkeyRecord record)
     {
         var type = Type;
-        var restore = type == ObjectType.StatefulSet && record.Operation is Operation.Bootstrap ? record.Spec.Restore : null;
+        var restore = type == ObjectType.StatefulSet ? record.FindRestore(Index) : null;
         return ResultCache
             .For(record.Spec)
             .GetOrCompute(

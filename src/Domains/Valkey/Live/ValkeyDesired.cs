@@ -31,6 +31,13 @@ internal sealed record ValkeyDesired(ValkeyManifest Manifest, ManifestRevision M
 
     public bool RequestsDeletion(ValkeyRecord? record) => Manifest.Tombstone is { } uid && (record is null || record.Uid == uid);
 
+    /// <summary>Returns true if the manifest names a backup that a cluster with its own data does not serve yet.</summary>
+    public bool RequestsRestore(ValkeyRecord record) =>
+        Spec.Restore is not null && record.Operation is not Operation.Bootstrap && (record.IsRestoring || NamesOtherBackup(record));
+
+    /// <summary>Other credentials or another endpoint for the same object do not repeat a restore.</summary>
+    public bool NamesOtherBackup(ValkeyRecord record) => $"{Spec.Restore}" != $"{record.Spec.Restore}";
+
     public ValkeyRecord CreateRecord() =>
         new()
         {

@@ -53,7 +53,7 @@ internal sealed record ValkeyLive(ClusterKey Cluster) : LiveState
     /// <summary>Null if the cluster has no record.</summary>
     public CertificateLive? Certificate { get; init; }
 
-    /// <summary>Null if the cluster has neither backups nor a backup pod.</summary>
+    /// <summary>Null if the cluster has no backup schedule, no backup pod and no request for one.</summary>
     public BackupLive? Backup { get; init; }
 
     /// <summary>The UID in the last record that this process has observed, which outlasts a deleted namespace.</summary>
@@ -70,7 +70,8 @@ internal sealed record ValkeyLive(ClusterKey Cluster) : LiveState
     public IEnumerable<MemberLive> Replicas => Members.Where(member => member.Index != Primary.Index);
 
     /// <summary>The next member, which counts for failovers and the disruption budget only once its server responds.</summary>
-    public MemberLive? Joining => Record is { } record && record.Size < record.Spec.Size ? Slots[record.Size] : null;
+    public MemberLive? Joining =>
+        Record is { } record && (record.IsRestoring || record.Size < record.Spec.Size) ? Slots.ElementAtOrDefault(record.Size) : null;
 
     /// <summary>True until the cluster has served or has imported keys. A restore can be repeated from its file.</summary>
     public bool HasNothingToLose

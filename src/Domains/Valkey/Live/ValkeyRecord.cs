@@ -111,9 +111,30 @@ internal sealed record ValkeyRecord
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public BackupHistory? Backups { get; init; }
 
+    /// <summary>The entries of the <see cref="BackupCatalog"/>. Null until this release has taken a backup.</summary>
+    [JsonPropertyName("Catalog")]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public ValueList<StoredBackup>? Catalog { get; init; }
+
+    /// <summary>True from the approval of a restore into this cluster, until an additional member serves the backup.</summary>
+    [JsonPropertyName("IsRestoring")]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsRestoring { get; init; }
+
     /// <summary>The settings that all members run and start with.</summary>
     [JsonIgnore]
     public ServerSettings Settings => HeldMaxMemory is null ? Spec.Settings : Spec.Settings.WithMaxMemory(HeldMaxMemory);
+
+    public BackupCatalog ReadCatalog() => new(Catalog ?? Backups?.ListLegacyBackups() ?? []);
+
+    /// <summary>A snapshot without a schedule must not delete the files that a removed schedule has left.</summary>
+    public int CountKeptBackups() =>
+        Spec.Backup?.Keep
+        ?? Math.Max(BackupSettings.MinKept, ReadCatalog().Backups.Count(backup => backup is { File: not null, ProtectedUntil: null }));
+
+    /// <summary>Returns the backup that a member loads when it starts, or null.</summary>
+    public RestoreSource? FindRestore(int memberIndex) =>
+        Operation is Operation.Bootstrap || (IsRestoring && memberIndex == Size) ? Spec.Restore : null;
 
     /// <summary>Returns true if a primary with this version prevents a return to the current one.</summary>
     public bool IsPermanentUpgrade(Version version) =>

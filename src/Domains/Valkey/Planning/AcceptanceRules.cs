@@ -43,6 +43,7 @@ internal static class AcceptanceRules
             Commit = desired.Commit,
             Path = manifestPath,
             IsApplied = false,
+            IsRestoring = desired.RequestsRestore(record),
             HeldMaxMemory = DataChecks.FindHeldMaxMemory(context, desired.Spec),
             Held = null,
             Operation =
@@ -56,6 +57,7 @@ internal static class AcceptanceRules
         return DecideRefusal(context)
             ?? DecideDryRunBlock(context)
             ?? DecideRestoreCancellationBlock(context)
+            ?? RestoreRules.DecideAcceptanceBlock(context)
             ?? DecideImportSourceChangeApproval(context)
             ?? (affectsData ? DataChecks.DecideDataSafetyBlock(context, desired.Spec) : null)
             ?? DecideReviewHold(context)
@@ -120,7 +122,7 @@ internal static class AcceptanceRules
             return new Refused(
                 ValkeyBlockers.HasData,
                 "cannot replace the data of an existing cluster",
-                "Revert spec.restore and spec.importFrom, and create a cluster with another name"
+                "Revert spec.importFrom or spec.restore. To import, create a cluster with another name"
             );
         }
 
@@ -141,7 +143,10 @@ internal static class AcceptanceRules
         // A rejection that concerns only a pending restart must not block repairs, such as a larger volume.
         var (acceptedSpec, desiredSpec) = (context.AcceptedSpec, context.Desired.Spec);
         var needsCheck =
-            desiredSpec.Size > acceptedSpec.Size || context.Record.ChangesPods(desiredSpec) || acceptedSpec.ChangesSecrets(desiredSpec);
+            desiredSpec.Size > acceptedSpec.Size
+            || context.Desired.RequestsRestore(context.Record)
+            || context.Record.ChangesPods(desiredSpec)
+            || acceptedSpec.ChangesSecrets(desiredSpec);
         if (!needsCheck)
         {
             return null;
@@ -220,12 +225,11 @@ internal static class AcceptanceRules
         return oldStorage == newStorage;
     }
 
-    /// <summary>A source can be corrected until its data is in use.</summary>
+    /// <summary>A source can be corrected until its data is in use. After that, only a restore replaces the data.</summary>
     private static bool CanChangeSource(PlanningContext context)
     {
         var (oldSpec, newSpec) = (context.AcceptedSpec, context.Desired.Spec);
-        var isRestorePending = context.IsBootstrapping && oldSpec.Restore is not null;
-        var isRestoreAllowed = newSpec.Restore is null || newSpec.Restore == oldSpec.Restore || isRestorePending;
+        var isRestoreAllowed = newSpec.Restore is null || oldSpec.Restore is not null || !context.IsBootstrapping;
         var isImportAllowed = newSpec.Import is null || context.Record.Operation is Operation.Bootstrap { Import: not null };
         return isRestoreAllowed && isImportAllowed;
     }

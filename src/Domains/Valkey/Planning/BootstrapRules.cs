@@ -63,7 +63,7 @@ internal static class BootstrapRules
     }
 
     /// <summary>A plan does not read the file.</summary>
-    private static Decision<ValkeyStep>? DecideEmptyRestoreApproval(PlanningContext context, ServerState server) =>
+    public static Decision<ValkeyStep>? DecideEmptyRestoreApproval(PlanningContext context, ServerState server) =>
         context.AcceptedSpec.Restore is { File: var file } && server is { Keys: 0, RunId: not ValkeyModel.PlannedId }
             ? context.DecideApprovalBlock(new("restore nothing", file, $"{file} has no keys, so the cluster would start empty"))
             : null;
@@ -211,7 +211,7 @@ internal static class BootstrapRules
         DecidePromotionPrerequisites(context, server) ?? new Act(new Promote(0));
 
     /// <summary>A replica ignores maxmemory, so evictions would begin with the promotion.</summary>
-    private static Decision<ValkeyStep>? DecidePromotionPrerequisites(PlanningContext context, ServerState server)
+    public static Decision<ValkeyStep>? DecidePromotionPrerequisites(PlanningContext context, ServerState server)
     {
         const string DivergenceWarning =
             "the copy may differ from its source, because it could not run some commands. See the log of its pod";
@@ -225,7 +225,7 @@ internal static class BootstrapRules
 
         if (context.AcceptedSpec.Settings.ListChangesFrom(server.Settings!).Any())
         {
-            return new Act(new ApplySettings(0));
+            return new Act(new ApplySettings(context.Record.Primary));
         }
 
         var maxMemory = context.AcceptedSpec.Settings.GetMaxMemory();

@@ -57,9 +57,9 @@ internal static class LifecycleRules
         var hasNoPodsOrClaims = context.Live.Slots.All(member => member is { Pod: null, Claim: null });
         if (hasNoPodsOrClaims && !context.Desired.Manifest.IsSuspended)
         {
-            return new Act(
-                new WriteRecord(context.Desired.CreateRecord(), "the deleted cluster has no volumes, so a new one is being created")
-            );
+            var backups = context.Record.ReadCatalog().Backups;
+            var newRecord = context.Desired.CreateRecord() with { Catalog = backups.Count > 0 ? backups : null };
+            return new Act(new WriteRecord(newRecord, "the deleted cluster has no volumes, so a new one is being created"));
         }
 
         return DecideWaitForClaimDeletion(context);

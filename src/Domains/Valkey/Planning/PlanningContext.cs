@@ -107,6 +107,12 @@ internal sealed record PlanningContext(ValkeyDesired Desired, ValkeyLive Live, F
                 $"{name} does not synchronize with the primary",
                 inspectPodAdvice
             ),
+            { IsOverdue: true, Server: null, Pod.MountsBackup: true } when Record.FindRestore(member.Index) is { } source => new Blocked(
+                ValkeyBlockers.MemberDown,
+                $"{name} cannot load {source}: {member.Error}",
+                $"Correct spec.restore, or the memory limit if the data does not fit. "
+                    + $"To list the backups, run gitops-operator backups {Live.Cluster}"
+            ),
             { IsOverdue: true, Server: null, Pod.IsRunning: true } => new Blocked(
                 ValkeyBlockers.MemberDown,
                 $"{name} is down: {member.Error}",

@@ -246,7 +246,7 @@ internal static class RolloutRules
         return hasCurrentStatefulSet ? DecideWaitForJoiningMember(context, joiningMember) : DecideReplicaAddition(context, joiningMember);
     }
 
-    private static Decision<ValkeyStep> DecideReplicaAddition(PlanningContext context, MemberLive joiningMember) =>
+    public static Decision<ValkeyStep> DecideReplicaAddition(PlanningContext context, MemberLive joiningMember) =>
         ObjectRules.DecideWaitForRemoval(context, [joiningMember])
         ?? PodStartChecks.DecidePodRejectionBlock(context)
         ?? new Act(new AddReplica(joiningMember.Index));

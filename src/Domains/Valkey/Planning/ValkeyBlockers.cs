@@ -22,8 +22,8 @@ public static class ValkeyBlockers
     /// <remarks>Revert <c>spec.version</c>, or restore a backup into a new cluster.</remarks>
     public static readonly BlockerRule Downgrade = new("valkey-downgrade");
 
-    /// <summary>The manifest requests a restore or an import for a cluster that has other data, or cancels a restore.</summary>
-    /// <remarks>Revert the field, or create a cluster with another name.</remarks>
+    /// <summary>The manifest requests an import into a cluster with data, or a restore that cannot start or be cancelled.</summary>
+    /// <remarks>Follow the message, or create a cluster with another name.</remarks>
     public static readonly BlockerRule HasData = new("valkey-has-data");
 
     /// <summary>A restore from an object store needs the operator's image, but the operator cannot read its own pod.</summary>

@@ -233,7 +233,7 @@ internal static class ValkeyModel
         var hasStoredRole = member.Claim is { IsTerminating: false } && record.Operation is not Operation.Bootstrap;
         int? storedUpstreamIndex = member.Index == record.Primary ? null : record.Primary;
         var newClaim = record.Spec.Storage is MemberStorage.Persistent storage ? new ClaimLive(PlannedId, storage.Size) : null;
-        var (version, memoryLimit, tls) = InferTemplateSettings(live, record, templateHash);
+        var (version, memoryLimit, tls) = InferTemplateSettings(live, record, member.Index, templateHash);
 
         var resumesTlsLink = tls == TlsMode.Allowed && member.StoresTlsLink;
         var usesTlsLink = tls == TlsMode.Required || resumesTlsLink;
@@ -245,7 +245,7 @@ internal static class ValkeyModel
                 MemoryLimit = memoryLimit,
                 TemplateMemoryLimit = memoryLimit,
                 Tls = tls,
-                MountsBackup = record is { Operation: Operation.Bootstrap, Spec.Restore: not null },
+                MountsBackup = record.FindRestore(member.Index) is not null,
             },
             Claim = hasStoredRole ? member.Claim : newClaim,
             Server = new(PlannedId, follows, version)
@@ -261,11 +261,12 @@ internal static class ValkeyModel
     private static (Version Version, string MemoryLimit, TlsMode Tls) InferTemplateSettings(
         ValkeyLive live,
         ValkeyRecord record,
+        int memberIndex,
         string templateHash
     )
     {
         var spec = record.Spec;
-        if (templateHash == record.ComputeTemplateHash())
+        if (templateHash == ObjectId.ForMember(memberIndex).ComputeHash(record))
         {
             return (spec.Version, spec.FormatMemoryLimit(), spec.TlsMode);
         }

@@ -43,6 +43,7 @@ internal static class ValkeyPlanner
             new("access", RolloutRules.DecideUserUpdate),
             new("settings", RolloutRules.DecideSettingsUpdate),
             new("retry-evidence", EvidenceRules.Decide),
+            new("restore", context => DecideWaitOrVolumeExpansion(context, RestoreRules.Decide(context))),
             new("await-repair", context => DecideWaitOrVolumeExpansion(context, DecideRepairUnlessFailoverAwaitsApproval(context))),
             new("bootstrap", context => BootstrapRules.Decide(context) as Decision<ValkeyStep>.Act),
             new(

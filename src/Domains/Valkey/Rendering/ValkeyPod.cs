@@ -64,7 +64,7 @@ internal static class ValkeyPod
             pod.Containers.Add(RenderExporter(names, spec, metrics));
         }
 
-        if (record.Operation is Operation.Bootstrap && spec.Restore is { } restore)
+        if (record.FindRestore(memberIndex) is { } restore)
         {
             AddRestoreContainers(pod, desired, spec, restore);
         }

@@ -29,7 +29,7 @@ internal sealed class ValkeyKind : ManifestKind
     {
         var reader = new SpecReader(spec.Findings, ValkeyFields.Table) { Rules = Rules };
         var section = reader.OpenSection(spec, ValkeyFields.Spec);
-        var parsedSpec = ReadSpec(section);
+        var parsedSpec = ReadSpec(section, new(metadata?.Key ?? default));
         var mayBeDeleted = LifecycleReader.ReadAndValidateMayBeDeleted(section, metadata);
         var deleteVolumes = LifecycleReader.ReadDeleteVolumes(section, mayBeDeleted);
         reader.ValidateRemainingFields(section);
@@ -48,7 +48,7 @@ internal sealed class ValkeyKind : ManifestKind
         };
     }
 
-    private static ValkeySpec? ReadSpec(SpecSection spec)
+    private static ValkeySpec? ReadSpec(SpecSection spec, ValkeyNames names)
     {
         var storage = StorageReader.Read(spec);
         var resources = ResourcesReader.Read(spec);
@@ -77,7 +77,7 @@ internal sealed class ValkeyKind : ManifestKind
             Clients = spec.GetSection("networkPolicy")?["clients"] is { Exists: true } clients ? $"{clients}" : null,
             HasManualFailover = failover?["mode"].Text == "Manual",
             FailoverDelay = failover?.GetDuration("after") ?? TimeSpan.FromSeconds(10),
-            Restore = spec.GetSection("restore") is { } restore ? ReadRestore(restore) : null,
+            Restore = spec.GetSection("restore") is { } restore ? ReadRestore(restore, names) : null,
             Backup = BackupReader.Read(spec, ValkeyFields.Backup),
             Import = ReadImportSource(import),
             Mode = LifecycleReader.ReadMode(spec),
@@ -100,14 +100,15 @@ internal sealed class ValkeyKind : ManifestKind
         return importSource is null ? null : importSource with { PasswordSecret = import?["secretName"].Text };
     }
 
-    private static RestoreSource ReadRestore(SpecSection restore)
+    private static RestoreSource ReadRestore(SpecSection restore, ValkeyNames names)
     {
-        if (restore.Has("claim") == restore.Has("s3"))
+        if (restore.Has("claim") && restore.Has("s3"))
         {
             restore.AddError("claim", "set either claim for a file on a PVC, or s3 for an object in a bucket", ValkeyFields.Source);
         }
 
-        return new(restore["claim"].Text ?? "", restore["file"].Text ?? "") { Store = ObjectStore.Read(restore) };
+        var defaultClaim = restore.Has("s3") ? "" : names.BackupClaim;
+        return new(restore["claim"].Text ?? defaultClaim, restore["file"].Text ?? "") { Store = ObjectStore.Read(restore) };
     }
 
     private static void Validate(SpecSection section, ValkeySpec spec)

@@ -48,6 +48,8 @@ internal readonly record struct ValkeyNames(ClusterKey Cluster)
 
     public string BackupPod => $"{ClientService}-backup";
 
+    public string SnapshotRequest => $"{ClientService}-snapshot-request";
+
     public string BackupClaim => $"{ClientService}-backups";
 
     /// <summary>The application differs from the members', so that no Service or disruption budget selects the backup pod.</summary>

@@ -16,7 +16,10 @@ internal static class ValkeyReplacements
             : null;
 
     public static bool NeedsNewPod(ValkeyDesired desired, ValkeyRecord? record) =>
-        record is null or { IsDeleted: true } || desired.Spec.Size > record.Size || record.ChangesPods(desired.Spec);
+        record is null or { IsDeleted: true }
+        || desired.Spec.Size > record.Size
+        || record.ChangesPods(desired.Spec)
+        || desired.RequestsRestore(record);
 
     /// <summary>Returns the pod that the manifest would start, or null if it is accepted or needs no new pod.</summary>
     public static ProposedPod? FindProposedPod(ValkeyDesired desired, ValkeyLive live, KubernetesView? view)
@@ -30,7 +33,9 @@ internal static class ValkeyReplacements
 
         var isDeletedWithoutVolumes = record is { IsDeleted: true } && live.Slots.All(member => member.Claim is null);
         var nextRecord = record is null || isDeletedWithoutVolumes ? desired.CreateRecord() : record with { Spec = desired.Spec };
-        return ProposedPod.Replacing(DescribePod(desired, nextRecord, memberIndex: 0), view);
+        var isRestoring = desired.RequestsRestore(nextRecord);
+        var memberIndex = isRestoring ? nextRecord.Size : 0;
+        return ProposedPod.Replacing(DescribePod(desired, nextRecord with { IsRestoring = isRestoring }, memberIndex), view);
     }
 
     private static NewPod DescribePod(ValkeyDesired desired, ValkeyRecord record, int memberIndex)

@@ -202,6 +202,14 @@ internal sealed class OperatorMetrics : IDisposable
             "Unix time when the next backup is due"
         );
         _meter.CreateObservableGauge(
+            "gitops_operator.cluster.backup.keys_dropped",
+            () =>
+                Clusters
+                    .Where(cluster => cluster.Backup is not null)
+                    .Select(cluster => Measure(cluster.HaveBackupKeysDropped ? 1 : 0, cluster)),
+            description: "1 if the latest backup has far fewer keys than an earlier one. Present for each cluster with a backup schedule"
+        );
+        _meter.CreateObservableGauge(
             "gitops_operator.cluster.blocked.info",
             GetBlockers,
             null,

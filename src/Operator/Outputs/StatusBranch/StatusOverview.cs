@@ -93,7 +93,7 @@ internal static partial class StatusOverview
             hasFailedMember || report.Phase == ClusterPhase.Orphaned ? report.Summary : null,
             (report.Outage ?? report.Degradation)?.Message,
             report.DataRisk?.Message,
-            report.BackupFailure?.Message,
+            report.BackupWarning?.Message,
             report.CountDrift() > 0 ? "The cluster has drifted from Git" : null,
             DriftEntry.RenderLinesToKeep(report.Drifts) is null
                 ? null

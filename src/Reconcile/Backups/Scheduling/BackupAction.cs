@@ -1,11 +1,15 @@
 namespace GitOpsOperator.Reconcile.Backups;
 
-/// <summary>The next action for a cluster's scheduled backups. Each domain turns it into a step.</summary>
+/// <summary>The next action for a cluster's backups. Each domain turns it into a step.</summary>
 public abstract record BackupAction
 {
     /// <summary>Creates the PVC and the pod.</summary>
     /// <param name="Settings">The digest of the settings.</param>
-    public sealed record Start(DateTimeOffset At, string Settings) : BackupAction;
+    public sealed record Start(DateTimeOffset At, string Settings) : BackupAction
+    {
+        /// <inheritdoc cref="BackupLive.Request"/>
+        public string? Request { get; init; }
+    }
 
     /// <summary>Stores the outcome of an attempt.</summary>
     public sealed record Record(BackupHistory History) : BackupAction;

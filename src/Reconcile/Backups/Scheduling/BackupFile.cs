@@ -15,6 +15,9 @@ public sealed record BackupFile(string Volume, string Cluster, string ClusterUid
 
     public SnapshotRetention? Retain { get; init; }
 
+    /// <summary>The paths on the volume and the object keys that pruning must spare.</summary>
+    public ValueList<string> Spared { get; init; } = [];
+
     /// <summary>The file that the pod writes and verifies. Each attempt overwrites it.</summary>
     [JsonIgnore]
     public string PartialPath => Path.Combine(Volume, "partial");
@@ -26,22 +29,38 @@ public sealed record BackupFile(string Volume, string Cluster, string ClusterUid
         // The retries of a failing upload share this name. Otherwise, they would displace all older backups within hours.
         var pendingPath = Path.Combine(Directory.CreateDirectory(Folder).FullName, $"not-uploaded{Extension}");
         File.Move(PartialPath, pendingPath, overwrite: true);
-        var objectKey = store is null ? null : await UploadAndPruneAsync(store, pendingPath, cancellationToken);
+        var upload = store is null ? null : await UploadAndPruneAsync(store, pendingPath, cancellationToken);
 
+        var bytes = new FileInfo(pendingPath).Length;
         var fileName = TakenAt.UtcDateTime.ToString(TimeFormat, CultureInfo.InvariantCulture) + Extension;
         File.Move(pendingPath, Path.Combine(Folder, fileName), overwrite: true);
 
-        var olderFileNames = ListOtherBackupsNewestFirst(fileName);
-        var olderCountToKeep = Keep - 1;
-        foreach (var expiredFileName in olderFileNames.Skip(olderCountToKeep))
+        var expiredFileNames = ListOtherBackupsNewestFirst(fileName).Skip(Keep - 1).Where(name => !Spared.Contains($"{ClusterUid}/{name}"));
+        foreach (var expiredFileName in expiredFileNames)
         {
             File.Delete(Path.Combine(Folder, expiredFileName));
         }
 
-        return new($"{ClusterUid}/{fileName}", objectKey) { OlderFiles = [.. olderFileNames.Take(olderCountToKeep)] };
+        return (upload ?? new(File: null, Object: null)) with
+        {
+            File = $"{ClusterUid}/{fileName}",
+            Bytes = bytes,
+        };
     }
 
-    private Task<string> UploadAndPruneAsync(ObjectStore store, string path, CancellationToken cancellationToken) =>
+    /// <summary>Returns null for a file that the operator has not written.</summary>
+    internal static DateTimeOffset? ParseTime(string fileName) =>
+        DateTimeOffset.TryParseExact(
+            Path.GetFileNameWithoutExtension(fileName),
+            TimeFormat,
+            CultureInfo.InvariantCulture,
+            DateTimeStyles.AssumeUniversal,
+            out var time
+        )
+            ? time
+            : null;
+
+    private Task<StoredBackup> UploadAndPruneAsync(ObjectStore store, string path, CancellationToken cancellationToken) =>
         StoreCommands.UploadAndPruneAsync(
             store,
             path,
@@ -49,6 +68,7 @@ public sealed record BackupFile(string Volume, string Cluster, string ClusterUid
             purpose: $"scheduled{Extension}",
             Keep,
             Retain,
+            Spared,
             cancellationToken
         );
 
@@ -57,10 +77,7 @@ public sealed record BackupFile(string Volume, string Cluster, string ClusterUid
             .. new DirectoryInfo(Folder)
                 .GetFiles($"*{Extension}")
                 .Select(file => file.Name)
-                .Where(name => name != excludedFileName && HasTimestamp(name))
+                .Where(name => name != excludedFileName && ParseTime(name) is not null)
                 .OrderDescending(StringComparer.Ordinal),
         ];
-
-    private bool HasTimestamp(string name) =>
-        DateTime.TryParseExact(name[..^Extension.Length], TimeFormat, CultureInfo.InvariantCulture, DateTimeStyles.None, out _);
 }

@@ -19,6 +19,9 @@ public sealed record BackupLive(DateTimeOffset Now)
     /// <summary>The reason why an attempt cannot start, or null if no reason is known.</summary>
     public string? StartError { get; init; }
 
+    /// <summary>The name in the current <see cref="SnapshotRequest"/>, or null if there is none.</summary>
+    public string? Request { get; init; }
+
     public static BackupLive Read(V1Pod? pod, V1PersistentVolumeClaim? claim, DateTimeOffset now, BackupLimits limits)
     {
         var terminatingObject = FindTerminatingObject(pod, claim);

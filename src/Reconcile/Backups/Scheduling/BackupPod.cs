@@ -10,6 +10,10 @@ public sealed record BackupPod(string Uid, DateTimeOffset StartedAt, string? Set
     /// <summary>The name of the pod's last container, which runs <see cref="StoreBackupCommand"/>.</summary>
     public const string StoreContainer = "store";
 
+    /// <summary>The name of the init container that verifies the file. Its termination message is the number of keys.</summary>
+    public const string CheckContainer = "check";
+
+    private const string RequestAnnotation = "gitops-operator.dev/backup-request";
     private const string StartAnnotation = "gitops-operator.dev/backup-started";
     private const string SettingsAnnotation = "gitops-operator.dev/backup-settings";
     private const int MaxOutputLength = 400;
@@ -18,8 +22,23 @@ public sealed record BackupPod(string Uid, DateTimeOffset StartedAt, string? Set
 
     public string? Error { get; init; }
 
-    public static Dictionary<string, string> RenderAnnotations(BackupAction.Start attempt) =>
-        new() { [StartAnnotation] = attempt.At.ToString("O", CultureInfo.InvariantCulture), [SettingsAnnotation] = attempt.Settings };
+    /// <summary>The request that existed when the attempt started, or null.</summary>
+    public string? Request { get; init; }
+
+    public static Dictionary<string, string> RenderAnnotations(BackupAction.Start attempt)
+    {
+        var annotations = new Dictionary<string, string>
+        {
+            [StartAnnotation] = attempt.At.ToString("O", CultureInfo.InvariantCulture),
+            [SettingsAnnotation] = attempt.Settings,
+        };
+        if (attempt.Request is { } request)
+        {
+            annotations[RequestAnnotation] = request;
+        }
+
+        return annotations;
+    }
 
     internal static BackupPod Read(V1Pod pod, DateTimeOffset now, BackupLimits limits)
     {
@@ -30,7 +49,10 @@ public sealed record BackupPod(string Uid, DateTimeOffset StartedAt, string? Set
 
         // The pod's phase proves nothing, because the proxy of a service mesh never exits.
         var storeStatus = pod.Status?.ContainerStatuses?.FirstOrDefault(status => status.Name == StoreContainer);
-        var attempt = new BackupPod(pod.Uid(), startedAt, pod.GetAnnotation(SettingsAnnotation));
+        var attempt = new BackupPod(pod.Uid(), startedAt, pod.GetAnnotation(SettingsAnnotation))
+        {
+            Request = pod.GetAnnotation(RequestAnnotation),
+        };
         if (storeStatus?.State?.Terminated is not { ExitCode: 0 } successfulExit)
         {
             var error = FindFailureMessage(pod, storeStatus) ?? FindTimeoutMessage(pod, storeStatus, now - startedAt, limits);
@@ -45,8 +67,14 @@ public sealed record BackupPod(string Uid, DateTimeOffset StartedAt, string? Set
 
         return attempt with
         {
-            Result = storedBackup,
+            Result = storedBackup with { Keys = ReadKeyCount(pod) },
         };
+    }
+
+    private static long? ReadKeyCount(V1Pod pod)
+    {
+        var checkStatus = pod.Status.InitContainerStatuses?.FirstOrDefault(status => status.Name == CheckContainer);
+        return long.TryParse(checkStatus?.State?.Terminated?.Message, CultureInfo.InvariantCulture, out var keyCount) ? keyCount : null;
     }
 
     private static string? FindFailureMessage(V1Pod pod, V1ContainerStatus? storeStatus)

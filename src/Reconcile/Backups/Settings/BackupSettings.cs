@@ -1,3 +1,4 @@
+using System.Text.Json;
 using System.Text.Json.Serialization;
 using GitOpsOperator.Reconcile.Approvals;
 
@@ -30,6 +31,11 @@ public sealed record BackupSettings(
 
     /// <summary>The maximum delay that is added to a cluster's scheduled time to spread the load.</summary>
     private static readonly TimeSpan MaxJitter = TimeSpan.FromMinutes(10);
+
+    /// <summary>The digest is stored, so a changed formula would make every cluster take a backup at once.</summary>
+    /// <param name="scope">A value whose change also requires a new backup.</param>
+    public static string ComputeDigest(BackupSettings? settings, string scope = "") =>
+        ContentDigest.Compute([scope, JsonSerializer.Serialize(settings)]);
 
     /// <summary>Returns true if these settings delete snapshots that the previous ones kept.</summary>
     public bool KeepsFewerSnapshotsThan(BackupSettings previous)

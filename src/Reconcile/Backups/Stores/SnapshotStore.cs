@@ -63,13 +63,16 @@ public sealed partial class SnapshotStore : IDisposable
         _client = credentials is null ? new(config) : new(credentials, config);
     }
 
+    /// <summary>The objects that pruning keeps although they have expired.</summary>
+    public IReadOnlyCollection<string> SparedKeys { get; init; } = [];
+
     public void Dispose() => _client.Dispose();
 
     /// <summary>Uploads a file, verifies it by reading it back, and deletes expired snapshots.</summary>
     /// <param name="folder">The cluster's folder, relative to the store's prefix and without a trailing slash.</param>
     /// <param name="purpose">The purpose of the snapshot, which becomes part of the object name.</param>
     /// <param name="keepCount">The number of most recent snapshots to keep, including this one.</param>
-    /// <param name="warn">Receives a warning if old snapshots cannot be deleted. The backup still succeeds in that case.</param>
+    /// <param name="warn">Receives the cause if old snapshots cannot be deleted. The backup still succeeds in that case.</param>
     /// <returns>The full name of the object.</returns>
     public Task<string> UploadAndPruneAsync(
         string path,
@@ -102,7 +105,7 @@ public sealed partial class SnapshotStore : IDisposable
                 catch (Exception exception)
                     when (exception is AmazonServiceException or HttpRequestException || _tooManyStalls.Task.IsCompleted)
                 {
-                    warn($"Cannot delete old snapshots: {exception.Message}");
+                    warn(exception.Message.TrimEnd('.') + (exception is AmazonServiceException storeError ? SuggestFix(storeError) : ""));
                 }
 
                 return objectName;
@@ -213,7 +216,7 @@ public sealed partial class SnapshotStore : IDisposable
         var retainedTimes = retention.SelectRetainedTimestamps(timesByKey.Values, keepCount);
         foreach (var (key, takenAt) in timesByKey)
         {
-            if (key != newestKey && !retainedTimes.Contains(takenAt))
+            if (key != newestKey && !retainedTimes.Contains(takenAt) && !SparedKeys.Contains(key))
             {
                 await _client.DeleteObjectAsync(_store.Bucket, key, cancellationToken);
             }

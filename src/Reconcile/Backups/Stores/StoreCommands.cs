@@ -52,29 +52,34 @@ public static class StoreCommands
     public static ObjectStore ParseStore(string store) =>
         JsonSerializer.Deserialize<ObjectStore>(store) ?? throw new CommandException("--store must not be null");
 
-    /// <summary>Uploads a verified file, deletes the expired objects in the folder, and returns the new object's name.</summary>
-    public static async Task<string> UploadAndPruneAsync(
+    /// <summary>Uploads a verified file and deletes the expired objects in the folder.</summary>
+    /// <returns>The facts about the upload, short enough for a termination message, which Kubernetes limits to 4 KiB.</returns>
+    public static async Task<StoredBackup> UploadAndPruneAsync(
         ObjectStore store,
         string path,
         string folder,
         string purpose,
         int keepCount,
         SnapshotRetention? retention,
+        IReadOnlyCollection<string> sparedKeys,
         CancellationToken cancellationToken
     )
     {
-        using var snapshotStore = new SnapshotStore(store, TimeProvider.System);
-        return await TranslateStoreErrorsAsync(() =>
+        const int MaxErrorLength = 300;
+        using var snapshotStore = new SnapshotStore(store, TimeProvider.System) { SparedKeys = sparedKeys };
+        string? pruningError = null;
+        var objectKey = await TranslateStoreErrorsAsync(() =>
             snapshotStore.UploadAndPruneAsync(
                 path,
                 folder,
                 purpose,
                 keepCount,
                 retention ?? SnapshotRetention.None,
-                Console.Error.WriteLine,
+                error => pruningError = error[..Math.Min(error.Length, MaxErrorLength)],
                 cancellationToken
             )
         );
+        return new(File: null, objectKey) { Store = store with { Authorities = null }, PruningError = pruningError };
     }
 
     private static async Task<string> TranslateStoreErrorsAsync(Func<Task<string>> call)

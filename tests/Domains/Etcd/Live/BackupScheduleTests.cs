@@ -17,10 +17,10 @@ public sealed class BackupScheduleTests
         var taken = new List<DateTimeOffset>();
         for (var now = Night.AddHours(9); now < Night.AddDays(30); now = now.AddMinutes(7))
         {
-            if (BackupSchedule.FindDueSnapshot(record, activeFile: null, now) is { } file)
+            if (ScheduledSnapshots.FindDueSnapshot(record, activeFile: null, now) is { } file)
             {
                 taken.Add(now);
-                record = Record(new(BackupSchedule.ParseStartTime(file)!.Value, BackupSchedule.ParseStartTime(file), null));
+                record = Record(new(ScheduledSnapshots.ParseStartTime(file)!.Value, ScheduledSnapshots.ParseStartTime(file), null));
             }
         }
 
@@ -32,12 +32,12 @@ public sealed class BackupScheduleTests
     public void Missed_backups_result_in_a_single_backup()
     {
         var away = Record(new(Night, Night, null));
-        var file = BackupSchedule.FindDueSnapshot(away, null, Night.AddDays(5));
+        var file = ScheduledSnapshots.FindDueSnapshot(away, null, Night.AddDays(5));
 
         Assert.Equal("scheduled-20261226-0300.db", file);
         Assert.Null(
-            BackupSchedule.FindDueSnapshot(
-                Record(new(BackupSchedule.ParseStartTime(file!)!.Value, null, null)),
+            ScheduledSnapshots.FindDueSnapshot(
+                Record(new(ScheduledSnapshots.ParseStartTime(file!)!.Value, null, null)),
                 null,
                 Night.AddDays(5).AddHours(1)
             )
@@ -49,7 +49,18 @@ public sealed class BackupScheduleTests
     {
         var record = Record(new(Night, Night, null));
 
-        Assert.Equal("scheduled-20261221-0400.db", BackupSchedule.FindDueSnapshot(record, null, Night.AddHours(1), isClaimDeleted: true));
+        Assert.Equal(
+            "scheduled-20261221-0400.db",
+            ScheduledSnapshots.FindDueSnapshot(record, null, Night.AddHours(1), isClaimDeleted: true)
+        );
+    }
+
+    [Fact]
+    public void Changed_settings_are_tried_at_once()
+    {
+        var record = Record(new(Night, Night, null) { Settings = BackupSettings.ComputeDigest(new(new("0 3 * * *"), 6)) });
+
+        Assert.Equal("scheduled-20261221-0400.db", ScheduledSnapshots.FindDueSnapshot(record, null, Night.AddHours(1)));
     }
 
     [Fact]
@@ -58,27 +69,30 @@ public sealed class BackupScheduleTests
         var before = Record(new(Night.AddDays(-1), Night.AddDays(-1), null));
         Assert.Equal(
             "scheduled-20261221-0300.db",
-            BackupSchedule.FindDueSnapshot(before, "scheduled-20261221-0300.db", Night.AddMinutes(20))
+            ScheduledSnapshots.FindDueSnapshot(before, "scheduled-20261221-0300.db", Night.AddMinutes(20))
         );
 
         // The first backup also keeps its name, although the record has no earlier backup.
         Assert.Equal(
             "scheduled-20261221-0300.db",
-            BackupSchedule.FindDueSnapshot(Record(null), "scheduled-20261221-0300.db", Night.AddMinutes(20))
+            ScheduledSnapshots.FindDueSnapshot(Record(null), "scheduled-20261221-0300.db", Night.AddMinutes(20))
         );
 
         var failed = Record(new(Night, Night.AddDays(-1), "no space left on device"));
-        Assert.Null(BackupSchedule.FindDueSnapshot(failed, "scheduled-20261221-0300.db", Night.AddMinutes(9)));
+        Assert.Null(ScheduledSnapshots.FindDueSnapshot(failed, "scheduled-20261221-0300.db", Night.AddMinutes(9)));
         Assert.Equal(
             "scheduled-20261221-0310.db",
-            BackupSchedule.FindDueSnapshot(failed, "scheduled-20261221-0300.db", Night.AddMinutes(10))
+            ScheduledSnapshots.FindDueSnapshot(failed, "scheduled-20261221-0300.db", Night.AddMinutes(10))
         );
 
         // Deleting the snapshot PVC triggers an immediate retry.
-        Assert.Equal("scheduled-20261221-0301.db", BackupSchedule.FindDueSnapshot(failed, null, Night.AddMinutes(1), isClaimDeleted: true));
         Assert.Equal(
             "scheduled-20261221-0301.db",
-            BackupSchedule.FindDueSnapshot(failed, "scheduled-20261221-0301.db", Night.AddMinutes(2))
+            ScheduledSnapshots.FindDueSnapshot(failed, null, Night.AddMinutes(1), isClaimDeleted: true)
+        );
+        Assert.Equal(
+            "scheduled-20261221-0301.db",
+            ScheduledSnapshots.FindDueSnapshot(failed, "scheduled-20261221-0301.db", Night.AddMinutes(2))
         );
     }
 
@@ -87,11 +101,14 @@ public sealed class BackupScheduleTests
     {
         var ahead = Night.AddDays(200);
 
-        var file = BackupSchedule.FindDueSnapshot(Record(new(ahead, ahead, null)), null, Night);
+        var file = ScheduledSnapshots.FindDueSnapshot(Record(new(ahead, ahead, null)), null, Night);
 
         Assert.Equal("scheduled-20261221-0300.db", file);
-        Assert.Equal(file, BackupSchedule.FindDueSnapshot(Record(new(ahead, null, "no space left on device")), file, Night.AddMinutes(1)));
-        Assert.Null(BackupSchedule.FindDueSnapshot(Record(new(Night, Night, null)), null, Night.AddMinutes(1)));
+        Assert.Equal(
+            file,
+            ScheduledSnapshots.FindDueSnapshot(Record(new(ahead, null, "no space left on device")), file, Night.AddMinutes(1))
+        );
+        Assert.Null(ScheduledSnapshots.FindDueSnapshot(Record(new(Night, Night, null)), null, Night.AddMinutes(1)));
     }
 
     /// <summary>The per-cluster delay must never cause a second backup in the same night.</summary>
@@ -130,10 +147,10 @@ public sealed class BackupScheduleTests
     [Fact]
     public void No_backup_is_due_before_bootstrap_or_without_a_schedule()
     {
-        Assert.Null(BackupSchedule.FindDueSnapshot(null, null, Night));
-        Assert.Null(BackupSchedule.FindDueSnapshot(Record(null) with { ClusterId = null }, null, Night));
-        Assert.Null(BackupSchedule.FindDueSnapshot(EtcdTestStates.Running(3).Record, null, Night));
-        Assert.Null(BackupSchedule.ParseStartTime("by-hand-20261221-0300.db"));
+        Assert.Null(ScheduledSnapshots.FindDueSnapshot(null, null, Night));
+        Assert.Null(ScheduledSnapshots.FindDueSnapshot(Record(null) with { ClusterId = null }, null, Night));
+        Assert.Null(ScheduledSnapshots.FindDueSnapshot(EtcdTestStates.Running(3).Record, null, Night));
+        Assert.Null(ScheduledSnapshots.ParseStartTime("by-hand-20261221-0300.db"));
     }
 
     private static EtcdRecord Record(ScheduledSnapshot? last)

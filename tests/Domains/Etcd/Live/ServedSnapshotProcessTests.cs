@@ -41,7 +41,7 @@ public sealed class ServedSnapshotProcessTests
         await users.UserGrantRoleAsync(new() { User = "root", Role = "root" }, cancellationToken: Token);
         await users.AuthEnableAsync(new(), cancellationToken: Token);
 
-        Assert.Null((await QueryAsync()).Content);
+        Assert.True(await QueryAsync() is { Content: null, KeysInMetrics: 2 });
 
         Task<TestRestoreResult> QueryAsync() =>
             VerifySnapshotCommand.QueryRestoredServerAsync(etcd.ClientUrl, TimeSpan.FromSeconds(30), TimeProvider.System, Token);

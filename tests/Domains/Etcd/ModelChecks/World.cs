@@ -272,9 +272,8 @@ internal sealed record World(
         bool IsOverwriteAnnounced(EtcdRecord record) =>
             !record.SnapshotDue
             || Truth.Snapshot is not null
-            || record.Earlier?.Files.Any(kept =>
-                kept.File == KeptSnapshot.GetNextFileName(record.Snapshot, record.Accepted!.Spec.KeptSnapshots)
-            ) != true;
+            || record.Earlier?.Files.Any(kept => kept.File == KeptSnapshot.GetNextFileName(record, record.Accepted!.Spec.KeptSnapshots))
+                != true;
 
         static bool IsBeforeAccepted(string file, EtcdRecord record) =>
             file.StartsWith(record.Accepted!.Commit, StringComparison.Ordinal)

@@ -258,6 +258,31 @@ public sealed class SnapshotStoreTests : IAsyncLifetime
         Assert.Empty(Names());
     }
 
+    [Fact]
+    public async Task Upload_succeeds_and_reports_a_denied_deletion()
+    {
+        await using var server = await ObjectServer.StartAsync(
+            new(Path.Combine(_root, "store"), "me", "secret")
+            {
+                Disturb = context =>
+                {
+                    var isDeleting = context.Request.Method == "DELETE";
+                    context.Response.StatusCode = isDeleting ? StatusCodes.Status403Forbidden : StatusCodes.Status200OK;
+                    return Task.FromResult(isDeleting);
+                },
+            },
+            Token
+        );
+        using var store = Open(server);
+        await PutAsync(store, [1], "old.db");
+        var errors = new List<string>();
+
+        await store.UploadAndPruneAsync(Path.Combine(_root, "snapshot.db"), Folder, "new.db", 0, SnapshotRetention.None, errors.Add, Token);
+
+        Assert.Contains("Forbidden", Assert.Single(errors), StringComparison.Ordinal);
+        Assert.Equal(2, Names().Length);
+    }
+
     [Theory]
     [InlineData("backups", "wrong", "Check the Secret")]
     [InlineData("nowhere", "secret", "Create the bucket")]

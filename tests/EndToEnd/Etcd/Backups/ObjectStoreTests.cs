@@ -1,10 +1,13 @@
 using GitOpsOperator.Demo;
+using GitOpsOperator.EndToEnd.Tests.Valkey;
 
 namespace GitOpsOperator.EndToEnd.Tests;
 
 /// <summary>Tests backups in object storage, which can restore a cluster that has lost all of its volumes.</summary>
 public sealed class ObjectStoreTests
 {
+    private const string Store = ValkeyBackups.Store;
+
     private static string Version => Binaries.Etcd(Binaries.Newer);
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
@@ -16,32 +19,7 @@ public sealed class ObjectStoreTests
     public async Task Backup_in_object_storage_can_seed_a_new_cluster(bool inPod)
     {
         await using var run = await EtcdRun.StartAsync(Version, Token, inPod: inPod);
-        await run.ApplyAsync(
-            """
-            apiVersion: v1
-            kind: Secret
-            metadata: {name: store}
-            stringData: {AWS_ACCESS_KEY_ID: sandbox, AWS_SECRET_ACCESS_KEY: sandbox}
-            ---
-            apiVersion: v1
-            kind: Pod
-            metadata: {name: store, labels: {app: store}}
-            spec:
-              containers:
-                - name: store
-                  image: gitops-sandbox
-                  args: [objects, --directory, /data, --port, "9000", --bucket, backups]
-                  volumeMounts: [{name: data, mountPath: /data}]
-              volumes: [{name: data, emptyDir: {}}]
-            ---
-            apiVersion: v1
-            kind: Service
-            metadata: {name: store}
-            spec: {selector: {app: store}, ports: [{port: 9000}]}
-            """,
-            Token
-        );
-        const string Store = "s3: {bucket: backups, endpoint: \"http://store.default.svc:9000\", credentialsSecret: store}";
+        await run.ApplyAsync(ValkeyBackups.StoreObjects, Token);
         await run.ConvergedAsync(await run.CommitAsync(1, Version, Token, $"  backup: {{schedule: \"0 3 * * *\", {Store}}}"), 1, Token);
         await run.EtcdctlAsync(["put", "before", "the snapshot"], Token);
         await run.SnapshotAsync("etcd/orders", Token);
@@ -49,6 +27,27 @@ public sealed class ObjectStoreTests
 
         Assert.Equal("the snapshot", await run.CopyAsync("copy", $"{{file: \"{Object(kept)}\", {Store}}}", "before", Token));
         await run.KeptItsPlansAsync(Token);
+    }
+
+    [Fact]
+    public async Task Data_that_was_deleted_three_backups_ago_stays_on_the_volume_and_in_the_bucket()
+    {
+        await using var run = await EtcdRun.StartAsync(Version, Token);
+        await run.ApplyAsync(ValkeyBackups.StoreObjects, Token);
+        var commands = new BackupCommands(run.Environment.Kubeconfig, "etcd/orders", Token);
+        await run.ConvergedAsync(await run.CommitAsync(1, Version, Token, $"  backup: {{schedule: '0 3 1 1 *', {Store}}}"), 1, Token);
+        await run.EtcdctlAsync(["put", "before", "the loss"], Token);
+        await commands.TakeAsync();
+        await run.EtcdctlAsync(["del", "before"], Token);
+
+        await commands.TakeAsync(count: 3);
+
+        var backups = await commands.ListAsync();
+        Assert.Equal(["0", "0", "1"], backups.Select(backup => backup.Keys));
+        await run.UntilAsync("the warning", status => ValkeyBackups.FindCondition(status)?.Reason == "KeysDropped", Token);
+        var sources = backups[2].RestoreLines.ConvertAll(line => line["restore: ".Length..]);
+        Assert.Equal("the loss", await run.CopyAsync("volume", sources[0], "before", Token));
+        Assert.Equal("the loss", await run.CopyAsync("bucket", sources[1], "before", Token));
     }
 
     /// <summary>Returns the object key of the newest manual snapshot in the status, or null if the status lists no such snapshot.</summary>

@@ -56,6 +56,9 @@ public sealed record SnapshotLive(
     /// <inheritdoc cref="KeptSnapshot.Store"/>
     public ObjectStore? Store { get; init; }
 
+    /// <inheritdoc cref="StoredBackup.PruningError"/>
+    public string? PruningError { get; init; }
+
     /// <summary>The result of querying the test etcd server, or null if no test server was started from the snapshot.</summary>
     public TestRestoreResult? TestRestore { get; init; }
 
@@ -116,6 +119,7 @@ public sealed record SnapshotLive(
             ObjectName = verification?.Object,
             Bytes = ReadFileSize(containers),
             Store = verification?.Store,
+            PruningError = verification?.PruningError,
             TestRestore = AddRestoreDuration(verification?.TestRestore, containers),
             HasTestServerFailed = testServer?.State?.Terminated is not null || EtcdPod.CannotStart(testServer),
             RestoreImage = pod.GetAnnotation(ImageAnnotation),

@@ -13,6 +13,10 @@ public sealed record TestRestoreResult([property: JsonPropertyName("Seconds")] i
     /// </summary>
     [JsonPropertyName("Content")]
     public TestRestoreContent? Content { get; init; }
+
+    /// <summary>The number of keys according to the server's metrics, which need no user. Set only if there is no content.</summary>
+    [JsonPropertyName("Keys")]
+    public long? KeysInMetrics { get; init; }
 }
 
 /// <summary>A summary of the data that an etcd server reports.</summary>
@@ -33,4 +37,8 @@ internal sealed record SnapshotVerification(
     /// <inheritdoc cref="KeptSnapshot.Store"/>
     [JsonPropertyName("Store")]
     public ObjectStore? Store { get; init; }
+
+    /// <inheritdoc cref="StoredBackup.PruningError"/>
+    [JsonPropertyName("PruningError")]
+    public string? PruningError { get; init; }
 }

@@ -1,5 +1,6 @@
 using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Drift.Owners;
+using GitOpsOperator.Reconcile.Backups;
 using GitOpsOperator.Reconcile.Certificates;
 using GitOpsOperator.Specs.Kubernetes;
 using k8s;

@@ -212,6 +212,7 @@ public sealed partial class EtcdObserver(
             IsRestoreOld = history.RestoreAge.TrackWhetherTooOld(restoredAt, time),
             SnapshotClaim = objects.SnapshotClaim,
             RequestedSnapshot = FindRequestedOrDueSnapshot(live.Record, objects, history),
+            IsBackupOverdue = objects.Snapshot is null && ScheduledSnapshots.FindSchedule(live.Record)?.IsOverdue(time.GetUtcNow()) == true,
         };
     }
 
@@ -224,7 +225,7 @@ public sealed partial class EtcdObserver(
             return requestedFile;
         }
 
-        var dueFile = BackupSchedule.FindDueSnapshot(
+        var dueFile = ScheduledSnapshots.FindDueSnapshot(
             record,
             objects.Snapshot?.File,
             time.GetUtcNow(),

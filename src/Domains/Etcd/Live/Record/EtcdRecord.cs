@@ -1,5 +1,6 @@
 using System.Text.Json.Serialization;
 using GitOpsOperator.Domains.Etcd.Spec;
+using GitOpsOperator.Reconcile.Backups;
 
 namespace GitOpsOperator.Domains.Etcd.Live;
 
@@ -110,6 +111,12 @@ public sealed record EtcdRecord
     /// <summary>The stored snapshots that are older than <c>Snapshot</c>, newest first. Null if there are no such snapshots.</summary>
     [JsonPropertyName("Earlier")]
     public EarlierSnapshots? Earlier { get; init; }
+
+    /// <summary>
+    /// The entries of the <see cref="BackupCatalog"/>, which also cover the object store. Null until this release has taken a snapshot.
+    /// </summary>
+    [JsonPropertyName("Catalog")]
+    public ValueList<StoredBackup>? Catalog { get; init; }
 
     /// <summary>The result of the last snapshot request, or null if no snapshot has been requested.</summary>
     [JsonPropertyName("Answered")]

@@ -63,23 +63,35 @@ public sealed record KeptSnapshot([property: JsonPropertyName("File")] string Fi
     /// </summary>
     public bool IsStoredOn(ClaimLive? claim) => claim is { Terminating: false, Uid: var uid } && (Claim is null || Claim == uid);
 
-    /// <summary>
-    /// Returns the file name for the next snapshot. The names are reused in rotation, so a new snapshot overwrites the oldest file. Old
-    /// files cannot be deleted instead, because etcd images contain no tool for deleting files.
-    /// </summary>
-    /// <param name="lastSnapshot">The most recently stored snapshot, or null before the first snapshot.</param>
-    public static string GetNextFileName(KeptSnapshot? lastSnapshot, int slotCount)
+    /// <summary>Omits the files that a later snapshot has begun to overwrite.</summary>
+    public static BackupCatalog ReadCatalog(EtcdRecord record)
     {
-        for (var slot = 1; slot < slotCount; slot++)
-        {
-            if (lastSnapshot?.File == FormatFileName(slot))
-            {
-                return FormatFileName(slot + 1);
-            }
-        }
-
-        return FormatFileName(slot: 1);
+        var files = ListAll(record).Select(snapshot => snapshot.ToStoredBackup()).ToList();
+        return new BackupCatalog(record.Catalog?.AsEnumerable() ?? files).WithFiles(backup =>
+            files.Exists(file => file.File == backup.File && file.TakenAt == backup.TakenAt)
+        );
     }
+
+    /// <summary>
+    /// Returns the file name for the next snapshot. The names are reused in rotation, so a new snapshot overwrites the oldest file that is
+    /// not protected. Old files cannot be deleted instead, because etcd images contain no tool for deleting files.
+    /// </summary>
+    public static string GetNextFileName(EtcdRecord record, int keep)
+    {
+        var protectedFiles = ReadCatalog(record).Protected.Select(backup => backup.File).OfType<string>().ToList();
+        var rotation = Enumerable.Range(1, keep + protectedFiles.Count).Select(FormatFileName).Except(protectedFiles).ToList();
+        return rotation[(rotation.IndexOf(record.Snapshot?.File ?? "") + 1) % rotation.Count];
+    }
+
+    public StoredBackup ToStoredBackup() =>
+        new(File, Object)
+        {
+            TakenAt = TakenAt ?? default,
+            ClaimUid = Claim,
+            Store = Store,
+            Bytes = Bytes,
+            Keys = TestRestore?.Content?.Keys ?? TestRestore?.KeysInMetrics,
+        };
 
     private static string FormatFileName(int slot) => string.Create(CultureInfo.InvariantCulture, $"{Prefix}{slot}.db");
 }
@@ -103,6 +115,10 @@ public sealed record ScheduledSnapshot(
     /// <summary>The start time of the first attempt. Null once an attempt has succeeded, and in the records of older releases.</summary>
     [JsonPropertyName("FirstAttempt")]
     public DateTimeOffset? FirstAttempt { get; init; }
+
+    /// <summary>The digest of the backup settings during this attempt. Null in the records of older releases.</summary>
+    [JsonPropertyName("Settings")]
+    public string? Settings { get; init; }
 }
 
 /// <summary>The result of a snapshot that a user requested.</summary>

@@ -129,7 +129,7 @@ internal static class KeptSnapshots
             return null;
         }
 
-        var location = KeptSnapshot.GetNextFileName(context.Record.Snapshot, context.Accepted.Spec.KeptSnapshots);
+        var location = KeptSnapshot.GetNextFileName(context.Record, context.Accepted.Spec.KeptSnapshots);
         return new(file, location, member.Index, version, image);
     }
 
@@ -160,7 +160,17 @@ internal static class KeptSnapshots
             TestRestore = verifiedPod.TestRestore,
         };
         var existingSnapshots = KeptSnapshot.ListAll(context.Record).Where(snapshot => snapshot.IsStoredOn(context.Live.SnapshotClaim));
-        return context.Record with { Snapshot = newSnapshot, Earlier = CreateEarlierSnapshotsExcept(existingSnapshots, newSnapshot.File) };
+        var spec = context.Accepted.Spec;
+        var catalog = KeptSnapshot
+            .ReadCatalog(context.Record)
+            .OnClaim(newSnapshot.Claim)
+            .Add(newSnapshot.ToStoredBackup() with { PruningError = verifiedPod.PruningError }, spec.KeptSnapshots, spec.Backup?.Retain);
+        return context.Record with
+        {
+            Snapshot = newSnapshot,
+            Earlier = CreateEarlierSnapshotsExcept(existingSnapshots, newSnapshot.File),
+            Catalog = catalog.Backups,
+        };
     }
 
     /// <summary>

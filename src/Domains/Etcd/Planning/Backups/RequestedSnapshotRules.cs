@@ -1,6 +1,7 @@
 using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Domains.Etcd.Steps;
+using GitOpsOperator.Reconcile.Backups;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Members;
 using static GitOpsOperator.Domains.Etcd.Planning.CommonDecisions;
@@ -22,7 +23,7 @@ internal static class RequestedSnapshotRules
         IsRequested(context) && context.Live.Snapshot?.File == context.Live.RequestedSnapshot;
 
     public static bool HasResult(EtcdRecord record, string file) =>
-        BackupSchedule.ParseStartTime(file) is { } startedAt
+        ScheduledSnapshots.ParseStartTime(file) is { } startedAt
             ? record.Scheduled?.AttemptedAt == startedAt
             : record.LastRequestResult?.File == file;
 
@@ -156,6 +157,7 @@ internal static class RequestedSnapshotRules
         {
             WasVolumeUnreachable = ToolPod.ForSnapshot(context).IsVolumeUnreachable,
             FirstAttempt = previousBackup?.LastSuccess is null ? firstAttempt : null,
+            Settings = BackupSettings.ComputeDigest(context.Accepted.Spec.Backup),
         };
     }
 
@@ -163,9 +165,12 @@ internal static class RequestedSnapshotRules
     {
         var savedFile = record.Snapshot?.File;
         var savedMessage = $"snapshot {savedFile} was saved to PVC {context.Names.SnapshotClaim}";
-        if (BackupSchedule.ParseStartTime(requestedFile) is { } startedAt)
+        if (ScheduledSnapshots.ParseStartTime(requestedFile) is { } startedAt)
         {
-            var backupResult = new ScheduledSnapshot(startedAt, LastSuccess: startedAt, Error: null);
+            var backupResult = new ScheduledSnapshot(startedAt, LastSuccess: startedAt, Error: null)
+            {
+                Settings = BackupSettings.ComputeDigest(context.Accepted.Spec.Backup),
+            };
             return DecideRecordWrite(context, record with { Scheduled = backupResult }, $"scheduled {savedMessage}");
         }
 
@@ -176,7 +181,7 @@ internal static class RequestedSnapshotRules
 
     private static Decision<EtcdStep> DecideFailureWrite(EtcdPlanningContext context, string requestedFile, string error)
     {
-        if (BackupSchedule.ParseStartTime(requestedFile) is { } startedAt)
+        if (ScheduledSnapshots.ParseStartTime(requestedFile) is { } startedAt)
         {
             var backupResult = CreateFailedBackupResult(context, startedAt, error);
             return DecideRecordWrite(context, context.Record with { Scheduled = backupResult }, $"the scheduled snapshot failed: {error}");

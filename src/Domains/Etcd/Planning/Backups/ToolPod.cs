@@ -1,5 +1,6 @@
 using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Steps;
+using GitOpsOperator.Reconcile.Backups;
 using GitOpsOperator.Reconcile.Deciding;
 using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.Etcd.Steps.EtcdStep>;
 
@@ -73,7 +74,7 @@ internal sealed class ToolPod(
             { RunningContainer: (var container, var startedAt) } => new(
                 WaitKind.DataTask,
                 $"{goal} (for progress, see the log for container {container} in pod {name}, running since "
-                    + $"{RestoreRequest.FormatTime(startedAt)})"
+                    + $"{StoredBackup.FormatTime(startedAt)})"
             ),
             _ => new(WaitKind.DataTask, goal),
         };

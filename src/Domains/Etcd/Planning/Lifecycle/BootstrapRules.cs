@@ -72,6 +72,7 @@ internal static class BootstrapRules
             IsPartlyApplied = context.Desired.Mode == DriftMode.Report,
             Snapshot = isNewestSnapshotAvailable ? oldRecord?.Snapshot : null,
             Earlier = hasSnapshotClaim ? oldRecord?.Earlier : null,
+            Catalog = oldRecord?.Catalog,
             Scheduled = oldRecord?.Scheduled,
             Former = formerVolumes,
         };

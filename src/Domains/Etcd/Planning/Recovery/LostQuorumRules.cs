@@ -143,7 +143,7 @@ internal static class LostQuorumRules
             yield break;
         }
 
-        var takenSuffix = snapshot.TakenAt is { } time ? $" (taken {RestoreRequest.FormatTime(time)})" : "";
+        var takenSuffix = snapshot.TakenAt is { } time ? $" (taken {StoredBackup.FormatTime(time)})" : "";
         if (snapshot.IsStoredOn(context.Live.SnapshotClaim))
         {
             yield return new(

@@ -61,7 +61,7 @@ internal static class PendingRestoreRules
 
     private static string? FindOverwriteError(EtcdPlanningContext context, SuccessorCluster successor)
     {
-        var nextFile = KeptSnapshot.GetNextFileName(context.Record.Snapshot, context.Accepted.Spec.KeptSnapshots);
+        var nextFile = KeptSnapshot.GetNextFileName(context.Record, context.Accepted.Spec.KeptSnapshots);
         return successor.From is { } restore && restore.File == nextFile && RestoreRequest.IsOnOwnClaim(context, restore)
             ? $"the snapshot would overwrite {nextFile}, which spec.restore needs. Backups resume when the restore is complete or canceled"
             : null;

@@ -1,5 +1,6 @@
 using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Spec;
+using GitOpsOperator.Reconcile.Backups;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Members;
 using static GitOpsOperator.Domains.Etcd.Planning.CommonDecisions;
@@ -148,12 +149,13 @@ internal static class RestoreRequest
         return blocker with { Reason = reason };
     }
 
-    public static string FormatTime(DateTimeOffset time) =>
-        time.UtcDateTime.ToString("yyyy-MM-dd HH:mm 'UTC'", CultureInfo.InvariantCulture);
-
     public static string DescribeSource(EtcdPlanningContext context, EtcdRestore restore) =>
         restore.Describe(context.Names.SnapshotClaim)
-        + (KeptSnapshots.FindRecordedSnapshot(context, restore) is { TakenAt: { } takenAt } ? $" (taken {FormatTime(takenAt)})" : "");
+        + (
+            KeptSnapshots.FindRecordedSnapshot(context, restore) is { TakenAt: { } takenAt }
+                ? $" (taken {StoredBackup.FormatTime(takenAt)})"
+                : ""
+        );
 
     /// <summary>
     /// Returns the approval digest for a restore. Snapshot rotation reuses file names on the PVC, so the digest includes the purpose and

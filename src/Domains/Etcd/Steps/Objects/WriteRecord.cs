@@ -120,7 +120,7 @@ public abstract partial record EtcdStep
 
         /// <summary>
         /// Returns the snapshot that is still pending in the simulation after this write. An on-demand snapshot remains pending until its
-        /// result is recorded. A scheduled snapshot remains pending unless backups are disabled. The first scheduled snapshot is due
+        /// result is recorded. A scheduled snapshot remains pending unless backups are disabled. New backup settings make one due
         /// immediately. Later ones are not simulated, because the model has no clock.
         /// </summary>
         private string? GetPendingSnapshot(EtcdLive live)
@@ -130,13 +130,14 @@ public abstract partial record EtcdStep
                 return requestedFile;
             }
 
-            var hasAttemptedScheduledSnapshot = Record.Scheduled is not null;
-            return hasAttemptedScheduledSnapshot ? null : BackupSchedule.FindDueSnapshot(Record, activeFile: null, DateTimeOffset.MinValue);
+            var isDueAtOnce = ScheduledSnapshots.FindSchedule(Record) is { AttemptedAt: null } or { NeedsNewAttempt: true };
+            var startTime = Record.Scheduled?.AttemptedAt.AddMinutes(1) ?? DateTimeOffset.MinValue;
+            return isDueAtOnce ? ScheduledSnapshots.FindDueSnapshot(Record, activeFile: null, startTime) : null;
         }
 
         private bool IsSnapshotStillPending(string file)
         {
-            var isScheduled = BackupSchedule.ParseStartTime(file) is not null;
+            var isScheduled = ScheduledSnapshots.ParseStartTime(file) is not null;
             var areBackupsEnabled = Record.Accepted?.Spec.Backup is not null;
             var isResultRecorded = Record.LastRequestResult?.File == file;
             return isScheduled ? areBackupsEnabled : !isResultRecorded;

@@ -40,7 +40,7 @@ public abstract partial record EtcdStep
         {
             var objects = execution.Objects;
             var desired = execution.Accepted;
-            if (EtcdRendering.RenderSnapshotClaim(desired) is { } claim)
+            if (EtcdRendering.RenderSnapshotClaim(desired, execution.Live.Record) is { } claim)
             {
                 await ToolPods.CreateOrExpandClaimAsync(objects, claim, cancellationToken);
             }
@@ -52,9 +52,16 @@ public abstract partial record EtcdStep
             }
 
             var servesTls = execution.FindMember(Index)?.Pod is { ServesTls: true };
+            var survivors = KeptSnapshot
+                .ReadCatalog(execution.Live.Record!)
+                .SelectSurvivors(desired.Spec.KeptSnapshots, desired.Spec.Backup?.Retain, execution.Now);
             SnapshotVerifierSettings? verifier = operatorImage is null
                 ? null
-                : new(operatorImage, ServedBy ?? Image, execution.Incarnation) { IsTrial = ServedBy is not null };
+                : new(operatorImage, ServedBy ?? Image, execution.Incarnation)
+                {
+                    IsTrial = ServedBy is not null,
+                    SparedObjects = [.. survivors.Backups.Select(backup => backup.Object).OfType<string>()],
+                };
             await ToolPodWriter.ApplyOrRetryWithoutScratchSpaceAsync(
                 objects,
                 ToolPodContext.Read(execution.Live, objects.Kinds.Pods.Cache),

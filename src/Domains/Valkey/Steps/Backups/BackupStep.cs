@@ -2,7 +2,7 @@ using GitOpsOperator.Domains.Valkey.Live;
 
 namespace GitOpsOperator.Domains.Valkey.Steps;
 
-/// <summary>A step of a scheduled backup. It is not part of a change, so plans omit it and the status ignores it.</summary>
+/// <summary>A step of a backup. It is not part of a change, so plans omit it and the status ignores it.</summary>
 internal abstract record BackupStep : ValkeyStep
 {
     public override ImmutableArray<Write> ListWrites(ValkeyLive live) => [];

@@ -6,16 +6,26 @@ namespace GitOpsOperator.Domains.Valkey.Steps;
 
 internal sealed record RecordBackup(BackupHistory History) : BackupStep
 {
-    public override StepDescription Describe(ValkeyLive liveBefore) =>
-        DescribeHarmless(liveBefore, memberIndex: null, "record the outcome of the backup", isMinor: true) with
+    public override StepDescription Describe(ValkeyLive liveBefore)
+    {
+        var retry = liveBefore.Record!.Spec.Backup is null
+            ? ""
+            : $". The operator retries within {Duration.Format(BackupSchedule.RetryDelay)}";
+        return DescribeHarmless(liveBefore, memberIndex: null, "record the outcome of the backup", isMinor: true) with
         {
-            Warning = History.Error is { } error
-                ? new(
-                    "BackupFailed",
-                    $"the backup failed: {error}. The operator retries within {Duration.Format(ScheduledBackups.RetryDelay)}"
-                )
-                : null,
+            Warning = History.Error is { } error ? new("BackupFailed", $"the backup failed: {error}{retry}") : null,
         };
+    }
 
-    public override ImmutableArray<Write> ListWrites(ValkeyLive live) => [new Write.Store(live.Record! with { Backups = History })];
+    public override ImmutableArray<Write> ListWrites(ValkeyLive live)
+    {
+        var record = live.Record!;
+        if (History is { Error: null, LastSuccess: { } backup })
+        {
+            var catalog = record.ReadCatalog().OnClaim(backup.ClaimUid).Add(backup, record.CountKeptBackups(), record.Spec.Backup?.Retain);
+            record = record with { Catalog = catalog.Backups };
+        }
+
+        return [new Write.Store(record with { Backups = History })];
+    }
 }

@@ -64,12 +64,12 @@ public sealed class RequestedSnapshotTests
 
         var verified = due with { Snapshot = new("pod", Due, SnapshotState.Verified, Terminating: false) };
         var kept = Assert.IsType<EtcdStep.WriteRecord>(Act(verified)).Record;
-        Assert.Equal((new(startedAt, startedAt, null), null), (kept.Scheduled, kept.LastRequestResult));
+        Assert.Equal((new(startedAt, startedAt, null), null), (kept.Scheduled! with { Settings = null }, kept.LastRequestResult));
         Assert.IsType<EtcdStep.EndSnapshot>(Act(verified with { Record = kept }));
 
         var failed = due with { Snapshot = new("pod", Due, SnapshotState.Failed, Terminating: false, "save: no space left on device") };
         var noted = Assert.IsType<EtcdStep.WriteRecord>(Act(failed)).Record.Scheduled;
-        Assert.Equal(new(startedAt, null, "save: no space left on device") { FirstAttempt = startedAt }, noted);
+        Assert.Equal(new(startedAt, null, "save: no space left on device") { FirstAttempt = startedAt }, noted! with { Settings = null });
     }
 
     [Fact]

@@ -1,4 +1,3 @@
-using GitOpsOperator.Domains.Etcd.Cli;
 using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Planning;
 using GitOpsOperator.Domains.Etcd.Reporting;
@@ -135,7 +134,7 @@ public sealed class SnapshotFailureTests
             live = live with { Record = Assert.IsType<EtcdStep.WriteRecord>(NextStep(desired, live)).Record, Snapshot = null };
 
             Assert.Equal(
-                BackupSchedule.ParseStartTime(Scheduled),
+                ScheduledSnapshots.ParseStartTime(Scheduled),
                 EtcdReport.Create(desired, live, EtcdTestStates.Next(desired, live), null).Backup?.NextBackupAt
             );
         }
@@ -174,14 +173,6 @@ public sealed class SnapshotFailureTests
         var waiting = WaitForNode(EtcdTestStates.Until(newer, EtcdTestStates.Running(3), live => live.Snapshot is not null));
 
         Assert.Equal(new EtcdStep.EndSnapshot("pod"), NextStep(newer, waiting with { SnapshotClaim = null }));
-    }
-
-    [Fact]
-    public void Snapshot_command_waits_longer_than_the_operator_waits_for_a_node()
-    {
-        var timeout = SnapshotCommand.Create(program: default!).Parse("etcd/orders").GetValue<TimeSpan>("--timeout");
-
-        Assert.True(timeout > WaitLimits.Provisioning);
     }
 
     private static EtcdStep NextStep(EtcdDesired desired, EtcdLive live) =>

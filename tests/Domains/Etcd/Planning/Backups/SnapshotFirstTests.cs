@@ -144,12 +144,18 @@ public sealed class SnapshotFirstTests
     [Fact]
     public void Snapshot_file_names_rotate()
     {
-        var first = KeptSnapshot.GetNextFileName(null, 2);
-        var second = KeptSnapshot.GetNextFileName(new(first, Newer.Spec.Version), 2);
+        static string GetNext(string? lastFile) =>
+            KeptSnapshot.GetNextFileName(
+                EtcdTestStates.Running(3).Record! with
+                {
+                    Snapshot = lastFile is null ? null : new(lastFile, Newer.Spec.Version),
+                },
+                keep: 2
+            );
 
-        Assert.Equal(("snapshot-1.db", "snapshot-2.db"), (first, second));
-        Assert.Equal(first, KeptSnapshot.GetNextFileName(new(second, Newer.Spec.Version), 2));
-        Assert.Equal(first, KeptSnapshot.GetNextFileName(new("c0ffee03-before-3.5.30.db", Newer.Spec.Version), 2));
+        Assert.Equal(("snapshot-1.db", "snapshot-2.db"), (GetNext(null), GetNext("snapshot-1.db")));
+        Assert.Equal("snapshot-1.db", GetNext("snapshot-2.db"));
+        Assert.Equal("snapshot-1.db", GetNext("c0ffee03-before-3.5.30.db"));
     }
 
     /// <summary>The snapshot became stale while the first restart waited for a maintenance window.</summary>

@@ -2,14 +2,30 @@ using GitOpsOperator.Reconcile.Backups;
 
 namespace GitOpsOperator.Domains.Etcd.Live;
 
-/// <summary>Determines whether a scheduled snapshot is due, so that the planner does not need a clock.</summary>
-internal static class BackupSchedule
+/// <summary>Connects the record to the <see cref="BackupSchedule"/>. A scheduled snapshot's name contains its start time.</summary>
+internal static class ScheduledSnapshots
 {
-    private static readonly TimeSpan RetryDelay = TimeSpan.FromMinutes(10);
-
     private const string Prefix = "scheduled-";
     private const string Suffix = ".db";
     private const string TimestampFormat = "yyyyMMdd-HHmm";
+
+    /// <summary>Returns null if the cluster has no schedule.</summary>
+    /// <param name="activeFile">The file name of the snapshot in progress, or null if no snapshot is in progress.</param>
+    public static BackupSchedule? FindSchedule(EtcdRecord? record, string? activeFile = null)
+    {
+        if (record is not { Accepted.Spec.Backup: { } settings, Scheduled: var lastAttempt })
+        {
+            return null;
+        }
+
+        return new(settings, record.Incarnation, lastAttempt?.AttemptedAt)
+        {
+            Error = lastAttempt?.Error,
+            FirstAttempt = lastAttempt?.FirstAttempt ?? lastAttempt?.AttemptedAt ?? ParseStartTime(activeFile ?? ""),
+            LastSuccess = lastAttempt?.LastSuccess,
+            NeedsNewAttempt = lastAttempt?.Settings is { } digest && digest != BackupSettings.ComputeDigest(settings),
+        };
+    }
 
     /// <summary>
     /// Returns the file name of the snapshot that is due, or null if no snapshot is due. If several scheduled times were missed, only one
@@ -21,7 +37,7 @@ internal static class BackupSchedule
     /// </param>
     public static string? FindDueSnapshot(EtcdRecord? record, string? activeFile, DateTimeOffset now, bool isClaimDeleted = false)
     {
-        if (record is not { ClusterId: not null, Accepted.Spec.Backup: { } backup })
+        if (record?.ClusterId is null || FindSchedule(record) is not { } schedule)
         {
             return null;
         }
@@ -32,27 +48,11 @@ internal static class BackupSchedule
             return activeFile;
         }
 
-        return isClaimDeleted || IsNextAttemptDue(record, backup, now) ? FormatFileName(now) : null;
+        return isClaimDeleted || schedule.IsDue(now) ? FormatFileName(now) : null;
     }
 
     private static bool IsUnfinishedAttempt(string file, ScheduledSnapshot? lastAttempt) =>
         ParseStartTime(file) is { } startTime && startTime != lastAttempt?.AttemptedAt;
-
-    private static bool IsNextAttemptDue(EtcdRecord record, BackupSettings backup, DateTimeOffset now)
-    {
-        // The last attempt has a timestamp in the future if the clock was ahead at that time. Take a snapshot now, because no backups
-        // would run while the operator waited for that timestamp.
-        var lastAttempt = record.Scheduled;
-        if (lastAttempt is null || lastAttempt.AttemptedAt > now)
-        {
-            return true;
-        }
-
-        var dueAt = lastAttempt.Error is null
-            ? backup.GetNextStart(lastAttempt.AttemptedAt, record.Incarnation)
-            : lastAttempt.AttemptedAt + RetryDelay;
-        return dueAt <= now;
-    }
 
     private static string FormatFileName(DateTimeOffset startTime) =>
         $"{Prefix}{startTime.UtcDateTime.ToString(TimestampFormat, CultureInfo.InvariantCulture)}{Suffix}";

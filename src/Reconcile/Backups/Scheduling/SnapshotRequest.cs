@@ -2,10 +2,10 @@ using System.Text.RegularExpressions;
 using GitOpsOperator.Drift.Owners;
 using k8s.Models;
 
-namespace GitOpsOperator.Domains.Etcd.Live;
+namespace GitOpsOperator.Reconcile.Backups;
 
 /// <summary>
-/// A request for an immediate snapshot, stored as a ConfigMap that contains the file name. Because the request is a Kubernetes object, the
+/// A request for an immediate snapshot, stored as a ConfigMap that contains a unique name. Because the request is a Kubernetes object, the
 /// user does not need network access to the operator. The request is not part of the cluster's record ConfigMap, because only the operator
 /// may write that ConfigMap.
 /// </summary>
@@ -14,22 +14,22 @@ public static partial class SnapshotRequest
     private const string FileKey = "file";
     private const string ManualPrefix = "by-hand-";
 
-    internal static string CreateFileName(DateTimeOffset now) =>
+    public static string CreateFileName(DateTimeOffset now) =>
         string.Create(CultureInfo.InvariantCulture, $"{ManualPrefix}{now:yyyyMMdd-HHmmss}.db");
 
-    internal static bool IsManual(string? name) => name?.StartsWith(ManualPrefix, StringComparison.Ordinal) == true;
+    public static bool IsManual(string? name) => name?.StartsWith(ManualPrefix, StringComparison.Ordinal) == true;
 
     /// <param name="ownerLabel">
     /// The owner label of the cluster's record ConfigMap. The operator accepts only requests that have this label.
     /// </param>
-    public static V1ConfigMap Render(ClusterKey cluster, string? ownerLabel, string file) =>
+    public static V1ConfigMap Render(ClusterKey cluster, string configMapName, string? ownerLabel, string file) =>
         new()
         {
             ApiVersion = "v1",
             Kind = "ConfigMap",
             Metadata = new V1ObjectMeta
             {
-                Name = new EtcdNames(cluster).SnapshotRequest,
+                Name = configMapName,
                 NamespaceProperty = cluster.Namespace,
                 Labels = new Dictionary<string, string> { [ObjectLabels.Cluster] = cluster.Name, [ObjectLabels.Owner] = ownerLabel ?? "" },
                 Annotations = PruneProtection.WithProtectionAnnotations([]),
@@ -41,7 +41,7 @@ public static partial class SnapshotRequest
     /// Returns the requested snapshot file name, or null if the name is missing or invalid. The name is validated because it becomes part
     /// of a path.
     /// </summary>
-    internal static string? ReadFileName(V1ConfigMap? request)
+    public static string? ReadFileName(V1ConfigMap? request)
     {
         if (request?.Data is null || !request.Data.TryGetValue(FileKey, out var fileName))
         {

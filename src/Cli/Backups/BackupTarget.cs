@@ -1,0 +1,65 @@
+using System.CommandLine;
+using System.Net;
+using GitOpsOperator.Cli.Running;
+using GitOpsOperator.Drift.Cache;
+using GitOpsOperator.Operator;
+using GitOpsOperator.Reconcile.Backups;
+using GitOpsOperator.Reconcile.Commands;
+using k8s;
+using k8s.Autorest;
+using k8s.Models;
+
+namespace GitOpsOperator.Cli.Backups;
+
+/// <summary>The cluster that a backup command names, and the connection to its API server.</summary>
+internal sealed record BackupTarget(ClusterKey Cluster, IBackupRecords Records, ApiConnection Connection) : IDisposable
+{
+    public BackupObjectNames Names => Records.GetNames(Cluster);
+
+    /// <summary>Declares the argument and the options that select the cluster.</summary>
+    /// <returns>The function that connects to the selected cluster.</returns>
+    public static Func<ParseResult, BackupTarget> AddTo(Command command, ModuleFactory modules, ProgramAccess program)
+    {
+        var (argument, kubeconfig, context) = (new ClusterArgument(command), command.AddKubeconfig(), command.AddContext());
+        return parsed =>
+        {
+            var cluster = argument.Read(parsed).Cluster!.Value;
+            var records =
+                modules().FirstOrDefault(module => module.Kinds[0].Domain == cluster.Domain)?.Backups
+                ?? throw new CommandException($"Cannot use {cluster}, because the operator backs up only databases");
+            return new(cluster, records, program.Connect(parsed.GetValue(kubeconfig), parsed.GetValue(context)));
+        };
+    }
+
+    public async Task<V1ConfigMap> ReadRecordAsync(CancellationToken cancellationToken) =>
+        await FindAsync(
+            Connection.Client.CoreV1.ReadNamespacedConfigMapAsync(Names.Record, Cluster.Namespace, cancellationToken: cancellationToken)
+        )
+        ?? throw new CommandException(
+            $"Cluster {Cluster} not found: ConfigMap {Names.Record} does not exist in namespace {Cluster.Namespace}"
+        );
+
+    public Task<V1PersistentVolumeClaim?> FindClaimAsync(CancellationToken cancellationToken) =>
+        FindAsync(
+            Connection.Client.CoreV1.ReadNamespacedPersistentVolumeClaimAsync(
+                Names.Claim,
+                Cluster.Namespace,
+                cancellationToken: cancellationToken
+            )
+        );
+
+    public void Dispose() => Connection.Dispose();
+
+    private static async Task<T?> FindAsync<T>(Task<T> reading)
+        where T : class
+    {
+        try
+        {
+            return await reading;
+        }
+        catch (HttpOperationException exception) when (exception.Response.StatusCode == HttpStatusCode.NotFound)
+        {
+            return null;
+        }
+    }
+}

@@ -1,0 +1,133 @@
+using System.CommandLine;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using GitOpsOperator.Cli.Running;
+using GitOpsOperator.Drift.Comparison;
+using GitOpsOperator.Operator;
+using GitOpsOperator.Operator.Outputs.Reports;
+using GitOpsOperator.Reconcile.Backups;
+using GitOpsOperator.Reconcile.Commands;
+using GitOpsOperator.Reconcile.Reporting;
+using k8s.Models;
+
+namespace GitOpsOperator.Cli.Backups;
+
+internal static class BackupsCommand
+{
+    public static Command Create(ModuleFactory modules, ProgramAccess program)
+    {
+        var command = new OperatorCommand(
+            "backups",
+            """
+            List the backups of a database cluster, newest first. To restore one, add its line to the manifest's spec.
+
+            The command reads the cluster's record, so it needs no running operator. It also lists the backups from before a
+            restore or a deletion. It does not notice files or objects that you have deleted yourself.
+            """,
+            OperatorCommand.DescribeExit(ExitCode.Success, "the backups were listed")
+        );
+        var output = command.AddOutputOption();
+        var connect = BackupTarget.AddTo(command, modules, program);
+        return command.WithAction(
+            async (parsed, terminal, cancellationToken) =>
+            {
+                using var target = connect(parsed);
+                var recorded =
+                    target.Records.Read(await target.ReadRecordAsync(cancellationToken))
+                    ?? throw new CommandException($"Cannot read ConfigMap {target.Names.Record}. Check the status of {target.Cluster}");
+                var claim = await target.FindClaimAsync(cancellationToken);
+                var catalog = recorded.Catalog.OnClaim(claim is { Metadata.DeletionTimestamp: null } ? claim.Uid() : null);
+                var entries = catalog.Backups.Select(backup => new Entry(backup, [.. ListSources(backup, target.Names, recorded.Store)]));
+                if (parsed.GetValue(output) == "json")
+                {
+                    terminal.PrintJson(FormatJson(entries));
+                    return Verdict.Done;
+                }
+
+                terminal.PrintText(FormatTable([.. entries], target.Cluster));
+                terminal.Warn(catalog.ListNotes());
+                return Verdict.Done;
+            }
+        );
+    }
+
+    /// <summary>Lists the values of <c>spec.restore</c> that select the backup.</summary>
+    private static IEnumerable<JsonObject> ListSources(StoredBackup backup, BackupObjectNames names, ObjectStore? currentStore)
+    {
+        if (backup.File is { } file)
+        {
+            yield return new() { ["claim"] = names.Claim, ["file"] = file };
+        }
+
+        if (backup.Object is { } objectKey && (backup.Store ?? currentStore) is { } store)
+        {
+            // The current manifest has the CA bundle, and the Secret may have been renamed since the upload.
+            var isCurrentBucket = store.Bucket == currentStore?.Bucket && store.Endpoint == currentStore.Endpoint;
+            yield return new() { ["file"] = objectKey, ["s3"] = RenderStore(isCurrentBucket ? currentStore! : store) };
+        }
+    }
+
+    private static JsonObject RenderStore(ObjectStore store)
+    {
+        var valueByField = new OrderedDictionary<string, string?>
+        {
+            ["bucket"] = store.Bucket,
+            ["region"] = store.Region,
+            ["endpoint"] = store.Endpoint,
+            ["credentialsSecret"] = store.Secret,
+            ["caBundle"] = store.Authorities,
+        };
+        return new(valueByField.Where(pair => pair.Value is not null).Select(pair => KeyValuePair.Create(pair.Key, (JsonNode?)pair.Value)));
+    }
+
+    private static string FormatTable(List<Entry> entries, ClusterKey cluster)
+    {
+        if (entries.Count == 0)
+        {
+            return $"No backups. To take one, run gitops-operator snapshot {cluster}";
+        }
+
+        List<TextCell[]> rows =
+        [
+            ["TAKEN", "SIZE", "KEYS", "TO RESTORE"],
+        ];
+        foreach (var (backup, sources) in entries)
+        {
+            TextCell[] facts =
+            [
+                backup.TakenAt == default ? "unknown" : StoredBackup.FormatTime(backup.TakenAt),
+                backup.Bytes is { } bytes ? ByteSize.Format(bytes) : "unknown",
+                backup.Keys?.ToString(CultureInfo.InvariantCulture) ?? "unknown",
+            ];
+            foreach (var source in sources)
+            {
+                rows.Add([.. facts, $"restore: {FormatFlowYaml(source)}"]);
+                facts = ["", "", ""];
+            }
+        }
+
+        return TextTable.Format(rows, TerminalColors.Disabled);
+    }
+
+    /// <summary>A JSON string is also a quoted YAML scalar, so no name turns into a number.</summary>
+    private static string FormatFlowYaml(JsonNode node) =>
+        node is JsonObject mapping
+            ? $"{{{string.Join(", ", mapping.Select(pair => $"{pair.Key}: {FormatFlowYaml(pair.Value!)}"))}}}"
+            : node.ToJsonString();
+
+    private static string FormatJson(IEnumerable<Entry> entries)
+    {
+        var backups = entries.Select(entry => new JsonObject
+        {
+            ["takenAt"] = DriftTime.ToText(entry.Backup.TakenAt),
+            ["bytes"] = entry.Backup.Bytes,
+            ["keys"] = entry.Backup.Keys,
+            ["protectedUntil"] = DriftTime.ToText(entry.Backup.ProtectedUntil),
+            ["restore"] = new JsonArray([.. entry.Sources]),
+        });
+        var document = new JsonObject { ["version"] = OperatorStatusDto.CurrentVersion, ["backups"] = new JsonArray([.. backups]) };
+        return JsonSerializer.Serialize(document, StatusCommand.IndentedJson);
+    }
+
+    private sealed record Entry(StoredBackup Backup, List<JsonObject> Sources);
+}

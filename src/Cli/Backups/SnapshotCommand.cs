@@ -1,0 +1,136 @@
+using System.CommandLine;
+using GitOpsOperator.Drift.Cache;
+using GitOpsOperator.Drift.Owners;
+using GitOpsOperator.Operator;
+using GitOpsOperator.Reconcile.Backups;
+using GitOpsOperator.Reconcile.Commands;
+using GitOpsOperator.Reconcile.Pods;
+using k8s;
+using k8s.Autorest;
+using k8s.Models;
+
+namespace GitOpsOperator.Cli.Backups;
+
+internal static class SnapshotCommand
+{
+    public static Command Create(ModuleFactory modules, ProgramAccess program)
+    {
+        var command = new OperatorCommand(
+            "snapshot",
+            """
+            Back up a database cluster now, and wait for the result. The running operator copies a healthy member,
+            verifies the file, and stores it like a scheduled backup. The command also works without spec.backup.
+
+            The command reports an error if the cluster does not exist, if the request times out, or if the snapshot fails.
+            """,
+            OperatorCommand.DescribeExit(ExitCode.Success, "the snapshot was stored")
+        );
+        var connect = BackupTarget.AddTo(command, modules, program);
+
+        // The operator reports a pod that cannot be scheduled only after the provisioning limit.
+        var timeoutOption = command.AddTimeout(PodLimits.Provisioning + TimeSpan.FromMinutes(10), "How long to wait for the snapshot");
+        return command.WithAction(
+            async (parsed, terminal, cancellationToken) =>
+            {
+                using var target = connect(parsed);
+                using var loggers = program.CreateLoggerFactory();
+                var timeout = parsed.GetValue(timeoutOption);
+                var outcome =
+                    await RequestAndWaitAsync(target, timeout, TimeProvider.System, loggers, cancellationToken)
+                    ?? throw new CommandException(
+                        $"Timed out after {timeout.TotalSeconds:0} s waiting for a snapshot of {target.Cluster}. Check that the operator "
+                            + "is running, then check the cluster's status. Snapshots are postponed while the cluster is suspended, has "
+                            + "no healthy member, or has a member change in progress."
+                    );
+                if (outcome.Error is { } error)
+                {
+                    throw new CommandException($"Cannot take a snapshot of {target.Cluster}: {error}");
+                }
+
+                terminal.Warn($"Kubernetes API: {target.Connection.Client.BaseUri}");
+                terminal.Print(
+                    $"Snapshot {outcome.File} of {target.Cluster} was verified and stored on PVC {target.Names.Claim} in namespace "
+                        + target.Cluster.Namespace
+                );
+                return Verdict.Done;
+            }
+        );
+    }
+
+    /// <summary>Submits the snapshot request and waits for the operator's result. Returns null on timeout.</summary>
+    private static async Task<SnapshotOutcome?> RequestAndWaitAsync(
+        BackupTarget target,
+        TimeSpan timeout,
+        TimeProvider time,
+        ILoggerFactory loggers,
+        CancellationToken cancellationToken
+    )
+    {
+        var (cluster, names, client) = (target.Cluster, target.Names, target.Connection.Client);
+        var ownerLabel = (await target.ReadRecordAsync(cancellationToken)).GetLabel(ObjectLabels.Owner);
+        var requestName = SnapshotRequest.CreateFileName(time.GetUtcNow());
+        SnapshotOutcome? FindOutcome(V1ConfigMap? record) =>
+            record is not null && target.Records.Read(record)?.LastRequest is { } outcome && outcome.Request == requestName
+                ? outcome
+                : null;
+
+        using var watchCancellation = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        using var deadline = new CancellationTokenSource(timeout, time);
+        using var linkedCancellation = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, deadline.Token);
+        var watchedRecord = WatchedConfigMap.Create(
+            target.Connection,
+            cluster.Namespace,
+            names.Record,
+            new CacheOptions().MaxAge,
+            time,
+            loggers.CreateLogger<WatchedConfigMap>()
+        );
+        var watch = watchedRecord.RunAsync(watchCancellation.Token);
+        try
+        {
+            await SubmitRequestAsync(
+                client,
+                SnapshotRequest.Render(cluster, names.Request, ownerLabel, requestName),
+                linkedCancellation.Token
+            );
+            await watchedRecord.WaitAsync(record => FindOutcome(record) is not null, linkedCancellation.Token);
+            return FindOutcome(watchedRecord.Current);
+        }
+        catch (OperationCanceledException) when (deadline.IsCancellationRequested && !cancellationToken.IsCancellationRequested)
+        {
+            return null;
+        }
+        finally
+        {
+            await DeleteRequestAsync(client, cluster.Namespace, names.Request);
+            await watchCancellation.CancelAsync();
+            await watch.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
+    /// <summary>Applies the ConfigMap that requests a snapshot, replacing any earlier request.</summary>
+    private static Task<V1ConfigMap> SubmitRequestAsync(Kubernetes client, V1ConfigMap request, CancellationToken cancellationToken) =>
+        client.CoreV1.PatchNamespacedConfigMapAsync(
+            new V1Patch(request, V1Patch.PatchType.ApplyPatch),
+            request.Metadata.Name,
+            request.Metadata.NamespaceProperty,
+            fieldManager: "gitops-operator-snapshot",
+            force: true,
+            cancellationToken: cancellationToken
+        );
+
+    private static async Task DeleteRequestAsync(Kubernetes client, string @namespace, string name)
+    {
+        try
+        {
+            // Use a separate timeout, so that the request is withdrawn even if the command was interrupted.
+            using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(5));
+            await client.CoreV1.DeleteNamespacedConfigMapAsync(name, @namespace, cancellationToken: timeout.Token);
+        }
+        catch (Exception exception) when (exception is HttpOperationException or HttpRequestException or OperationCanceledException)
+        {
+            // A leftover snapshot request is harmless. The operator handles each request only once, and the next request overwrites the old
+            // one.
+        }
+    }
+}

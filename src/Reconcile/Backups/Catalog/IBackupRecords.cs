@@ -1,0 +1,25 @@
+using k8s.Models;
+
+namespace GitOpsOperator.Reconcile.Backups;
+
+/// <summary>Lets the commands read a domain's backups from a cluster's record, which outlasts the cluster and needs no operator.</summary>
+public interface IBackupRecords
+{
+    BackupObjectNames GetNames(ClusterKey cluster);
+
+    /// <summary>Returns null if the record is unreadable.</summary>
+    RecordedBackups? Read(V1ConfigMap record);
+}
+
+/// <param name="Record">The ConfigMap with the cluster's record.</param>
+/// <param name="Request">The ConfigMap for a <see cref="SnapshotRequest"/>.</param>
+/// <param name="Claim">The PVC with the backups.</param>
+public sealed record BackupObjectNames(string Record, string Request, string Claim);
+
+/// <param name="Store">The store of the accepted manifest, or null if it has none.</param>
+/// <param name="LastRequest">The outcome of the last request, or null if there has been none.</param>
+public sealed record RecordedBackups(BackupCatalog Catalog, ObjectStore? Store, SnapshotOutcome? LastRequest);
+
+/// <param name="Request">The name in the request.</param>
+/// <param name="File">The path on the PVC. It is meaningless if the snapshot has failed.</param>
+public sealed record SnapshotOutcome(string Request, string? File, string? Error);

@@ -1,0 +1,51 @@
+using System.Text.Json.Serialization;
+
+namespace GitOpsOperator.Reconcile.Backups;
+
+/// <summary>A verified backup.</summary>
+/// <param name="File">The path on the PVC, or null if the file is gone.</param>
+/// <param name="Object">The full key in the bucket, or null if the backup was not uploaded or the object has expired.</param>
+public sealed record StoredBackup([property: JsonPropertyName("File")] string? File, [property: JsonPropertyName("Object")] string? Object)
+{
+    [JsonPropertyName("TakenAt")]
+    public DateTimeOffset TakenAt { get; init; }
+
+    /// <summary>The names of the older files in the same folder, newest first. Only earlier releases wrote this list.</summary>
+    [JsonPropertyName("OlderFiles")]
+    public ValueList<string>? OlderFiles { get; init; }
+
+    /// <summary>The PVC that received the file, or null if it is unknown. A new PVC with the same name does not have the file.</summary>
+    [JsonPropertyName("ClaimUid")]
+    public string? ClaimUid { get; init; }
+
+    /// <summary>The store that received the object, without its CA bundle. Null if it is unknown.</summary>
+    [JsonPropertyName("Store")]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public ObjectStore? Store { get; init; }
+
+    [JsonPropertyName("Bytes")]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? Bytes { get; init; }
+
+    [JsonPropertyName("Keys")]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? Keys { get; init; }
+
+    /// <summary>Set if retention spares this backup, because the next one had far fewer keys.</summary>
+    [JsonPropertyName("ProtectedUntil")]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public DateTimeOffset? ProtectedUntil { get; init; }
+
+    /// <summary>The reason why the expired objects could not be deleted after this upload, or null.</summary>
+    [JsonPropertyName("PruningError")]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? PruningError { get; init; }
+
+    public static string FormatTime(DateTimeOffset time) =>
+        time.UtcDateTime.ToString("yyyy-MM-dd HH:mm 'UTC'", CultureInfo.InvariantCulture);
+
+    /// <summary>A backup of an earlier release has no key count, so only an empty successor proves a loss.</summary>
+    public bool HasFarMoreKeysThan(StoredBackup laterBackup) => (Keys ?? 1) > 2 * laterBackup.Keys;
+
+    public string Describe() => $"the backup of {FormatTime(TakenAt)}" + (Keys is { } keys ? $" with {Plural.Format(keys, "key")}" : "");
+}

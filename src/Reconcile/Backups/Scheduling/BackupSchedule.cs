@@ -1,0 +1,108 @@
+using GitOpsOperator.Reconcile.Reporting;
+using static GitOpsOperator.Reconcile.Backups.StoredBackup;
+
+namespace GitOpsOperator.Reconcile.Backups;
+
+/// <summary>Decides when a cluster's next backup is due, and reports its backups. Each domain supplies the facts from its record.</summary>
+/// <param name="AttemptedAt">The start of the last attempt that has ended, or null if there is none.</param>
+public sealed record BackupSchedule(BackupSettings Settings, string ClusterUid, DateTimeOffset? AttemptedAt)
+{
+    public static readonly TimeSpan RetryDelay = TimeSpan.FromMinutes(10);
+
+    private const string ConditionType = "BackedUp";
+
+    /// <summary>The same delay as in the alert for late backups.</summary>
+    private static readonly TimeSpan OverdueDelay = TimeSpan.FromHours(1);
+
+    /// <summary>The reason why the last attempt has failed, or null if it has succeeded.</summary>
+    public string? Error { get; init; }
+
+    /// <summary>The start of the first attempt. Until one succeeds, a backup is late since then.</summary>
+    public DateTimeOffset? FirstAttempt { get; init; }
+
+    /// <summary>The start of the last attempt that has succeeded, or null if there is none.</summary>
+    public DateTimeOffset? LastSuccess { get; init; }
+
+    /// <summary>True if the settings or the PVC differ from those of the last attempt, so that they must be tried at once.</summary>
+    public bool NeedsNewAttempt { get; init; }
+
+    private DateTimeOffset? NextStart => AttemptedAt is { } attemptedAt ? Settings.GetNextStart(attemptedAt, ClusterUid) : null;
+
+    /// <summary>Missed times lead to a single backup. An attempt in the future means that the clock was ahead.</summary>
+    public bool IsDue(DateTimeOffset now)
+    {
+        var isRetryDue = Error is not null && AttemptedAt + RetryDelay <= now;
+        return AttemptedAt is null || AttemptedAt > now || NeedsNewAttempt || isRetryDue || NextStart <= now;
+    }
+
+    public bool IsOverdue(DateTimeOffset now) => NextStart + OverdueDelay < now;
+
+    /// <param name="areLost">True if no backup is available any more.</param>
+    public BackupReport CreateReport(bool areLost)
+    {
+        if (LastSuccess is not { } takenAt)
+        {
+            return new(LastBackupAt: null, NextBackupAt: FirstAttempt);
+        }
+
+        return areLost ? new(LastBackupAt: null, NextBackupAt: takenAt) : new(takenAt, Settings.GetNextStart(takenAt, ClusterUid));
+    }
+
+    /// <param name="catalog">The backups that are available.</param>
+    /// <param name="claimName">The name of the PVC that stores the backups.</param>
+    /// <param name="isOverdue">True if <see cref="IsOverdue"/> holds and no attempt is running.</param>
+    public Condition CreateCondition(BackupCatalog catalog, string claimName, bool isOverdue)
+    {
+        if (AttemptedAt is not { } attemptedAt)
+        {
+            var progress = FirstAttempt is null ? "starts when the cluster is stable" : "is in progress";
+            return new(ConditionType, null, "NotYet", $"The first backup {progress}");
+        }
+
+        var summary = string.Join(". ", catalog.ListNotes().Prepend(DescribeLatestBackup(catalog, claimName)));
+        if (Error is not null)
+        {
+            return new(ConditionType, false, "Failed", $"{summary}. The backup attempt at {FormatTime(attemptedAt)} failed: {Error}");
+        }
+
+        return NextStart switch
+        {
+            _ when catalog.Backups.Count == 0 => new(ConditionType, false, "Lost", summary),
+            null => new(ConditionType, true, ChooseSuccessReason(catalog), $"{summary}. No backup is scheduled"),
+            { } dueAt when isOverdue => new(
+                ConditionType,
+                false,
+                "Overdue",
+                $"{summary}. The backup due at {FormatTime(dueAt)} waits for a stable cluster"
+            ),
+            { } dueAt => new(
+                ConditionType,
+                true,
+                ChooseSuccessReason(catalog),
+                $"{summary}. The next backup is due at {FormatTime(dueAt)}"
+            ),
+        };
+    }
+
+    private static string ChooseSuccessReason(BackupCatalog catalog) =>
+        catalog switch
+        {
+            { HaveKeysDropped: true } => "KeysDropped",
+            { Backups: [{ PruningError: not null }, ..] } => "PruningFailed",
+            _ => "Verified",
+        };
+
+    private string DescribeLatestBackup(BackupCatalog catalog, string claimName)
+    {
+        if (catalog.Backups is not [var backup, ..])
+        {
+            return LastSuccess is null ? "There is no backup yet" : $"No backup is available, because PVC {claimName} is gone";
+        }
+
+        var file = backup.File is null ? null : $"file {backup.File} on PVC {claimName}";
+        var uploadedObject = backup.Object is null ? null : $"object {backup.Object}";
+        var content = backup.Keys is { } keys ? $" and has {Plural.Format(keys, "key")}" : "";
+        return $"The latest backup was taken at {FormatTime(backup.TakenAt)}{content} "
+            + $"({string.Join(", ", new[] { file, uploadedObject }.OfType<string>())})";
+    }
+}

@@ -1,0 +1,47 @@
+using GitOpsOperator.Demo;
+
+namespace GitOpsOperator.TestKit.Runs;
+
+/// <summary>Runs the commands <c>snapshot</c> and <c>backups</c> for one cluster.</summary>
+internal sealed class BackupCommands(string kubeconfig, string cluster, CancellationToken cancellationToken)
+{
+    public async Task TakeAsync(int count = 1)
+    {
+        for (var taken = 0; taken < count; taken++)
+        {
+            await RunAsync("snapshot", "--timeout", "3m");
+        }
+    }
+
+    /// <summary>Reads the table as a user would, newest first.</summary>
+    public async Task<List<Row>> ListAsync()
+    {
+        var lines = (await RunAsync("backups")).Split('\n', StringSplitOptions.RemoveEmptyEntries);
+        var (keysColumn, restoreColumn) = (
+            lines[0].IndexOf("KEYS", StringComparison.Ordinal),
+            lines[0].IndexOf("TO ", StringComparison.Ordinal)
+        );
+        var rows = new List<Row>();
+        foreach (var line in lines.Skip(1).Where(line => line.Contains("restore: ", StringComparison.Ordinal)))
+        {
+            if (line[0] != ' ')
+            {
+                rows.Add(new(line[keysColumn..restoreColumn].Trim(), []));
+            }
+
+            rows[^1].RestoreLines.Add(line[restoreColumn..]);
+        }
+
+        return rows;
+    }
+
+    private Task<string> RunAsync(string command, params string[] options) =>
+        ProgramRun.OutputAsync(
+            [SandboxRun.OperatorProgram, command, cluster, "--kubeconfig", kubeconfig, .. options],
+            null,
+            cancellationToken
+        );
+
+    /// <param name="RestoreLines">The line for the PVC comes before the line for the bucket.</param>
+    public sealed record Row(string Keys, List<string> RestoreLines);
+}
