@@ -34,9 +34,15 @@ internal static class SnapshotCommand
             {
                 using var target = connect(parsed);
                 using var loggers = program.CreateLoggerFactory();
-                var timeout = parsed.GetValue(timeoutOption);
+                var record = await target.ReadRecordAsync(cancellationToken);
+                if (target.Records.Read(record) is { IsPaused: true })
+                {
+                    terminal.Warn($"Waiting, because {target.Cluster} is suspended or does not serve. Check its status");
+                }
+
+                var (timeout, ownerLabel) = (parsed.GetValue(timeoutOption), record.GetLabel(ObjectLabels.Owner));
                 var outcome =
-                    await RequestAndWaitAsync(target, timeout, TimeProvider.System, loggers, cancellationToken)
+                    await RequestAndWaitAsync(target, ownerLabel, timeout, TimeProvider.System, loggers, cancellationToken)
                     ?? throw new CommandException(
                         $"Timed out after {timeout.TotalSeconds:0} s waiting for a snapshot of {target.Cluster}. Check that the operator "
                             + "is running, then check the cluster's status. Snapshots are postponed while the cluster is suspended, has "
@@ -60,6 +66,7 @@ internal static class SnapshotCommand
     /// <summary>Submits the snapshot request and waits for the operator's result. Returns null on timeout.</summary>
     private static async Task<SnapshotOutcome?> RequestAndWaitAsync(
         BackupTarget target,
+        string? ownerLabel,
         TimeSpan timeout,
         TimeProvider time,
         ILoggerFactory loggers,
@@ -67,7 +74,6 @@ internal static class SnapshotCommand
     )
     {
         var (cluster, names, client) = (target.Cluster, target.Names, target.Connection.Client);
-        var ownerLabel = (await target.ReadRecordAsync(cancellationToken)).GetLabel(ObjectLabels.Owner);
         var requestName = SnapshotRequest.CreateFileName(time.GetUtcNow());
         SnapshotOutcome? FindOutcome(V1ConfigMap? record) =>
             record is not null && target.Records.Read(record)?.LastRequest is { } outcome && outcome.Request == requestName

@@ -97,7 +97,11 @@ public sealed class ValkeyBackupTests
         await run.Carts.SendAsync("SET", "a", "1");
         await commands.TakeAsync();
         await run.CommitAsync(
-            ValkeyRun.Annotate(run.Carts.WriteManifest(1, fields: "deleteVolumes: true"), "tombstone", $"\"{created.Uid}\"")
+            ValkeyRun.Annotate(
+                run.Carts.WriteManifest(1, fields: ["deletionPolicy: Delete", "deleteVolumes: true"]),
+                "tombstone",
+                $"\"{created.Uid}\""
+            )
         );
 
         var line = Assert.Single(Assert.Single(await commands.ListAsync()).RestoreLines);

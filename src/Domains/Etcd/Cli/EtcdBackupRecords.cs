@@ -22,6 +22,7 @@ internal sealed class EtcdBackupRecords : IBackupRecords
         var lastRequest = parsedRecord.LastRequestResult is { } result
             ? new SnapshotOutcome(result.File, result.Path ?? result.File, result.Error)
             : null;
-        return new(KeptSnapshot.ReadCatalog(parsedRecord), parsedRecord.Accepted?.Spec.Backup?.Store, lastRequest);
+        var isPaused = parsedRecord is { Suspended: true } or { Hibernates: true } or { Deleted: not null };
+        return new(KeptSnapshot.ReadCatalog(parsedRecord), parsedRecord.Accepted?.Spec.Backup?.Store, lastRequest, isPaused);
     }
 }

@@ -24,6 +24,7 @@ internal sealed class ValkeyBackupRecords : IBackupRecords
         var lastRequest = parsedRecord.Backups is { Request: { } request } history
             ? new SnapshotOutcome(request, history.LastSuccess?.File, history.Error)
             : null;
-        return new(parsedRecord.ReadCatalog(), parsedRecord.Spec.Backup?.Store, lastRequest);
+        var isPaused = parsedRecord is { IsSuspended: true } or { IsDeleted: true } or { Operation: Operation.Bootstrap };
+        return new(parsedRecord.ReadCatalog(), parsedRecord.Spec.Backup?.Store, lastRequest, isPaused);
     }
 }

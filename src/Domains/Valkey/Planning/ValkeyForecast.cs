@@ -1,6 +1,7 @@
 using GitOpsOperator.Domains.Valkey.Live;
 using GitOpsOperator.Domains.Valkey.Spec;
 using GitOpsOperator.Domains.Valkey.Steps;
+using GitOpsOperator.Reconcile.Backups;
 using GitOpsOperator.Reconcile.Members;
 using GitOpsOperator.Reconcile.Plans;
 
@@ -39,7 +40,11 @@ internal static class ValkeyForecast
         {
             Noun = "member",
             Trace = forecast.Trace,
-            Warnings = [.. ListWarnings(desired, initialLive, actions)],
+            Warnings =
+            [
+                .. ListWarnings(desired, initialLive, actions),
+                .. BackupSettings.ListRetentionWarnings(existingSpec?.Backup, desired.Spec.Backup),
+            ],
         };
     }
 
@@ -140,11 +145,6 @@ internal static class ValkeyForecast
         foreach (var deletedUserName in oldUserNames.Except(newUserNames))
         {
             yield return $"user {deletedUserName} is deleted, and its connections are closed";
-        }
-
-        if (record.Spec.Backup is { } oldBackup && desired.Spec.Backup is { } newBackup && newBackup.KeepsFewerSnapshotsThan(oldBackup))
-        {
-            yield return "the lower retention deletes older backups within minutes, and a revert does not restore them";
         }
 
         if (record.Size == 1 && steps.Any(step => step is AddReplica) && live.IsNearlyFull(desired.Spec.Settings))

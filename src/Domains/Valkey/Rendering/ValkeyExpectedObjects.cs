@@ -68,7 +68,9 @@ internal sealed class ValkeyExpectedObjects(ValkeyDesired desired, ValkeyLive li
             {
                 Reverts = fact.Reverts && !isSecret,
             };
-            return record.IsApplied ? missingObjectFact : DriftFact.CreateNotChecked(fact.Target, "", "it is being created");
+            return record is { IsApplied: true, IsDeleted: false }
+                ? missingObjectFact
+                : DriftFact.CreateNotChecked(fact.Target, "", "it is being created");
         }
 
         // Passwords and keys are random, and the hash annotation depends on them.
