@@ -1,7 +1,8 @@
 #!/bin/sh
 # A replica is ready only while it hears from its primary. A failed primary therefore causes pod events, which wake the operator.
 # A primary that starts without its replicas may have been replaced, so it must not count toward the disruption budget.
-[ "${MEMBER_TLS:-}" != Required ] || set -- --tls --insecure -p 6380
+# Without --cacert, the client loads the system's CAs, which takes most of the probe's CPU time.
+[ "${MEMBER_TLS:-}" != Required ] || set -- --tls --insecure --cacert /tls/ca.crt -p 6380
 info=$(
   REDISCLI_AUTH=$MEMBER_INTERNAL_PASSWORD valkey-cli "$@" --user operator info persistence replication &
   # containerd waits for a client that outlives the probe's timeout, and the timeout command of BusyBox leaves a zombie behind.
