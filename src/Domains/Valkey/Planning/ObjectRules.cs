@@ -20,6 +20,13 @@ internal static class ObjectRules
         return DecideNextObjectWrite(context, outdatedObjects.Select(id => new ApplyObject(id)));
     }
 
+    /// <summary>A suspension can outlast the certificate, and then neither clients nor replicas could connect.</summary>
+    public static Decision<ValkeyStep>? DecideRenewalWhileSuspended(PlanningContext context)
+    {
+        var isDue = context.Live is { Obstacle: null, Record.IsDeleted: false, Certificate: { IsOutdated: true, Error: null } };
+        return isDue && context.Desired.Manifest.IsSuspended ? new Act(new ApplyObject(Certificate)) : null;
+    }
+
     public static Decision<ValkeyStep>? DecideDriftRevert(PlanningContext context)
     {
         bool IsEnforcedSettingsDrift(DriftFact fact) => fact.Target == Settings.GetTarget(context.Live.Names) && !context.KeepsDrift;

@@ -19,6 +19,7 @@ internal static class ValkeyPlanner
         new(
             new("evidence", context => context.Live.FailedStep == nameof(WriteRecord) ? null : EvidenceRules.Decide(context)),
             new("switches", LifecycleRules.DecideSuspendAndDeleteFlags),
+            new("renew", ObjectRules.DecideRenewalWhileSuspended),
             new("guard", LifecycleRules.DecideSafetyBlock),
             new("delete", LifecycleRules.DecideClusterDeletion),
             new("create", LifecycleRules.DecideRecordCreation),
