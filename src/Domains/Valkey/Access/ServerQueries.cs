@@ -62,10 +62,13 @@ internal sealed class ServerQueries(DomainServices services, KubernetesView view
         }
 
         var server = (await connection.ReadInfoAsync(cancellationToken)).ToState(names, member.Index, import);
-        var clientList = server.IsPrimary ? "" : $"{await connection.SendAsync(["CLIENT", "LIST"], cancellationToken)}";
+        var acceptsBothPorts = member.Pod!.Tls == TlsMode.Allowed;
+        var needsClients = acceptsBothPorts || !server.IsPrimary;
+        var clientList = needsClients ? $"{await connection.SendAsync(["CLIENT", "LIST"], cancellationToken)}" : "";
         var aclReply = await connection.SendAsync(["ACL", "LIST"], cancellationToken);
         var users = new ServerUsers((string[])aclReply!);
-        var podSettings = new PodDeterminedSettings(member.Pod!, config);
+        var podSettings = new PodDeterminedSettings(member.Pod, config);
+        var clients = clientList.Split('\n').Select(line => line.Split(' ')).Where(fields => IsApplicationClient(fields, users)).ToList();
         return server with
         {
             Users = users,
@@ -73,7 +76,8 @@ internal sealed class ServerQueries(DomainServices services, KubernetesView view
             RequiresSeveralReplicas = config[FenceSetting] is not ("0" or "1"),
             Settings = podSettings.ReadManifestSettings(),
             Edits = podSettings.ListManualEdits(server, Secrets.InternalPassword),
-            HasStrandedClients = clientList.Split('\n').Any(client => IsApplicationClient(client.Split(' '), users)),
+            HasStrandedClients = !server.IsPrimary && clients.Count > 0,
+            ClientCounts = acceptsBothPorts ? (CountOnPort(clients, ValkeyNames.Port), CountOnPort(clients, ValkeyNames.TlsPort)) : null,
         };
     }
 
@@ -92,6 +96,11 @@ internal sealed class ServerQueries(DomainServices services, KubernetesView view
     /// <summary>A connection belongs to the default user until it has authenticated, so new connections are ignored.</summary>
     private static bool IsApplicationClient(string[] clientFields, ServerUsers users) =>
         !clientFields.Contains("age=0") && users.Applications.Any(user => clientFields.Contains($"user={user}"));
+
+    private static int CountOnPort(List<string[]> clients, int port) =>
+        clients
+            .SelectMany(fields => fields)
+            .Count(field => field.StartsWith("laddr=", StringComparison.Ordinal) && field.EndsWith($":{port}", StringComparison.Ordinal));
 
     private async Task<(ServerState? State, IOException? Error)> RunQueryCatchingErrorsAsync(
         Func<CancellationToken, Task<ServerState>> queryAsync,

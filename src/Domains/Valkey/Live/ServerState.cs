@@ -79,6 +79,9 @@ internal sealed record ServerState(string RunId, int? Follows, Version Version)
     /// <summary>True if applications are connected to a replica, which rejects their writes.</summary>
     public bool HasStrandedClients { get; init; }
 
+    /// <summary>The connections of applications without and with TLS. Null unless the server accepts both.</summary>
+    public (int Plaintext, int Tls)? ClientCounts { get; init; }
+
     /// <summary>True if the last write to the append-only file failed. A primary then rejects writes.</summary>
     public bool HasDiskError { get; init; }
 

@@ -2,6 +2,7 @@ using GitOpsOperator.Domains.Valkey.Live;
 using GitOpsOperator.Domains.Valkey.Spec;
 using GitOpsOperator.Domains.Valkey.Steps;
 using GitOpsOperator.Reconcile.Backups;
+using GitOpsOperator.Reconcile.Certificates;
 using GitOpsOperator.Reconcile.Members;
 using GitOpsOperator.Reconcile.Plans;
 
@@ -138,6 +139,15 @@ internal static class ValkeyForecast
         if (record.Spec.Tls is { } oldTls && desired.Spec.Tls is { } newTls && oldTls.MemberSecret != newTls.MemberSecret)
         {
             yield return "clients that do not trust the CA of the new certificate can no longer connect";
+        }
+
+        if (live.Primary.Server?.ClientCounts is { } clients && desired.Spec.TlsMode != TlsMode.Allowed)
+        {
+            var (count, port) = desired.Spec.Tls is null ? (clients.Tls, ValkeyNames.TlsPort) : (clients.Plaintext, ValkeyNames.Port);
+            if (count > 0)
+            {
+                yield return $"this change closes port {port}, on which the primary still has {Plural.Format(count, "client connection")}";
+            }
         }
 
         var oldUserNames = (record.Spec.Users ?? []).Select(user => user.Name);
