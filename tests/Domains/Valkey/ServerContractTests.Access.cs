@@ -68,7 +68,7 @@ public sealed partial class ServerContractTests
             await server.SendAsync(ServerUsers.CreateSetCommand(user, ["one", "two"]), Token);
             var lines = (string[])(await server.SendAsync(["ACL", "LIST"], Token))!;
 
-            Assert.True(new ServerUsers(lines).HasRules(user.Name, user.Rules), $"{rules}\n{user.Rules}\n{lines[^1]}");
+            Assert.True(new ServerUsers(lines).HasRules(user), $"{rules}\n{user.Rules}\n{lines[^1]}");
             Assert.True(new ServerUsers(lines).HasExactPasswords(user.Name, ["two", "one"]));
             Assert.NotEqual("OK", $"{await server.SendAsync(["ACL", "DRYRUN", user.Name, "CONFIG", "GET", "primaryauth"], Token)}");
             Assert.NotEqual("OK", $"{await server.SendAsync(["ACL", "DRYRUN", user.Name, "CLIENT", "PAUSE", "1"], Token)}");

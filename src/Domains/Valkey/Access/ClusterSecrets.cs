@@ -40,6 +40,11 @@ internal sealed class ClusterSecrets(DomainServices services, KubernetesView vie
     /// <exception cref="IOException">The Secret or its key is missing.</exception>
     public async Task<string[]> ReadPasswordsAsync(ValkeyUser user, CancellationToken cancellationToken)
     {
+        if (user.Mode != LoginMode.Password)
+        {
+            return [];
+        }
+
         var secret =
             user.Secret == names.Secret ? FindGeneratedSecret(user.Secret) : await ReadRequiredSecretAsync(user.Secret, cancellationToken);
         var password = ReadKey(secret, user.Secret, user.Key);
@@ -96,5 +101,6 @@ internal sealed record UserPasswords(ValkeyUser User, string[]? Passwords, strin
 {
     /// <summary>A pod that refers to another Secret gets the default user's password with its restart.</summary>
     public bool AppliesTo(MemberLive member) =>
-        Passwords is not null && (User.Name != ValkeyUser.DefaultName || member.Pod?.PasswordSecret == User.Secret);
+        Passwords is not null
+        && (User is not { Name: ValkeyUser.DefaultName, Mode: LoginMode.Password } || member.Pod?.PasswordSecret == User.Secret);
 }

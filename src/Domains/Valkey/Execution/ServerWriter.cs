@@ -112,7 +112,14 @@ internal sealed class ServerWriter(DomainServices services, ServerQueries querie
         var deletions = member
             .Server!.Users!.Names.Except(users.Select(user => user.Name))
             .Select(name => new[] { "ACL", "DELUSER", name });
-        await _connectionByIndex[member.Index].SendTransactionAsync([.. updates, .. deletions, RewriteConfigCommand], cancellationToken);
+        List<string[]> commands = [.. updates, .. deletions, RewriteConfigCommand];
+        if (spec.DefaultUser is { Mode: LoginMode.NoPassword })
+        {
+            // The pods of earlier releases are in protected mode, which rejects all remote clients if the default user has no password.
+            commands.Insert(0, ["CONFIG", "SET", "protected-mode", "no"]);
+        }
+
+        await _connectionByIndex[member.Index].SendTransactionAsync([.. commands], cancellationToken);
     }
 
     private async Task HandOverAsync(int primaryIndex, int targetIndex, CancellationToken cancellationToken)

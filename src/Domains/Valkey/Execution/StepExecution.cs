@@ -49,7 +49,10 @@ internal sealed class StepExecution(DomainServices services, KubernetesView view
             if (step is RestartMember or AddReplica)
             {
                 // The new pod could not start without its password.
-                var defaultUser = ValkeyUser.List(_record!.Spec, live.Names)[0];
+                var defaultUser = ValkeyUser.CreateDefault(_record!.Spec, live.Names) with
+                {
+                    Mode = LoginMode.Password,
+                };
                 await EnsurePasswordExistsAsync(queries.Secrets, defaultUser, cancellationToken);
             }
 

@@ -1,3 +1,4 @@
+using GitOpsOperator.Domains.Valkey.Spec;
 using GitOpsOperator.Reconcile.Certificates;
 
 namespace GitOpsOperator.Domains.Valkey.Live;
@@ -74,6 +75,12 @@ internal sealed record PodLive(string Uid, string? Hash, bool IsRunning, bool Is
 
     /// <summary>True if the pod has the start script of an earlier release, which discards the stored users.</summary>
     public bool ForgetsUsers { get; init; }
+
+    /// <summary>True if the pod has the start script of an earlier release, which always creates the standard default user.</summary>
+    public bool ResetsDefaultUser { get; init; }
+
+    public bool WouldLoseUsers(ValkeySpec spec) =>
+        (ForgetsUsers && spec.Users is not null) || (ResetsDefaultUser && spec.DefaultUser is not null);
 
     public string? Address { get; init; }
 

@@ -109,7 +109,7 @@ internal readonly record struct ObjectId(ObjectType Type, int Index = 0)
         {
             ObjectType.Secret => [metricsMarker],
             ObjectType.Certificate when spec.Tls is { } tls => [JsonSerializer.Serialize(tls with { IsRequired = true })],
-            ObjectType.Settings => [record.Settings.Text],
+            ObjectType.Settings => [record.Settings.Text, spec.DefaultUser is null ? null : JsonSerializer.Serialize(spec.DefaultUser)],
             ObjectType.PeerService or ObjectType.ClientService => [tlsMode],
             ObjectType.NetworkPolicy => [spec.Clients ?? "", tlsMode, metricsMarker],
             ObjectType.DisruptionBudget => [$"{record.Size}"],

@@ -25,13 +25,13 @@ internal sealed class ServerUsers(string[] lines)
 
     /// <summary>Established connections stay authenticated.</summary>
     public static string[] CreateSetCommand(ValkeyUser user, string[] passwords) =>
-        ["ACL", "SETUSER", user.Name, "reset", "on", "resetchannels", .. passwords.Select(Hash), .. user.Rules.Split(' ')];
+        ["ACL", "SETUSER", user.Name, "reset", "resetchannels", .. passwords.Select(Hash), .. user.Definition.Split(' ')];
 
     public bool HasExactPasswords(string user, string[] passwords) =>
         ListWords(user).Where(IsHash).ToHashSet().SetEquals(passwords.Select(Hash));
 
-    public bool HasRules(string user, string rules) =>
-        string.Join(' ', ListWords(user).Where(word => !IsHash(word) && !ImpliedFlags.Contains(word))) == $"on {rules}";
+    public bool HasRules(ValkeyUser user) =>
+        string.Join(' ', ListWords(user.Name).Where(word => !IsHash(word) && !ImpliedFlags.Contains(word))) == user.Definition;
 
     private string[] ListWords(string user) => _ruleWordsByUser.GetValueOrDefault(user, []);
 

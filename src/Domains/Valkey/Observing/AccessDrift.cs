@@ -27,8 +27,7 @@ internal sealed class AccessDrift(ValkeyLive live, UserPasswords[] expectedUsers
                 !users.HasExactPasswords(expectedUser.User.Name, expectedUser.Passwords!)
             ),
             HasOtherPermissions =
-                comparableUsers.Exists(expectedUser => !users.HasRules(expectedUser.User.Name, expectedUser.User.Rules))
-                || ListUnknownUserNames(users).Any(),
+                comparableUsers.Exists(expectedUser => !users.HasRules(expectedUser.User)) || ListUnknownUserNames(users).Any(),
         };
         return member with { Server = markedServer };
     }
@@ -63,8 +62,11 @@ internal sealed class AccessDrift(ValkeyLive live, UserPasswords[] expectedUsers
             yield return new(target, path, DriftClass.Intent, "the Secret's passwords", "other passwords", null, Reverts: false, Action);
         }
 
-        var hasLegacyDefaultRules = user.Name == ValkeyUser.DefaultName && users.HasRules(user.Name, ServerUsers.BasicRules);
-        bool HasAcceptableRules() => users.HasRules(user.Name, user.Rules) || hasLegacyDefaultRules;
+        var hasLegacyDefaultRules =
+            user.Name == ValkeyUser.DefaultName
+            && live.Record!.Spec.DefaultUser is null
+            && users.HasRules(user with { Rules = ServerUsers.BasicRules });
+        bool HasAcceptableRules() => users.HasRules(user) || hasLegacyDefaultRules;
         if (live.Record!.IsApplied && users.Names.Contains(user.Name) && !HasAcceptableRules())
         {
             yield return CreateUserFact(member, user.Name, "the manifest's permissions", "other permissions");

@@ -177,7 +177,8 @@ internal sealed class ValkeyObserver(DomainServices services, KubernetesView vie
                 PasswordSecret = FindVariable(pod, ValkeyNames.PasswordVariable)?.ValueFrom?.SecretKeyRef?.Name,
                 Tls = Enum.TryParse<TlsMode>(FindVariable(pod, ValkeyNames.TlsVariable)?.Value, out var mode) ? mode : TlsMode.Disabled,
                 WritesNoFiles = FindVariable(pod, ValkeyNames.NoFilesVariable) is not null,
-                ForgetsUsers = !StartScriptKeepsUsers(pod),
+                ForgetsUsers = !StartScriptContains(pod, "stored_users"),
+                ResetsDefaultUser = !StartScriptContains(pod, "default_user"),
                 IsTerminating = pod.DeletionTimestamp() is not null,
                 IsStranded =
                     PodMessages.IsNodeUnresponsive(pod) || pod.DeletionTimestamp() < services.Time.GetUtcNow().UtcDateTime - DeletionLimit,
@@ -214,10 +215,10 @@ internal sealed class ValkeyObserver(DomainServices services, KubernetesView vie
         return null;
     }
 
-    private static bool StartScriptKeepsUsers(V1Pod pod) =>
+    private static bool StartScriptContains(V1Pod pod, string variable) =>
         (pod.Spec?.Containers ?? [])
             .SelectMany(container => container.Command ?? [])
-            .Any(word => word.Contains("stored_users", StringComparison.Ordinal));
+            .Any(word => word.Contains(variable, StringComparison.Ordinal));
 
     private static V1EnvVar? FindVariable(V1Pod pod, string name) =>
         pod

@@ -43,8 +43,7 @@ internal sealed record PlanningContext(ValkeyDesired Desired, ValkeyLive Live, F
             return false;
         }
 
-        var wouldForgetUsers = pod.ForgetsUsers && AcceptedSpec.Users is not null;
-        return HasOutdatedPod(member) || pod.IsRestartDue || RunsWithManualEdit(member) || wouldForgetUsers;
+        return HasOutdatedPod(member) || pod.IsRestartDue || RunsWithManualEdit(member) || pod.WouldLoseUsers(AcceptedSpec);
     }
 
     /// <summary>Returns null if the effect is approved. The newest revision counts too, so that no wave delays a failover.</summary>

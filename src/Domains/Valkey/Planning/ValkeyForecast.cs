@@ -150,6 +150,17 @@ internal static class ValkeyForecast
             }
         }
 
+        var loginMode = desired.Spec.DefaultUser?.Mode ?? LoginMode.Password;
+        if (loginMode != (record.Spec.DefaultUser?.Mode ?? LoginMode.Password))
+        {
+            yield return loginMode switch
+            {
+                LoginMode.NoPassword => "clients can connect without a password, and AUTH without a user name returns an error",
+                LoginMode.Disabled => "clients of the default user lose access, including their open connections",
+                _ => "new connections of the default user need its password",
+            };
+        }
+
         var oldUserNames = (record.Spec.Users ?? []).Select(user => user.Name);
         var newUserNames = (desired.Spec.Users ?? []).Select(user => user.Name);
         foreach (var deletedUserName in oldUserNames.Except(newUserNames))

@@ -82,7 +82,7 @@ internal static class ValkeyModel
     {
         var (oldSpec, newSpec) = (live.Record?.Spec ?? record.Spec, record.Spec);
         var togglesMetrics = (oldSpec.Metrics is null) != (newSpec.Metrics is null);
-        var changesUsers = oldSpec.Users != newSpec.Users || togglesMetrics;
+        var changesUsers = oldSpec.Users != newSpec.Users || oldSpec.DefaultUser != newSpec.DefaultUser || togglesMetrics;
         var keepsPasswords = oldSpec.PasswordSecret == newSpec.PasswordSecret && !changesUsers;
         var keepsCertificate = newSpec.Tls is not null && oldSpec.Tls?.MemberSecret == newSpec.Tls.MemberSecret;
         var keepsOperation = live.Record is null || live.Record.Operation == record.Operation;

@@ -103,8 +103,18 @@ internal sealed class ValkeyRendering(ValkeyDesired desired, ValkeyRecord record
         };
     }
 
-    private V1ConfigMap RenderSettingsConfigMap() =>
-        new() { Data = new Dictionary<string, string> { ["valkey.conf"] = record.Settings.Text } };
+    private V1ConfigMap RenderSettingsConfigMap()
+    {
+        var files = new Dictionary<string, string> { ["valkey.conf"] = record.Settings.Text };
+        if (record.Spec.DefaultUser is not null)
+        {
+            // The start script appends these words to the password.
+            var user = ValkeyUser.CreateDefault(record.Spec, Names);
+            files["default-user"] = user.Mode == LoginMode.Password ? user.Definition : $"resetpass {user.Definition}";
+        }
+
+        return new() { Data = files };
+    }
 
     private V1Service RenderPeerService() =>
         new()

@@ -16,8 +16,11 @@ case ${MEMBER_TLS:-Disabled} in
   Disabled) stored=$(echo "$stored" | sed 's/svc 6380$/svc 6379/') ;;
   Required) stored=$(echo "$stored" | sed 's/svc 6379$/svc 6380/') ;;
 esac
-# The operator recognizes this script by the name of the next variable.
+# The operator recognizes this script by the names of the next two variables.
 stored_users=$([ ! -s valkey.conf ] || sed -n -e '/^user default /d' -e '/^user operator /d' -e '/^user /p' valkey.conf)
+default_user="on ~* &* +@all -@admin +role +lastsave +client|list +slowlog|get +slowlog|len +commandlog|get +commandlog|len"
+default_user="$default_user +latency|latest +latency|history +latency|histogram +latency|doctor"
+[ ! -s /config/default-user ] || default_user=$(cat /config/default-user)
 : "${MEMBER_PASSWORD:?the password is empty}" "${MEMBER_INTERNAL_PASSWORD:?the password is empty}"
 digest=$(printf %s "$MEMBER_PASSWORD" | sha256sum)
 {
@@ -34,9 +37,9 @@ digest=$(printf %s "$MEMBER_PASSWORD" | sha256sum)
     case $stored in *"svc 6380"*) echo "tls-replication yes" ;; esac
   fi
   printf '%s\n' "$stored_users"
-  echo "user default on #${digest%% *} ~* &* +@all -@admin" \
-    "+role +lastsave +client|list +slowlog|get +slowlog|len +commandlog|get +commandlog|len" \
-    "+latency|latest +latency|history +latency|histogram +latency|doctor"
+  echo "user default #${digest%% *} $default_user"
+  # Protected mode would reject all remote clients if the default user has no password.
+  echo "protected-mode no"
   echo "user operator on >$MEMBER_INTERNAL_PASSWORD ~* &* +@all"
   [ "$MEMBER_MEMORY_LIMIT" = 0 ] || echo "client-output-buffer-limit replica $((MEMBER_MEMORY_LIMIT / 4)) 0 0"
   echo 'save ""'

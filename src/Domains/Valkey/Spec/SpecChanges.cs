@@ -37,6 +37,11 @@ internal static class SpecChanges
             ["podAnnotations"] = FormatJson(spec.Pods.Annotations),
             ["podTemplate"] = FormatJson(spec.Pods.Template),
             ["auth.secretName"] = spec.PasswordSecret,
+            ["auth.defaultUser.mode"] = spec.DefaultUser?.Mode ?? LoginMode.Password,
+            ["auth.defaultUser.rules"] =
+                spec.DefaultUser is { Mode: not LoginMode.Disabled, Rules: var rules } && rules != DefaultUser.Standard.Rules
+                    ? rules
+                    : null,
             ["tls"] = spec.TlsMode,
             ["tls.certificates.memberSecret"] = spec.Tls?.MemberSecret,
             ["tls.duration"] = spec.Tls is { MemberSecret: null } issuedTls ? Duration.Format(issuedTls.Duration) : null,

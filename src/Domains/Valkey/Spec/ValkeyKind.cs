@@ -83,6 +83,7 @@ internal sealed class ValkeyKind : ManifestKind
             Mode = LifecycleReader.ReadMode(spec),
             Tls = ValkeyTls.Read(spec),
             Users = ValkeyUser.Read(spec.GetSection("auth")),
+            DefaultUser = DefaultUser.Read(spec),
             Metrics = ValkeyMetrics.Read(spec),
             WritesNoFiles = spec.GetSection("storage")?["persistence"].Boolean == false,
         };

@@ -74,6 +74,11 @@ internal sealed record ValkeySpec
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public ValueList<ValkeyUser>? Users { get; init; }
 
+    /// <summary>Null if the default user has a password and the standard permissions.</summary>
+    [JsonPropertyName("DefaultUser")]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public DefaultUser? DefaultUser { get; init; }
+
     [JsonPropertyName("Metrics")]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public ValkeyMetrics? Metrics { get; init; }

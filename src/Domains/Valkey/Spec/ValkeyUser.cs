@@ -15,21 +15,34 @@ internal sealed record ValkeyUser(
     public const string DefaultName = "default";
     public const string ExporterName = "exporter";
 
-    /// <summary>The permissions with which <c>start.sh</c> creates the default user.</summary>
-    private static readonly string DefaultRules = AccessRules.Normalize("~* &* +@all");
-
     private static readonly string ExporterRules = AccessRules.Normalize(
         "+info +ping +select +command|info +client|setname +slowlog|get +slowlog|len +commandlog|len +latency|latest +latency|histogram"
     );
 
+    /// <summary>Only the default user can have another mode.</summary>
+    [JsonIgnore]
+    public LoginMode Mode { get; init; }
+
+    /// <summary>The flags and permissions as <c>ACL LIST</c> returns them, without the passwords.</summary>
+    [JsonIgnore]
+    public string Definition =>
+        Mode switch
+        {
+            LoginMode.NoPassword => $"on nopass {Rules}",
+            LoginMode.Disabled => $"off {Rules}",
+            _ => $"on {Rules}",
+        };
+
+    public static ValkeyUser CreateDefault(ValkeySpec spec, ValkeyNames names)
+    {
+        var (mode, rules) = spec.DefaultUser ?? DefaultUser.Standard;
+        return new(DefaultName, rules, spec.PasswordSecret ?? names.Secret, ValkeyNames.PasswordKey) { Mode = mode };
+    }
+
     /// <summary>Lists all users of a cluster except the operator's own.</summary>
     public static List<ValkeyUser> List(ValkeySpec spec, ValkeyNames names)
     {
-        List<ValkeyUser> users =
-        [
-            new(DefaultName, DefaultRules, spec.PasswordSecret ?? names.Secret, ValkeyNames.PasswordKey),
-            .. spec.Users ?? [],
-        ];
+        List<ValkeyUser> users = [CreateDefault(spec, names), .. spec.Users ?? []];
         if (spec.Metrics is not null)
         {
             users.Add(new(ExporterName, ExporterRules, names.Secret, ValkeyNames.ExporterPasswordKey));
@@ -55,19 +68,31 @@ internal sealed record ValkeyUser(
 
     private static ValkeyUser? ReadUser(SpecSection section, List<ValkeyUser> earlierUsers)
     {
-        if (
-            section["name"].Text is not { } name
-            || section["rules"].Text is not { } rules
-            || section.GetSection("password") is not { } password
-        )
+        if (section["name"].Text is not { } name || section.GetSection("password") is not { } password)
         {
             return null;
         }
 
-        var isReserved = name is DefaultName or ExporterName or ValkeyNames.InternalUser;
-        if (isReserved || earlierUsers.Exists(user => user.Name == name))
+        if (name == DefaultName)
+        {
+            section.AddError("name", "the name is reserved. To restrict or disable this user, set auth.defaultUser", ValkeyFields.Users);
+        }
+        else if (name is ExporterName or ValkeyNames.InternalUser || earlierUsers.Exists(user => user.Name == name))
         {
             section.AddError("name", "the name is reserved or already listed. Choose another name", ValkeyFields.Users);
+        }
+
+        return ReadRules(section) is { } rules
+            ? new(name, rules, password["secret"].Text ?? "", password["key"].Text ?? ValkeyNames.PasswordKey)
+            : null;
+    }
+
+    /// <summary>Returns the normalized field <c>rules</c>, or null if it is missing or invalid.</summary>
+    public static string? ReadRules(SpecSection section)
+    {
+        if (section["rules"].Text is not { } rules)
+        {
+            return null;
         }
 
         if (AccessRules.FindError(rules) is { } error)
@@ -81,6 +106,6 @@ internal sealed record ValkeyUser(
             section.Warn("rules", "the user can use no key and no channel. Add a pattern, such as ~app:* or ~*", ValkeyFields.Users);
         }
 
-        return new(name, AccessRules.Normalize(rules), password["secret"].Text ?? "", password["key"].Text ?? ValkeyNames.PasswordKey);
+        return AccessRules.Normalize(rules);
     }
 }

@@ -51,7 +51,7 @@ internal sealed record RestartMember(int Index) : ValkeyStep
             _ when member.Server?.Version != record.Spec.Version => $"with {record.Spec.Version}",
             _ when member.Pod?.Hash != record.ComputeTemplateHash() => "to apply the new pod settings",
             { Pod.IsRestartDue: true } => "as requested",
-            { Pod.ForgetsUsers: true } when record.Spec.Users is not null => "so that it keeps its users in a restart",
+            { Pod: { } pod } when pod.WouldLoseUsers(record.Spec) => "so that it keeps its users in a restart",
             _ => "to restore its pod",
         };
 
