@@ -32,6 +32,11 @@ public static class MemberRules
         "A pod template must not override settings that the operator manages or that have a dedicated field."
     );
 
+    public static readonly Rule ClientService = new(
+        "client-service",
+        "The type of the client Service must be ClusterIP, NodePort or LoadBalancer."
+    );
+
     public static readonly ImmutableArray<Rule> All =
     [
         StorageContradiction,
@@ -41,5 +46,6 @@ public static class MemberRules
         DeletionPolicy,
         PodMetadata,
         OwnedPodField,
+        ClientService,
     ];
 }

@@ -3,6 +3,7 @@ using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Drift.Owners;
 using GitOpsOperator.Reconcile.Caching;
 using GitOpsOperator.Reconcile.Certificates;
+using GitOpsOperator.Reconcile.Members;
 
 namespace GitOpsOperator.Domains.Etcd.Rendering;
 
@@ -103,7 +104,7 @@ public sealed record EtcdHashes(
         public override int GetHashCode() => Index ?? -1;
     }
 
-    private readonly record struct SharedInputs(ClusterKey Cluster, OwnerId Owner, EtcdClientService? ClientService, int? MinAvailable);
+    private readonly record struct SharedInputs(ClusterKey Cluster, OwnerId Owner, ClientServiceSettings? ClientService, int? MinAvailable);
 
     private readonly record struct PolicyInputs(
         ClusterKey Cluster,

@@ -29,7 +29,8 @@ public static partial class EtcdRendering
         return service;
     }
 
-    private static EtcdClientService GetServiceSettings(EtcdTarget desired) => desired.Spec.ClientService ?? EtcdClientService.Default;
+    private static ClientServiceSettings GetServiceSettings(EtcdTarget desired) =>
+        desired.Spec.ClientService ?? ClientServiceSettings.Default;
 
     /// <remarks><c>ComputeHash</c> ignores annotations, so any annotations from the manifest are added to the hash separately.</remarks>
     private static string HashClientService(EtcdTarget desired)

@@ -51,7 +51,7 @@ public sealed class EtcdClusterKind : ManifestKind
         var resources = ResourcesReader.Read(spec);
         var options = EtcdOptionsReader.Read(spec, version);
         var pods = PodSettingsReader.Read(spec, EtcdFieldTable.Table, EtcdPodTemplate.Reader);
-        var clientService = ReadClientService(spec);
+        var clientService = ClientServiceSettings.Read(spec);
         var allowedClientsJson = ReadAllowedClientsJson(spec);
         var tls = EtcdTlsReader.Read(spec, metadata);
         var auth = EtcdAuthReader.Read(spec, metadata, tls, version);
@@ -171,19 +171,5 @@ public sealed class EtcdClusterKind : ManifestKind
         }
 
         return size;
-    }
-
-    private static EtcdClientService? ReadClientService(SpecSection spec)
-    {
-        if (spec.GetSection("clientService") is not { } clientService)
-        {
-            return null;
-        }
-
-        var settings = new EtcdClientService(
-            clientService["type"].Text ?? EtcdClientService.DefaultType,
-            PodSettingsReader.ReadAndValidateMetadata(clientService, "annotations", isLabel: false)
-        );
-        return settings == EtcdClientService.Default ? null : settings;
     }
 }

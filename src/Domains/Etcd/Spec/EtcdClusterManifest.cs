@@ -1,3 +1,4 @@
+using GitOpsOperator.Reconcile.Members;
 using GitOpsOperator.Specs.Kubernetes;
 
 namespace GitOpsOperator.Domains.Etcd.Spec;
@@ -56,6 +57,5 @@ public sealed record EtcdClusterManifest(
     public override (string Field, string Url)? ImportedServer =>
         Spec.ImportFrom is { } import ? ("spec.importFrom.endpoint", import.Endpoint) : null;
 
-    public override (string Field, string Type)? OpenService =>
-        Spec.ClientService is { Type: not EtcdClientService.DefaultType } service ? ("spec.clientService.type", service.Type) : null;
+    public override (string Field, string Type)? OpenService => Spec.ClientService?.FindExposure();
 }

@@ -53,7 +53,7 @@ public sealed record EtcdSpec
 
     /// <summary>The settings of the client Service. Null selects the defaults.</summary>
     [JsonPropertyName("ClientService")]
-    public EtcdClientService? ClientService { get; init; }
+    public ClientServiceSettings? ClientService { get; init; }
 
     /// <summary>The allowed clients, as a JSON list of NetworkPolicy peers. Null allows all clients.</summary>
     [JsonPropertyName("Clients")]

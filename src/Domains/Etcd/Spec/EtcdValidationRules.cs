@@ -48,10 +48,6 @@ public static class EtcdValidationRules
         "image-version",
         "If the image tag contains an etcd version, that version must match spec.version."
     );
-    public static readonly Rule ClientService = new(
-        "client-service",
-        "The type of the client Service must be ClusterIP, NodePort or LoadBalancer."
-    );
     public static readonly Rule Tls = new("tls", "The TLS settings must be valid and must not conflict with each other.");
     public static readonly Rule PlainText = new(
         "plain-text",
@@ -107,7 +103,7 @@ public static class EtcdValidationRules
         AntiAffinity,
         MemberRules.ImageRepository,
         ImageVersion,
-        ClientService,
+        MemberRules.ClientService,
         Tls,
         PlainText,
         Auth,

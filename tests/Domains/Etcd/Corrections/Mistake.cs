@@ -47,7 +47,7 @@ internal sealed record Mistake(Func<EtcdSpec, EtcdSpec> Change, Effect Effect)
             Effect.OutOfReach
         ),
         ["a Service that a quota refuses"] = new(
-            spec => spec with { ClientService = EtcdClientService.Default with { Type = "LoadBalancer" } },
+            spec => spec with { ClientService = ClientServiceSettings.Default with { Type = "LoadBalancer" } },
             Effect.ServicesAreRefused
         ),
         ["a NetworkPolicy that Kubernetes refuses"] = new(

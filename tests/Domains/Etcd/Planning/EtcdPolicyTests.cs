@@ -5,6 +5,7 @@ using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Domains.Etcd.Steps;
 using GitOpsOperator.Drift.Comparison;
 using GitOpsOperator.Reconcile.Deciding;
+using GitOpsOperator.Reconcile.Members;
 using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Planning;
@@ -37,7 +38,7 @@ public sealed class EtcdPolicyTests
     public void Wiped_member_is_replaced_while_a_disallowed_Service_is_not_restored(bool isDeleted)
     {
         var open = EtcdTestStates.AtRestAsRendered(
-            Allowed.Changed(spec => spec with { ClientService = EtcdClientService.Default with { Type = "NodePort" } })
+            Allowed.Changed(spec => spec with { ClientService = ClientServiceSettings.Default with { Type = "NodePort" } })
         );
         var closed = isDeleted
             ? open with

@@ -5,6 +5,7 @@ using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Domains.Etcd.Tests.Planning;
 using GitOpsOperator.Drift.Owners;
 using GitOpsOperator.Reconcile.Certificates;
+using GitOpsOperator.Reconcile.Members;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Rendering;
 
@@ -72,7 +73,7 @@ public sealed class EtcdHashesTests
             },
             With(plain.Spec with { Version = new(3, 5, 17) }),
             With(plain.Spec with { Pods = plain.Spec.Pods with { Annotations = """{"a":"b"}""" } }),
-            With(plain.Spec with { ClientService = EtcdClientService.Default with { Type = "NodePort" } }),
+            With(plain.Spec with { ClientService = ClientServiceSettings.Default with { Type = "NodePort" } }),
             With(plain.Spec with { Clients = """[{"podSelector":{}}]""" }),
             With(plain.Spec with { Clients = """[{"podSelector":{}}]""" }) with
             {

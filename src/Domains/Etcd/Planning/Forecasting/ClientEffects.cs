@@ -1,6 +1,7 @@
 using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Domains.Etcd.Steps;
 using GitOpsOperator.Reconcile.Certificates;
+using GitOpsOperator.Reconcile.Members;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Steps;
 
@@ -50,8 +51,8 @@ internal static class ClientEffects
 
         if (action is EtcdStep.ApplyShared { ClientServiceType: not null })
         {
-            var previousService = previousSpec.ClientService ?? EtcdClientService.Default;
-            var desiredService = desiredSpec.ClientService ?? EtcdClientService.Default;
+            var previousService = previousSpec.ClientService ?? ClientServiceSettings.Default;
+            var desiredService = desiredSpec.ClientService ?? ClientServiceSettings.Default;
             return AnnotateServiceStep(step, previousService, desiredService);
         }
 
@@ -72,34 +73,16 @@ internal static class ClientEffects
             : MarkDisruptive(step with { ClientImpact = "" }, $"these clients lose access: {string.Join("; ", refusedClients)}");
     }
 
-    private static PlannedStep AnnotateServiceStep(PlannedStep step, EtcdClientService previous, EtcdClientService desired)
+    private static PlannedStep AnnotateServiceStep(PlannedStep step, ClientServiceSettings previous, ClientServiceSettings desired)
     {
-        if (HasLoadBalancer(previous) && !HasLoadBalancer(desired))
+        if (desired.DescribeLostAccess(previous) is { } lostAccess)
         {
-            return MarkDisruptive(step, "the load balancer is removed, so clients that use it lose access");
+            return MarkDisruptive(step, lostAccess);
         }
 
-        if (HasNodePorts(previous) && !HasNodePorts(desired))
-        {
-            return MarkDisruptive(step, "clients that connect through a node port lose access");
-        }
-
-        if (HasLoadBalancer(previous) && previous.Annotations != desired.Annotations)
-        {
-            return MarkDisruptive(
-                step,
-                "clients that use the load balancer may lose access if the provider recreates it with a new address"
-            );
-        }
-
-        var gainsNodePorts = !HasNodePorts(previous) && HasNodePorts(desired);
+        var gainsNodePorts = !previous.HasNodePorts && desired.HasNodePorts;
         return gainsNodePorts ? step with { ClientImpact = "none: clients outside Kubernetes can now also connect" } : step;
     }
-
-    /// <summary>Returns whether the Service has node ports. Kubernetes also allocates node ports for a LoadBalancer Service.</summary>
-    private static bool HasNodePorts(EtcdClientService service) => service.Type != EtcdClientService.DefaultType;
-
-    private static bool HasLoadBalancer(EtcdClientService service) => service.Type == "LoadBalancer";
 
     /// <summary>Describes the connections that fail with the new TLS settings, whether the member or the client rejects them.</summary>
     private static string DescribeRefusedConnections(EtcdTls? previous, EtcdTls? desired)

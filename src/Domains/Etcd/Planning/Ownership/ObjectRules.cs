@@ -3,6 +3,7 @@ using GitOpsOperator.Domains.Etcd.Rendering;
 using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Domains.Etcd.Steps;
 using GitOpsOperator.Reconcile.Deciding;
+using GitOpsOperator.Reconcile.Members;
 using static GitOpsOperator.Domains.Etcd.Planning.CommonDecisions;
 using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.Etcd.Steps.EtcdStep>;
 
@@ -30,7 +31,7 @@ internal static class ObjectRules
         }
 
         var isServiceChanged = liveObjects.ClientServiceHash is { } hash && hash != desiredObjects.ClientServiceHash;
-        var service = context.Accepted.Spec.ClientService ?? EtcdClientService.Default;
+        var service = context.Accepted.Spec.ClientService ?? ClientServiceSettings.Default;
         var changedServiceType = isServiceChanged ? service.Type : null;
         return new Act(step with { ClientServiceType = changedServiceType });
     }
