@@ -230,8 +230,9 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
     protected override bool NeedsPolling(ValkeyLive live) =>
         live is { HasPrimary: false, Record: { IsDeleted: false, IsSuspended: false, Operation: not Operation.Bootstrap } };
 
+    /// <summary>The deletion of another owner's Service causes no event for this cluster.</summary>
     protected override TimeSpan? GetNextTimeout(ValkeyLive live) =>
-        live is { HasPrimary: true, IsSettled: true } ? null : TimeSpan.FromSeconds(1);
+        live is { HasPrimary: true, IsSettled: true, IsAdditionalNameTaken: false } ? null : TimeSpan.FromSeconds(1);
 
     protected override PlanForecast Plan(ValkeyDesired desired, ValkeyLive live) => ValkeyForecast.ComputePlan(desired, live);
 

@@ -51,6 +51,7 @@ internal static class ValkeyReport
                 new("Progressing", phase == ClusterPhase.Progressing, $"{phase}", currentStep ?? "No changes are in progress"),
                 .. Condition.CreateOutageConditions(readyCondition, shouldServe),
                 .. ReportSharedNode(live),
+                .. ReportTakenServiceName(live),
                 .. ReportSkippedCommands(live),
                 .. ReportPreviousCertificate(live),
                 .. ReportDeletedClaim(live, isDeleted),
@@ -63,7 +64,19 @@ internal static class ValkeyReport
         var healthyCount = live.Members.Count(member => DescribeMember(live, member).Healthy);
         var memberCount = Math.Max(desired.Spec.Size, live.Members.Count());
         var primaryText = live.HasPrimary ? $"primary {live.Names.GetMember(live.Primary.Index)}" : "no primary";
-        return $"{healthyCount}/{memberCount} healthy, {primaryText}";
+        var serviceText = live.IsAdditionalNameTaken ? $", Service {live.Names.AdditionalService} has another owner" : "";
+        return $"{healthyCount}/{memberCount} healthy, {primaryText}{serviceText}";
+    }
+
+    private static IEnumerable<Condition> ReportTakenServiceName(ValkeyLive live)
+    {
+        if (live.IsAdditionalNameTaken)
+        {
+            var message =
+                $"Service {live.Names.AdditionalService} has another owner, so its clients do not reach this cluster. "
+                + "Delete that Service, and the operator creates its own. Otherwise, change spec.clientService.additionalName";
+            yield return new("AdditionalService", false, "NameTaken", message);
+        }
     }
 
     private static IEnumerable<Condition> ReportDeletedClaim(ValkeyLive live, bool isClusterDeleted)

@@ -30,7 +30,8 @@ internal sealed class StepExecution(DomainServices services, KubernetesView view
 
     private WritableKinds Kinds => _objects.Kinds;
 
-    private ValkeyRendering Rendering => new(desired, _record!);
+    private ValkeyRendering Rendering =>
+        new(desired with { Manifest = desired.Manifest with { Policy = live.Policy ?? desired.Manifest.Policy } }, _record!);
 
     public async Task<StepOutcome> RunAsync(ValkeyStep step, CancellationToken cancellationToken)
     {
@@ -116,8 +117,9 @@ internal sealed class StepExecution(DomainServices services, KubernetesView view
         {
             Write.Store(var record) => StoreRecordAsync(record, cancellationToken),
             Write.Apply({ Kind: V1Secret.KubeKind } id) => ApplySecretAsync(id, cancellationToken),
+            Write.Apply({ Type: ObjectType.AdditionalService }) => ApplyAdditionalServiceAsync(live.Routed, cancellationToken),
             Write.Apply(var id) => ApplyAsync(Render(id, live.Routed), cancellationToken),
-            Write.Route => ApplyAsync(Render(new(ObjectType.ClientService), _record!.Primary), cancellationToken),
+            Write.Route => RouteAsync(cancellationToken),
             Write.Revert(var target) => _objects.RevertAsync(RenderTarget(target), live.Drifts, desired.Owner, cancellationToken),
             Write.KeepPod(_, var pod) => _objects.KeepPodAsync(live.Cluster.Namespace, pod, desired.Owner, cancellationToken),
             Write.Delete(var id) => DeleteObjectAsync(id, cancellationToken),
@@ -137,6 +139,37 @@ internal sealed class StepExecution(DomainServices services, KubernetesView view
             ),
             _ => throw new ArgumentOutOfRangeException(nameof(write)),
         };
+
+    private async Task RouteAsync(CancellationToken cancellationToken)
+    {
+        await ApplyAsync(Render(new(ObjectType.ClientService), _record!.Primary), cancellationToken);
+        if (!live.Objects.ContainsKey(ObjectId.AdditionalService))
+        {
+            return;
+        }
+
+        try
+        {
+            await ApplyAdditionalServiceAsync(_record.Primary, cancellationToken);
+        }
+        catch (Exception error) when (error is KubernetesCallException or ForeignObjectException)
+        {
+            // The promotion must complete. The next observation finds the outdated selector, and its step reports the error.
+        }
+    }
+
+    /// <summary>Asks the API server for the owner, because another cluster of this operator may just have taken the name.</summary>
+    private async Task ApplyAdditionalServiceAsync(int? routed, CancellationToken cancellationToken)
+    {
+        var key = GetKey(live.Names.AdditionalService!);
+        var existing = await OwnedObjects.FindAsync(Kinds.Services, key, cancellationToken);
+        if (existing is not null && !ValkeyObserver.IsOwnService(existing, live.Cluster, desired.Owner))
+        {
+            throw new ForeignObjectException(V1Service.KubeKind, key);
+        }
+
+        await ApplyAsync(Render(ObjectId.AdditionalService, routed), cancellationToken);
+    }
 
     private async Task StoreRecordAsync(ValkeyRecord record, CancellationToken cancellationToken)
     {
@@ -199,7 +232,7 @@ internal sealed class StepExecution(DomainServices services, KubernetesView view
             ObjectType.Settings => DeleteOfKindAsync(Kinds.ConfigMaps),
             ObjectType.NetworkPolicy => DeleteOfKindAsync(Kinds.NetworkPolicies),
             ObjectType.DisruptionBudget => DeleteOfKindAsync(Kinds.DisruptionBudgets),
-            ObjectType.PeerService or ObjectType.ClientService => DeleteOfKindAsync(Kinds.Services),
+            ObjectType.PeerService or ObjectType.ClientService or ObjectType.AdditionalService => DeleteOfKindAsync(Kinds.Services),
             _ => throw new ArgumentOutOfRangeException(nameof(id)),
         };
     }

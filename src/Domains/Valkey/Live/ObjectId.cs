@@ -16,6 +16,7 @@ internal enum ObjectType
     Settings,
     PeerService,
     ClientService,
+    AdditionalService,
     NetworkPolicy,
     DisruptionBudget,
     StatefulSet,
@@ -25,12 +26,14 @@ internal enum ObjectType
 /// <param name="Index">The member's index for a StatefulSet, and 0 for all other objects.</param>
 internal readonly record struct ObjectId(ObjectType Type, int Index = 0)
 {
+    public static readonly ObjectId AdditionalService = new(ObjectType.AdditionalService);
+
     public string Kind =>
         Type switch
         {
             ObjectType.Authority or ObjectType.Certificate => V1Secret.KubeKind,
             ObjectType.Settings => "ConfigMap",
-            ObjectType.PeerService or ObjectType.ClientService => "Service",
+            ObjectType.PeerService or ObjectType.ClientService or ObjectType.AdditionalService => "Service",
             ObjectType.DisruptionBudget => "PodDisruptionBudget",
             _ => $"{Type}",
         };
@@ -44,14 +47,14 @@ internal readonly record struct ObjectId(ObjectType Type, int Index = 0)
             .Select(type => new ObjectId(type))
             .Concat(Enumerable.Range(0, size).Select(ForMember));
 
-    public static IEnumerable<ObjectId> ListRequired(ValkeyRecord record) =>
-        List(record.Size).Where(id => IsRequired(id.Type, record.Spec));
+    public static IEnumerable<ObjectId> ListRequired(ValkeyRecord record) => List(record.Size).Where(id => IsRequired(id.Type, record));
 
-    private static bool IsRequired(ObjectType type, ValkeySpec spec) =>
+    private static bool IsRequired(ObjectType type, ValkeyRecord record) =>
         type switch
         {
-            ObjectType.Authority => spec.Tls is { MemberSecret: null },
-            ObjectType.Certificate => spec.Tls is not null,
+            ObjectType.Authority => record.Spec.Tls is { MemberSecret: null },
+            ObjectType.Certificate => record.Spec.Tls is not null,
+            ObjectType.AdditionalService => record.AdditionalService is not null,
             _ => true,
         };
 
@@ -63,6 +66,7 @@ internal readonly record struct ObjectId(ObjectType Type, int Index = 0)
             ObjectType.Certificate => names.Certificate,
             ObjectType.Settings => names.Settings,
             ObjectType.PeerService => names.PeerService,
+            ObjectType.AdditionalService => names.AdditionalService ?? "",
             ObjectType.StatefulSet => names.GetMember(Index),
             _ => names.ClientService,
         };
@@ -93,7 +97,7 @@ internal readonly record struct ObjectId(ObjectType Type, int Index = 0)
         return ResultCache
             .For(record.Spec)
             .GetOrCompute(
-                (type, record.Size, restore, record.HeldMaxMemory),
+                (type, record.Size, restore, record.HeldMaxMemory, record.AdditionalService),
                 inputs: null,
                 () => ContentDigest.Compute([.. ListHashedSettings(type, record, restore).OfType<string>()])
             );
@@ -108,9 +112,14 @@ internal readonly record struct ObjectId(ObjectType Type, int Index = 0)
         return type switch
         {
             ObjectType.Secret => [metricsMarker],
-            ObjectType.Certificate when spec.Tls is { } tls => [JsonSerializer.Serialize(tls with { IsRequired = true })],
+            ObjectType.Certificate when spec.Tls is { } tls =>
+            [
+                JsonSerializer.Serialize(tls with { IsRequired = true }),
+                tls.MemberSecret is null ? record.AdditionalService : null,
+            ],
             ObjectType.Settings => [record.Settings.Text, spec.DefaultUser is null ? null : JsonSerializer.Serialize(spec.DefaultUser)],
-            ObjectType.PeerService or ObjectType.ClientService => [tlsMode],
+            ObjectType.PeerService or ObjectType.AdditionalService => [tlsMode],
+            ObjectType.ClientService => [tlsMode, spec.ClientService?.Type, spec.ClientService?.Annotations],
             ObjectType.NetworkPolicy => [spec.Clients ?? "", tlsMode, metricsMarker],
             ObjectType.DisruptionBudget => [$"{record.Size}"],
             ObjectType.StatefulSet =>

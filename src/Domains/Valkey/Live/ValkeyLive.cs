@@ -11,7 +11,7 @@ internal sealed record ValkeyLive(ClusterKey Cluster) : LiveState
 {
     private const double NearlyFullRatio = 0.9;
 
-    public ValkeyNames Names => new(Cluster);
+    public ValkeyNames Names => new(Cluster) { AdditionalService = Record?.AdditionalService };
 
     public ValkeyRecord? Record { get; init; }
 
@@ -31,6 +31,18 @@ internal sealed record ValkeyLive(ClusterKey Cluster) : LiveState
 
     /// <summary>The member that the client Service selects, or null.</summary>
     public int? Routed { get; init; }
+
+    /// <summary>The member that the additional Service selects, or null.</summary>
+    public int? AdditionalRouted { get; init; }
+
+    /// <summary>The additional names in the record and in the manifest that belong to a Service of another owner.</summary>
+    public ImmutableArray<string> TakenServiceNames { get; init; } = [];
+
+    public bool IsAdditionalNameTaken => Record?.AdditionalService is { } name && TakenServiceNames.Contains(name);
+
+    /// <summary>The objects that the record requires, without an additional Service whose name is taken.</summary>
+    public IEnumerable<ObjectId> RequiredObjects =>
+        ObjectId.ListRequired(Record!).Where(id => id != ObjectId.AdditionalService || !IsAdditionalNameTaken);
 
     /// <summary>The server that is being imported. It was queried before the members.</summary>
     public (ServerState? State, string? Error) Source { get; init; }

@@ -121,6 +121,11 @@ internal sealed record ValkeyRecord
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsRestoring { get; init; }
 
+    /// <summary>The additional Service that may exist. It follows the spec only after the previous Service has been deleted.</summary>
+    [JsonPropertyName("AdditionalService")]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? AdditionalService { get; init; }
+
     /// <summary>The settings that all members run and start with.</summary>
     [JsonIgnore]
     public ServerSettings Settings => HeldMaxMemory is null ? Spec.Settings : Spec.Settings.WithMaxMemory(HeldMaxMemory);

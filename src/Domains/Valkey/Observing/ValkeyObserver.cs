@@ -29,6 +29,10 @@ internal sealed class ValkeyObserver(DomainServices services, KubernetesView vie
     {
         view.EnsureFresh();
         var live = ReadObjects(desired.Cluster);
+        live = live with
+        {
+            TakenServiceNames = ListTakenServiceNames(live.Cluster, live.Names.AdditionalService, desired.Spec.AdditionalService),
+        };
         var queries = new ServerQueries(services, view, live.Names);
 
         // The address comes from the record, so a pull request cannot make the operator contact a server.
@@ -85,32 +89,54 @@ internal sealed class ValkeyObserver(DomainServices services, KubernetesView vie
 
     public ValkeyLive ReadObjects(ClusterKey cluster)
     {
-        var names = new ValkeyNames(cluster);
+        var recordConfigMap = view.ConfigMaps.Find(cluster.Namespace, new ValkeyNames(cluster).Record);
+        var isRecordForeign = recordConfigMap is not null && !BelongsTo(recordConfigMap, cluster);
+        var record = recordConfigMap is null || isRecordForeign ? null : ParseRecord(recordConfigMap);
+        var names = new ValkeyNames(cluster) { AdditionalService = record?.AdditionalService };
         var objectById = new OrderedDictionary<ObjectId, IKubernetesObject<V1ObjectMeta>>();
         foreach (var id in ObjectId.List(ValkeyNames.MaxMembers))
         {
-            if (id.Find(view, names) is { } liveObject)
+            // A foreign Service with the additional name is expected during a migration, and must not prevent failovers.
+            if (
+                id.Find(view, names) is { } liveObject
+                && (id != ObjectId.AdditionalService || IsOwnService(liveObject, cluster, services.Owner))
+            )
             {
                 objectById.Add(id, liveObject);
             }
         }
 
-        var recordConfigMap = view.ConfigMaps.Find(cluster.Namespace, names.Record);
-        var isRecordForeign = recordConfigMap is not null && !BelongsTo(recordConfigMap, cluster);
-        var clientSelector = isRecordForeign ? null : view.Services.Find(cluster.Namespace, names.ClientService)?.Spec?.Selector;
+        int? FindSelectedMember(ObjectId id) =>
+            names.FindIndex(
+                (objectById.GetValueOrDefault(id) as V1Service)?.Spec?.Selector?.AsReadOnly().GetValueOrDefault(ObjectLabels.Member)
+            );
         return new(cluster)
         {
             Obstacle = FindForeignObjectsBlocker(objectById.Values.Append(recordConfigMap), cluster),
-            Record = recordConfigMap is null || isRecordForeign ? null : ParseRecord(recordConfigMap),
+            Record = record,
             RecordVersion = recordConfigMap?.ResourceVersion(),
             Objects = objectById.Keys.ToImmutableDictionary(
                 id => id,
                 id => objectById[id].GetAnnotation(ObjectLabels.DesiredHashAnnotation) ?? ""
             ),
             Terminating = [.. objectById.Keys.Where(id => objectById[id].DeletionTimestamp() is not null)],
-            Routed = names.FindIndex(clientSelector?.AsReadOnly().GetValueOrDefault(ObjectLabels.Member)),
+            Routed = isRecordForeign ? null : FindSelectedMember(new(ObjectType.ClientService)),
+            AdditionalRouted = FindSelectedMember(ObjectId.AdditionalService),
         };
     }
+
+    /// <summary>Users choose the additional name, so it can belong to any other cluster of this operator, including another kind.</summary>
+    public static bool IsOwnService(IKubernetesObject<V1ObjectMeta> service, ClusterKey cluster, OwnerId owner) =>
+        Ownership.IsOwned(service.Metadata, owner)
+        && service.GetLabel(ObjectLabels.Cluster) == cluster.Name
+        && service.GetLabel(ObjectLabels.Application) == ValkeyNames.Application;
+
+    private ImmutableArray<string> ListTakenServiceNames(ClusterKey cluster, params string?[] names) =>
+        [
+            .. from name in names.OfType<string>()
+            where view.Services.Find(cluster.Namespace, name) is { } service && !IsOwnService(service, cluster, services.Owner)
+            select name,
+        ];
 
     private Blocker? FindForeignObjectsBlocker(IEnumerable<IKubernetesObject<V1ObjectMeta>?> liveObjects, ClusterKey cluster)
     {

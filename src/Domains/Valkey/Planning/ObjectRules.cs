@@ -16,7 +16,7 @@ internal static class ObjectRules
 
     public static Decision<ValkeyStep>? DecideObjectApply(PlanningContext context)
     {
-        var outdatedObjects = ObjectId.ListRequired(context.Record).Where(id => NeedsApply(context, id));
+        var outdatedObjects = context.Live.RequiredObjects.Where(id => NeedsApply(context, id));
         return DecideNextObjectWrite(context, outdatedObjects.Select(id => new ApplyObject(id)));
     }
 
@@ -53,6 +53,20 @@ internal static class ObjectRules
         var restoresMember = step is ApplyObject { Id: { Type: ObjectType.StatefulSet } id } && !live.Objects.ContainsKey(id);
         var followsFailedWrite = live.FailedStep is nameof(ApplyObject) or nameof(RevertDrift);
         return isNeededForRepairs || (context.MayRun(step) && (restoresMember || !followsFailedWrite));
+    }
+
+    /// <summary>Deletes the previous additional Service before the record forgets its name.</summary>
+    public static Decision<ValkeyStep>? DecideAdditionalServiceChange(PlanningContext context)
+    {
+        var (id, name) = (ObjectId.AdditionalService, context.AcceptedSpec.AdditionalService);
+        if (name == context.Record.AdditionalService)
+        {
+            return null;
+        }
+
+        return context.Live.Objects.ContainsKey(id) && !context.Live.Terminating.Contains(id)
+            ? new Act(new DeleteObject(id, EndsService: false))
+            : new Act(new WriteRecord(context.Record with { AdditionalService = name }, "the additional Service has changed"));
     }
 
     /// <summary>Deletes the objects of removed members, so that a member that is added later starts without an old role.</summary>
@@ -184,9 +198,11 @@ internal static class ObjectRules
 
     private static bool NeedsApply(PlanningContext context, ObjectId id)
     {
-        var liveHash = context.Live.Objects.GetValueOrDefault(id);
-        var isOutdatedCertificate = id == Certificate && context.Live.Certificate is { IsOutdated: true };
-        if (liveHash is null || isOutdatedCertificate || NeedsNewRendering(context, id))
+        var live = context.Live;
+        var liveHash = live.Objects.GetValueOrDefault(id);
+        var isOutdatedCertificate = id == Certificate && live.Certificate is { IsOutdated: true };
+        var isMisrouted = id == ObjectId.AdditionalService && live.Routed == live.Primary.Index && live.AdditionalRouted != live.Routed;
+        if (liveHash is null || isOutdatedCertificate || isMisrouted || NeedsNewRendering(context, id))
         {
             return true;
         }
@@ -236,12 +252,14 @@ internal static class ObjectRules
         return id.Type switch
         {
             ObjectType.StatefulSet => live.Slots[id.Index].Pod is null,
-            ObjectType.ClientService => live.Routed == live.Primary.Index,
+            ObjectType.ClientService or ObjectType.AdditionalService => live.Routed == live.Primary.Index,
             _ => true,
         };
     }
 
     /// <summary>Only the role rules move clients away from a member.</summary>
     private static bool IsServiceRoutedToOtherMember(PlanningContext context, string target) =>
-        context.Live.Routed is { } routed && routed != context.Record.Primary && target == $"Service/{context.Live.Names.ClientService}";
+        context.Live.Routed is { } routed
+        && routed != context.Record.Primary
+        && (target == $"Service/{context.Live.Names.ClientService}" || target == ObjectId.AdditionalService.GetTarget(context.Live.Names));
 }

@@ -113,9 +113,20 @@ internal static class ValkeyForecast
 
     private static IEnumerable<string> ListWarnings(ValkeyDesired desired, ValkeyLive live, ImmutableArray<ValkeyStep> steps)
     {
+        if (desired.Spec.AdditionalService is { } name && live.TakenServiceNames.Contains(name))
+        {
+            yield return $"Service {name} has another owner, so the operator creates its own only after that Service is deleted";
+        }
+
         if (live.Record is not { } record)
         {
             yield break;
+        }
+
+        var service = desired.Spec.ClientService ?? ClientServiceSettings.Default;
+        if (service.DescribeLostAccess(record.Spec.ClientService ?? ClientServiceSettings.Default) is { } lostAccess)
+        {
+            yield return lostAccess;
         }
 
         if (record.IsFenced && steps.Any(step => step is AddReplica or RestartMember))

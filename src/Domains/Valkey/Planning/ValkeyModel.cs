@@ -23,6 +23,7 @@ internal static class ValkeyModel
             {
                 Objects = live.Objects.SetItem(id, id.ComputeHash(live.Record!)),
                 Certificate = id.Type == ObjectType.Certificate ? null : live.Certificate,
+                AdditionalRouted = id == ObjectId.AdditionalService ? live.Routed : live.AdditionalRouted,
             },
             Write.KeepPod(var index, var kept) => live.WithMember(
                 index,
@@ -31,7 +32,7 @@ internal static class ValkeyModel
             Write.Revert(var target) => WithoutDrift(live, target),
             Write.Delete(var id) when IsStranded(live, id) => live with { Terminating = live.Terminating.Add(id) },
             Write.Delete(var id) => live with { Objects = live.Objects.Remove(id) },
-            Write.Route => PredictAfterWrite(live with { Routed = live.Primary.Index }, new Write.Apply(new(ObjectType.ClientService))),
+            Write.Route => PredictRoutedServices(live with { Routed = live.Primary.Index }),
             Write.DeletePod(var index) when live.Slots[index].Pod is { IsStranded: true } pod => live.WithMember(
                 index,
                 member => member with { Pod = pod with { IsTerminating = true } }
@@ -75,6 +76,13 @@ internal static class ValkeyModel
 
         ImmutableArray<MemberLive> slots = [.. live.Slots.Select(member => PredictAfterWait(live, member))];
         return live.IsSettled && slots.SequenceEqual(live.Slots) ? live : live with { Slots = slots, IsSettled = true };
+    }
+
+    private static ValkeyLive PredictRoutedServices(ValkeyLive live)
+    {
+        var routedLive = PredictAfterWrite(live, new Write.Apply(new(ObjectType.ClientService)));
+        var id = ObjectId.AdditionalService;
+        return live.Objects.ContainsKey(id) ? PredictAfterWrite(routedLive, new Write.Apply(id)) : routedLive;
     }
 
     /// <summary>Discards the failures that concern the previous spec, as <see cref="StepHistory"/> and the next observation do.</summary>

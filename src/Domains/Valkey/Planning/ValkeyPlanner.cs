@@ -54,6 +54,7 @@ internal static class ValkeyPlanner
             ),
             new("keep-pod", RolloutRules.DecideKeptPod),
             new("refuse", AcceptanceRules.Decide),
+            new("additional-service", ObjectRules.DecideAdditionalServiceChange),
             new("roll-out", context => RolloutRules.Decide(context) as Decision<ValkeyStep>.Act),
             new("await-bootstrap", context => DecideWaitOrVolumeExpansion(context, BootstrapRules.Decide(context))),
             new(
@@ -111,7 +112,8 @@ internal static class ValkeyPlanner
 
         var violations = CheckPolicy(desired, live);
         var mayCreatePod = step is AddReplica or RestartMember || step.FindTarget(live)?.Split('/')[0] is "StatefulSet" or "Pod";
-        return violations.Cluster ?? (mayCreatePod ? violations.Pods : null);
+        var appliesService = step.FindTarget(live) == $"Service/{live.Names.ClientService}";
+        return violations.Cluster ?? (mayCreatePod ? violations.Pods : null) ?? (appliesService ? violations.OpenService : null);
     }
 
     /// <summary>The rules for objects and volumes skip a refused write. After any other refusal, only repairs continue.</summary>

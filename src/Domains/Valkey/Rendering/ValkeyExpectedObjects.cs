@@ -31,7 +31,7 @@ internal sealed class ValkeyExpectedObjects(ValkeyDesired desired, ValkeyLive li
         new(
             live.Cluster,
             [
-                .. ObjectId.ListRequired(record).Select(ExpectObject),
+                .. live.RequiredObjects.Select(ExpectObject),
                 .. live.Members.Select(ExpectPod),
                 .. live.Members.Select(ExpectClaim),
                 new MemberClaims($"data-valkey-{live.Cluster.Name}-", desired.Owner),

@@ -12,7 +12,7 @@ namespace GitOpsOperator.Domains.Valkey.Rendering;
 /// <summary>Renders the Kubernetes objects for the spec in a record.</summary>
 internal sealed class ValkeyRendering(ValkeyDesired desired, ValkeyRecord record)
 {
-    private ValkeyNames Names => new(desired.Cluster);
+    private ValkeyNames Names => new(desired.Cluster) { AdditionalService = record.AdditionalService };
 
     private Dictionary<string, string> Selector =>
         new() { [ObjectLabels.Application] = ValkeyNames.Application, [ObjectLabels.Cluster] = desired.Cluster.Name };
@@ -36,7 +36,12 @@ internal sealed class ValkeyRendering(ValkeyDesired desired, ValkeyRecord record
             ),
             ObjectType.Settings => AddMetadata(id, RenderSettingsConfigMap()),
             ObjectType.PeerService => AddMetadata(id, RenderPeerService()),
-            ObjectType.ClientService => AddMetadata(id, RenderClientService(routedIndex)),
+            ObjectType.ClientService => AddMetadata(
+                id,
+                RenderClientService(routedIndex, ChooseServiceType(existing as V1Service)),
+                record.Spec.ClientService?.Annotations
+            ),
+            ObjectType.AdditionalService => AddMetadata(id, RenderClientService(routedIndex, ClientServiceSettings.DefaultType)),
             ObjectType.NetworkPolicy => AddMetadata(id, RenderNetworkPolicy()),
             ObjectType.DisruptionBudget => AddMetadata(id, RenderDisruptionBudget()),
             _ => RenderStatefulSet(id.Index, existing as V1StatefulSet),
@@ -128,14 +133,24 @@ internal sealed class ValkeyRendering(ValkeyDesired desired, ValkeyRecord record
             },
         };
 
-    private V1Service RenderClientService(int? routedIndex)
+    /// <summary>A failover must write the Service, so it keeps the live type if the policy forbids the type in the record.</summary>
+    private string ChooseServiceType(V1Service? existing)
+    {
+        var isForbidden =
+            record.Spec.ClientService is { HasNodePorts: true }
+            && new PolicyViolations(desired.Manifest.Policy, "Valkey", desired.Manifest with { Spec = record.Spec }).OpenService
+                is not null;
+        return (isForbidden ? existing?.Spec?.Type : record.Spec.ClientService?.Type) ?? ClientServiceSettings.DefaultType;
+    }
+
+    private V1Service RenderClientService(int? routedIndex, string type)
     {
         var selectedIndex = routedIndex == record.Primary ? routedIndex : null;
         return new()
         {
             Spec = new()
             {
-                Type = "ClusterIP",
+                Type = type,
                 Selector = CreateMemberSelector(selectedIndex),
                 Ports = RenderPorts(),
             },
@@ -208,19 +223,22 @@ internal sealed class ValkeyRendering(ValkeyDesired desired, ValkeyRecord record
     private Dictionary<string, string> CreateMemberSelector(int? memberIndex) =>
         new(Selector) { [ObjectLabels.Member] = memberIndex is null ? "none" : Names.GetMember(memberIndex.Value) };
 
-    private T AddMetadata<T>(ObjectId id, T renderedObject)
+    private T AddMetadata<T>(ObjectId id, T renderedObject, string? annotationsJson = null)
         where T : IKubernetesObject<V1ObjectMeta>
     {
+        var userAnnotations = annotationsJson is null ? [] : KubernetesJson.Deserialize<Dictionary<string, string>>(annotationsJson);
+        KeyValuePair<string, string>[] ownAnnotations =
+        [
+            new(ObjectLabels.RepositoryAnnotation, desired.ManifestRevision.Repository),
+            new(ObjectLabels.PathAnnotation, record.Path),
+            new(ObjectLabels.DesiredHashAnnotation, id.ComputeHash(record)),
+        ];
         renderedObject.Metadata = new()
         {
             Name = id.GetName(Names),
             NamespaceProperty = desired.Cluster.Namespace,
             Labels = Labels,
-            Annotations = PruneProtection.WithProtectionAnnotations([
-                new(ObjectLabels.RepositoryAnnotation, desired.ManifestRevision.Repository),
-                new(ObjectLabels.PathAnnotation, record.Path),
-                new(ObjectLabels.DesiredHashAnnotation, id.ComputeHash(record)),
-            ]),
+            Annotations = PruneProtection.WithProtectionAnnotations(ownAnnotations.UnionBy(userAnnotations, annotation => annotation.Key)),
         };
         return RenderedHash.AddHashAnnotation(renderedObject.Initialize());
     }

@@ -41,6 +41,7 @@ internal static partial class ValkeyFields
                 ImageFormats.Digest,
                 SecretKeyFormat.Format,
                 new("user-name", UserNameRegex().IsMatch, Advice: ""),
+                new("service-name", ServiceNameRegex().IsMatch, Advice: ""),
                 new("image-reference", ImageRegex().IsMatch, Advice: ""),
                 .. BackupFields.Formats,
                 new("release", text => VersionRegex().IsMatch(text) && Version.Parse(text) >= MinVersion, Advice: "")
@@ -87,6 +88,9 @@ internal static partial class ValkeyFields
 
     [GeneratedRegex(@"\A[A-Za-z0-9][-A-Za-z0-9_.]{0,62}\z")]
     private static partial Regex UserNameRegex();
+
+    [GeneratedRegex(@"\A[a-z](?:[-a-z0-9]{0,61}[a-z0-9])?\z")]
+    private static partial Regex ServiceNameRegex();
 
     [GeneratedRegex(@"\A[a-z0-9][-A-Za-z0-9_./:@]{0,400}\z")]
     private static partial Regex ImageRegex();

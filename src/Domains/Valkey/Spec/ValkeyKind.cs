@@ -39,6 +39,7 @@ internal sealed class ValkeyKind : ManifestKind
         }
 
         Validate(section, parsedSpec);
+        ValidateAdditionalService(section, parsedSpec.AdditionalService, new(metadata.Key));
         return new ValkeyManifest(metadata.Key, metadata.Location, metadata.BlobId, metadata.Labels, metadata.Annotations, parsedSpec)
         {
             WrittenSpec = UntypedValue.ToJson(spec.Mapping),
@@ -75,6 +76,8 @@ internal sealed class ValkeyKind : ManifestKind
             StartSettings = config.ReadStartSettings(),
             PasswordSecret = spec.GetSection("auth")?["secretName"].Text,
             Clients = spec.GetSection("networkPolicy")?["clients"] is { Exists: true } clients ? $"{clients}" : null,
+            ClientService = ClientServiceSettings.Read(spec),
+            AdditionalService = spec.GetSection("clientService")?["additionalName"].Text,
             HasManualFailover = failover?["mode"].Text == "Manual",
             FailoverDelay = failover?.GetDuration("after") ?? TimeSpan.FromSeconds(10),
             Restore = spec.GetSection("restore") is { } restore ? ReadRestore(restore, names) : null,
@@ -143,6 +146,15 @@ internal sealed class ValkeyKind : ManifestKind
         {
             const string Error = "a cache without files needs no PVC. Use {ephemeral: true, persistence: false}";
             section.GetSection("storage")!.AddError("persistence", Error, MemberRules.StorageContradiction);
+        }
+    }
+
+    private static void ValidateAdditionalService(SpecSection section, string? name, ValkeyNames names)
+    {
+        if (name == names.ClientService || name == names.PeerService)
+        {
+            const string Error = "the cluster already has a Service with this name. Choose another name, or remove the field";
+            section.GetSection("clientService")!.AddError("additionalName", Error, MemberRules.ClientService);
         }
     }
 

@@ -62,5 +62,7 @@ internal sealed record ValkeyManifest(
     public override (string Field, string Url)? ImportedServer =>
         Spec.Import is { } importSource ? ("spec.importFrom.endpoint", $"redis://{importSource}") : null;
 
+    public override (string Field, string Type)? OpenService => Spec.ClientService?.FindExposure();
+
     public override OwnObject? FindObject(string suffix) => suffix == "peers" ? new(FindingSeverity.Error) : null;
 }

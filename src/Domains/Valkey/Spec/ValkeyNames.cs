@@ -33,6 +33,9 @@ internal readonly record struct ValkeyNames(ClusterKey Cluster)
 
     public string ClientService => $"valkey-{Cluster.Name}";
 
+    /// <summary>The name from the record, or null if the cluster has no additional Service.</summary>
+    public string? AdditionalService { get; init; }
+
     public string PeerService => $"{ClientService}-peers";
 
     public string Settings => $"{ClientService}-config";

@@ -46,6 +46,15 @@ internal sealed record ValkeySpec
     [JsonPropertyName("Clients")]
     public string? Clients { get; init; }
 
+    [JsonPropertyName("ClientService")]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public ClientServiceSettings? ClientService { get; init; }
+
+    /// <summary>The name of a second Service for clients, or null.</summary>
+    [JsonPropertyName("AdditionalService")]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? AdditionalService { get; init; }
+
     [JsonPropertyName("HasManualFailover")]
     public bool HasManualFailover { get; init; }
 

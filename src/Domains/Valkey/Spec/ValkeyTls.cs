@@ -47,14 +47,17 @@ internal sealed record ValkeyTls(
     /// <summary>Lists the DNS names and addresses of an issued certificate, which all members share.</summary>
     public ImmutableArray<string> ListCertificateNames(ValkeyNames names)
     {
-        var service = $"{names.ClientService}.{names.Cluster.Namespace}";
+        string[] ListServiceNames(string name)
+        {
+            var host = $"{name}.{names.Cluster.Namespace}";
+            return [name, host, $"{host}.svc", $"{host}.svc.{ClusterDomain}"];
+        }
+
         var members = $"*.{names.PeerService}.{names.Cluster.Namespace}.svc";
         string[] requestedNames =
         [
-            names.ClientService,
-            service,
-            $"{service}.svc",
-            $"{service}.svc.{ClusterDomain}",
+            .. ListServiceNames(names.ClientService),
+            .. names.AdditionalService is { } additionalName ? ListServiceNames(additionalName) : [],
             members,
             $"{members}.{ClusterDomain}",
             "localhost",

@@ -17,6 +17,16 @@ internal sealed record DeleteObject(ObjectId Id, bool EndsService) : ValkeyStep
         {
             Symbol = StepSymbol.Remove,
         };
+        if (Id == ObjectId.AdditionalService)
+        {
+            return description with
+            {
+                IsMinor = false,
+                Risk = RiskClass.Availability,
+                ClientImpact = ClientImpact.NoneIf("they no longer use this name"),
+            };
+        }
+
         if (!EndsService)
         {
             return description;

@@ -18,7 +18,7 @@ internal abstract record Write
 
     public sealed record Delete(ObjectId Id) : Write;
 
-    /// <summary>Points the client Service at the recorded primary.</summary>
+    /// <summary>Points the client Service, and then any additional Service, at the recorded primary.</summary>
     public sealed record Route : Write;
 
     public sealed record KeepPod(int Index, MatchingPod Pod) : Write;
