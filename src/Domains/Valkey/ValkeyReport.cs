@@ -254,7 +254,10 @@ internal static class ValkeyReport
 
     private static MemberReport DescribeMember(ValkeyLive live, MemberLive member)
     {
-        var isHealthy = live.IsHealthy(member) && member.Server is { HasRewriteError: false };
+        // An idle source pings only every ten seconds, so the pod of a current copy is not always ready.
+        var isCurrentCopy =
+            member.Server is { Follows: ServerState.ImportedServer, IsLinked: true, HasSkippedCommands: false, HasDiskError: false };
+        var isHealthy = (live.IsHealthy(member) || isCurrentCopy) && member.Server is { HasRewriteError: false };
         var detail = member.Server switch
         {
             null => member.Error ?? "not running",
@@ -262,6 +265,7 @@ internal static class ValkeyReport
             { HasRewriteError: true } => "cannot rewrite its append-only file",
             { HasSkippedCommands: true } when isHealthy => "could not run some commands",
             { IsLoading: true } => "loading its data",
+            _ when isCurrentCopy => "replicating the imported server",
             { Follows: ServerState.ImportedServer } => "copying the imported server",
             { Follows: var follows } when follows == member.Index => "detached",
             _ when isHealthy => "healthy",

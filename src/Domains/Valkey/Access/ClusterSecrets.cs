@@ -33,8 +33,10 @@ internal sealed class ClusterSecrets(DomainServices services, KubernetesView vie
     }
 
     /// <exception cref="IOException">The Secret or its key is missing.</exception>
-    public async Task<string?> ReadPasswordAsync(string? name, CancellationToken cancellationToken) =>
-        name is null ? null : ReadKey(await ReadRequiredSecretAsync(name, cancellationToken), name, ValkeyNames.PasswordKey);
+    public async Task<string?> ReadPasswordAsync(ImportSource source, CancellationToken cancellationToken) =>
+        source.PasswordSecret is { } name
+            ? ReadKey(await ReadRequiredSecretAsync(name, cancellationToken), name, source.PasswordKey ?? ValkeyNames.PasswordKey)
+            : null;
 
     /// <summary>Reads the user's password, and the previous one during a rotation.</summary>
     /// <exception cref="IOException">The Secret or its key is missing.</exception>

@@ -48,7 +48,7 @@ internal sealed class ServerConnection(ConnectionMultiplexer multiplexer, Stream
         }
         catch (RedisConnectionException error) when (error.FailureType == ConnectionFailureType.AuthenticationFailure)
         {
-            throw new IOException("the server rejects the password", error);
+            throw new PasswordException("the server rejects the password", error);
         }
         catch (Exception error) when (error is RedisException or SocketException or TimeoutException)
         {

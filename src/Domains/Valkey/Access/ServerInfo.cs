@@ -6,9 +6,7 @@ namespace GitOpsOperator.Domains.Valkey.Access;
 /// <summary>A response to <c>INFO</c> (https://valkey.io/commands/info/).</summary>
 internal sealed class ServerInfo(string text)
 {
-    private const int MaxDatabaseCount = 16;
-
-    private static readonly Version FirstIncompatibleRedis = new(7, 3);
+    private static readonly Version FirstForeignRedis = new(7, 3);
 
     private readonly ILookup<string, string> _valuesByField = text.Split("\r\n")
         .Select(line => line.Split(':', 2))
@@ -19,6 +17,13 @@ internal sealed class ServerInfo(string text)
     public bool IsPrimary => this["role"] == "master";
 
     public bool IsHandingOver => this["master_failover_state"] is not (null or "no-failover");
+
+    /// <summary>The databases that have keys. Redis 8 also reports fields such as <c>db0_distrib_strings_sizes</c>.</summary>
+    public IEnumerable<(long Index, string Statistics)> Databases =>
+        from entry in _valuesByField
+        let index = entry.Key.StartsWith("db", StringComparison.Ordinal) ? ParseNumber(entry.Key["db".Length..]) : null
+        where index is not null
+        select (index.Value, entry.First());
 
     private string? this[string name] => _valuesByField[name].FirstOrDefault();
 
@@ -35,7 +40,7 @@ internal sealed class ServerInfo(string text)
         var isRewriteScheduled = this["aof_rewrite_scheduled"] == "1";
         var isHealthyRewriteScheduled = isRewriteScheduled && !hasRewriteError;
         var isRetryScheduled = isRewriteScheduled && hasRewriteError;
-        var databases = _valuesByField.Where(field => field.Key.StartsWith("db", StringComparison.Ordinal)).ToList();
+        var databases = Databases.ToList();
         var millisecondsAboveMaxMemory = ParseNumber(this["current_eviction_exceeded_time"]);
         var uncountedMemory = ParseNumber(this["mem_not_counted_for_evict"]) ?? 0;
         var upstreamIndex = IsPrimary ? (int?)null : FindUpstreamIndex(names, memberIndex, import);
@@ -49,7 +54,7 @@ internal sealed class ServerInfo(string text)
             Silence = GetTimeSincePrimaryContact(isLinked),
             History = this["master_replid"] ?? RunId,
             Offset = hasOffset ? offset : null,
-            Keys = databases.Sum(database => ParseKeyCount(database.First())),
+            Keys = databases.Sum(database => ParseKeyCount(database.Statistics)),
             IsLoading = isLoading,
             IsCopying = this["master_sync_in_progress"] == "1",
             IsHandingOver = IsHandingOver,
@@ -66,10 +71,10 @@ internal sealed class ServerInfo(string text)
             IsFull = !CanEvictKeys(databases) && this["maxmemory"] != "0" && millisecondsAboveMaxMemory >= 1000,
             UsedMemory = (ParseNumber(this["used_memory"]) - uncountedMemory) ?? long.MaxValue,
             MemoryToLoad = ParseNumber(this["used_memory_peak"]) ?? long.MaxValue,
-            IsIncompatible =
-                ParseVersion(this["redis_version"]) >= FirstIncompatibleRedis
-                || this["cluster_enabled"] == "1"
-                || databases.Exists(database => ParseNumber(database.Key["db".Length..]) >= MaxDatabaseCount),
+            HasForeignFormat = ParseVersion(this["redis_version"]) >= FirstForeignRedis,
+            IsInClusterMode = this["cluster_enabled"] == "1",
+            HighestDatabase = databases.Select(database => database.Index).DefaultIfEmpty().Max(),
+            FullCopies = ParseNumber(this["sync_full"]) ?? 0,
         };
     }
 
@@ -80,11 +85,11 @@ internal sealed class ServerInfo(string text)
         return seconds is >= 0 and <= int.MaxValue ? TimeSpan.FromSeconds(seconds.Value) : TimeSpan.MaxValue;
     }
 
-    private bool CanEvictKeys(List<IGrouping<string, string>> databases) =>
+    private bool CanEvictKeys(List<(long Index, string Statistics)> databases) =>
         this["maxmemory_policy"]?.Split('-')[0] switch
         {
             "noeviction" => false,
-            "volatile" => databases.Exists(database => HasExpiringKeys(database.First())),
+            "volatile" => databases.Exists(database => HasExpiringKeys(database.Statistics)),
             _ => true,
         };
 

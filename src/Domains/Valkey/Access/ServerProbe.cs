@@ -36,6 +36,16 @@ internal static class ServerProbe
             {
                 throw new ErrorReplyException($"{reply}", reply);
             }
+
+            if (reply.IsProtectedMode)
+            {
+                throw new ErrorReplyException("the server runs in protected mode, so it accepts only local clients", reply);
+            }
+
+            if (reply.Text.StartsWith("NOAUTH", StringComparison.Ordinal))
+            {
+                throw new PasswordException(password is null ? "the server requires a password" : "the server rejects the password");
+            }
         }
     }
 

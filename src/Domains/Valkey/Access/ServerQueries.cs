@@ -42,6 +42,20 @@ internal sealed class ServerQueries(DomainServices services, KubernetesView view
         CancellationToken cancellationToken
     ) => RunQueryCatchingErrorsAsync(token => ReadSourceStateAsync(importSource, token), cancellationToken);
 
+    /// <summary>Describes why a member may have failed to load a full copy of the source.</summary>
+    public async Task<string> ExplainFailedCopiesAsync(ImportSource importSource, CancellationToken cancellationToken)
+    {
+        try
+        {
+            using var connection = await RunWithDeadlineAsync(token => ConnectToSourceAsync(importSource, token), cancellationToken);
+            return await UnloadableData.DescribeAsync(connection, services.Time, cancellationToken);
+        }
+        catch (IOException error)
+        {
+            return $"the operator cannot search the source for data that Valkey cannot load ({error.Message})";
+        }
+    }
+
     private async Task<ServerState> ReadMemberStateAsync(MemberLive member, ImportSource? import, CancellationToken cancellationToken)
     {
         using var connection = await ConnectAsync(member, cancellationToken);
@@ -83,14 +97,33 @@ internal sealed class ServerQueries(DomainServices services, KubernetesView view
 
     private async Task<ServerState> ReadSourceStateAsync(ImportSource importSource, CancellationToken cancellationToken)
     {
+        using var connection = await ConnectToSourceAsync(importSource, cancellationToken);
+        return (await connection.ReadInfoAsync(cancellationToken)).ToState(names, ServerState.ImportedServer, import: null);
+    }
+
+    private async Task<ServerConnection> ConnectToSourceAsync(ImportSource importSource, CancellationToken cancellationToken)
+    {
         // The member resolves a short name in the cluster's namespace, which may not be the operator's.
         var host = importSource.Host.Contains('.', StringComparison.Ordinal)
             ? importSource.Host
             : $"{importSource.Host}.{names.Cluster.Namespace}.svc";
-        var password = await Secrets.ReadPasswordAsync(importSource.PasswordSecret, cancellationToken);
-        var address = new ServerAddress(host, importSource.Port);
-        using var connection = await ServerConnection.OpenAsync(services.Connections, address, user: null, password, cancellationToken);
-        return (await connection.ReadInfoAsync(cancellationToken)).ToState(names, ServerState.ImportedServer, import: null);
+        string? password;
+        try
+        {
+            password = await Secrets.ReadPasswordAsync(importSource, cancellationToken);
+        }
+        catch (IOException error)
+        {
+            throw new PasswordException(error.Message, error);
+        }
+
+        return await ServerConnection.OpenAsync(
+            services.Connections,
+            new(host, importSource.Port),
+            user: null,
+            password,
+            cancellationToken
+        );
     }
 
     /// <summary>A connection belongs to the default user until it has authenticated, so new connections are ignored.</summary>

@@ -79,7 +79,7 @@ internal sealed class ServerWriter(DomainServices services, ServerQueries querie
     /// <summary>The role is not stored, so that a restarted member never sends the internal password to the imported server.</summary>
     private async Task StartImportAsync(ServerConnection server, ImportSource importSource, CancellationToken cancellationToken)
     {
-        var password = await queries.Secrets.ReadPasswordAsync(importSource.PasswordSecret, cancellationToken);
+        var password = await queries.Secrets.ReadPasswordAsync(importSource, cancellationToken);
         await server.SendTransactionAsync(
             [CreateCredentialsCommand("", password ?? ""), ["REPLICAOF", importSource.Host, $"{importSource.Port}"]],
             cancellationToken
@@ -112,7 +112,14 @@ internal sealed class ServerWriter(DomainServices services, ServerQueries querie
         var deletions = member
             .Server!.Users!.Names.Except(users.Select(user => user.Name))
             .Select(name => new[] { "ACL", "DELUSER", name });
-        List<string[]> commands = [.. updates, .. deletions, RewriteConfigCommand];
+        List<string[]> commands = [.. updates, .. deletions];
+
+        // The file would also get the role, which must not be stored during an import. The promotion stores the users instead.
+        if (member.Server.Follows != ServerState.ImportedServer)
+        {
+            commands.Add(RewriteConfigCommand);
+        }
+
         if (spec.DefaultUser is { Mode: LoginMode.NoPassword })
         {
             // The pods of earlier releases are in protected mode, which rejects all remote clients if the default user has no password.

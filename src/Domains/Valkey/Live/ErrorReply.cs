@@ -7,6 +7,9 @@ internal sealed record ErrorReply(string Text)
 
     public bool IsConnectionLimit => Text.StartsWith("ERR max number of clients", StringComparison.Ordinal);
 
+    /// <summary>True if the server has no password, and therefore accepts only local clients.</summary>
+    public bool IsProtectedMode => Text.StartsWith("DENIED ", StringComparison.Ordinal);
+
     public bool AffectsAllClients => IsBusy || IsConnectionLimit;
 
     public override string ToString() => $"the server replies: {Text}";

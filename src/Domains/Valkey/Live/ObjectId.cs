@@ -54,7 +54,7 @@ internal readonly record struct ObjectId(ObjectType Type, int Index = 0)
         {
             ObjectType.Authority => record.Spec.Tls is { MemberSecret: null },
             ObjectType.Certificate => record.Spec.Tls is not null,
-            ObjectType.AdditionalService => record.AdditionalService is not null,
+            ObjectType.AdditionalService => record.AdditionalService is { } name && name == record.Spec.AdditionalService,
             _ => true,
         };
 
@@ -97,7 +97,7 @@ internal readonly record struct ObjectId(ObjectType Type, int Index = 0)
         return ResultCache
             .For(record.Spec)
             .GetOrCompute(
-                (type, record.Size, restore, record.HeldMaxMemory, record.AdditionalService),
+                (type, record.Size, restore, record.HeldMaxMemory, record.AdditionalService, record.ReadsForeignFiles),
                 inputs: null,
                 () => ContentDigest.Compute([.. ListHashedSettings(type, record, restore).OfType<string>()])
             );

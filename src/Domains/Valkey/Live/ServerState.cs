@@ -115,10 +115,16 @@ internal sealed record ServerState(string RunId, int? Follows, Version Version)
 
     public ServerSettings? Settings { get; init; }
 
-    /// <summary>True for a Redis newer than 7.2, a shard in cluster mode, or a server that uses more than 16 databases.</summary>
-    public bool IsIncompatible { get; init; }
+    /// <summary>True for Redis 7.4 or later, whose files Valkey loads only with <c>rdb-version-check relaxed</c>.</summary>
+    public bool HasForeignFormat { get; init; }
 
-    public bool CanBeImported => IsPrimary && !IsIncompatible;
+    public bool IsInClusterMode { get; init; }
+
+    /// <summary>The index of the last database that has keys.</summary>
+    public long HighestDatabase { get; init; }
+
+    /// <summary>The number of full copies that this process has begun to send to replicas.</summary>
+    public long FullCopies { get; init; }
 }
 
 internal sealed record SettingEdit(string Name, string Found, string Expected);

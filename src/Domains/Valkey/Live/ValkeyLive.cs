@@ -47,6 +47,14 @@ internal sealed record ValkeyLive(ClusterKey Cluster) : LiveState
     /// <summary>The server that is being imported. It was queried before the members.</summary>
     public (ServerState? State, string? Error) Source { get; init; }
 
+    /// <summary>The fix for the error in <see cref="Source"/>, or null if the source is unreachable.</summary>
+    public string? SourceFix { get; init; }
+
+    /// <summary>The result of searching the source. Null unless <see cref="ImportAttempt.IsFailing"/> is true.</summary>
+    public string? ImportFailure { get; init; }
+
+    public bool IsImporting => Record?.Operation is Operation.Bootstrap { Import: not null };
+
     /// <summary>True if processes, roles and links have not changed for the stabilization period.</summary>
     public bool IsSettled { get; init; }
 

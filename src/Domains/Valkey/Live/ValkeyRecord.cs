@@ -126,9 +126,24 @@ internal sealed record ValkeyRecord
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? AdditionalService { get; init; }
 
+    /// <summary>
+    /// True if the cluster has imported Redis 7.4 or later. The member keeps the source's file as the base of its append-only file for an
+    /// unknown time, and could not restart without <c>rdb-version-check relaxed</c>.
+    /// </summary>
+    [JsonPropertyName("ReadsForeignFiles")]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool ReadsForeignFiles { get; init; }
+
     /// <summary>The settings that all members run and start with.</summary>
     [JsonIgnore]
-    public ServerSettings Settings => HeldMaxMemory is null ? Spec.Settings : Spec.Settings.WithMaxMemory(HeldMaxMemory);
+    public ServerSettings Settings
+    {
+        get
+        {
+            var settings = ReadsForeignFiles ? Spec.Settings.WithRelaxedVersionCheck() : Spec.Settings;
+            return HeldMaxMemory is null ? settings : settings.WithMaxMemory(HeldMaxMemory);
+        }
+    }
 
     public BackupCatalog ReadCatalog() => new(Catalog ?? Backups?.ListLegacyBackups() ?? []);
 
@@ -189,7 +204,13 @@ internal abstract record Operation
 {
     /// <summary>The cluster has never had a primary.</summary>
     /// <param name="Import">The server to copy. It stays here after the user has removed it from the manifest.</param>
-    public sealed record Bootstrap([property: JsonPropertyName("Import")] ImportSource? Import) : Operation;
+    public sealed record Bootstrap([property: JsonPropertyName("Import")] ImportSource? Import) : Operation
+    {
+        /// <summary>Null before the import has started, and after each change of the spec.</summary>
+        [JsonPropertyName("Attempt")]
+        [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+        public ImportAttempt? Attempt { get; init; }
+    }
 
     /// <summary>The recorded primary is handing over its role. It has every write, so an interrupted switchover is undone.</summary>
     public sealed record Switchover([property: JsonPropertyName("RunId")] string RunId) : Operation;

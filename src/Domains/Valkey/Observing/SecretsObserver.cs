@@ -16,9 +16,10 @@ internal sealed class SecretsObserver(DomainServices services, KubernetesView vi
     {
         var secrets = new ClusterSecrets(services, view, live.Names);
         var users = ValkeyUser.List(spec, live.Names);
-        var passwordReads = live.HasPrimary
-            ? await secrets.ReadPasswordsOrErrorsAsync(users, cancellationToken)
-            : [.. users.Select(user => new UserPasswords(user, Passwords: null, Error: null))];
+        var passwordReads =
+            live.HasPrimary || live.IsImporting
+                ? await secrets.ReadPasswordsOrErrorsAsync(users, cancellationToken)
+                : [.. users.Select(user => new UserPasswords(user, Passwords: null, Error: null))];
         var accessDrift = new AccessDrift(live, passwordReads);
 
         // An unusable certificate can be the reason why no member responds.

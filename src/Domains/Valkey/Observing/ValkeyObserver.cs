@@ -45,8 +45,14 @@ internal sealed class ValkeyObserver(DomainServices services, KubernetesView vie
         var members = await Task.WhenAll(
             live.Slots.Select(slot => ObserveMemberAsync(desired, slot.Index, queries, import, cancellationToken))
         );
+        live = live with { Slots = [.. members] };
+        if (ImportAttempt.IsFailing(live) && !desired.Manifest.IsSuspended)
+        {
+            live = live with { ImportFailure = await queries.ExplainFailedCopiesAsync(import!, cancellationToken) };
+        }
+
         var timers = _timers.GetOrAdd(live.Cluster, _ => new(services.Time, services.SettleTime, services.GracePeriod));
-        return timers.AddTimedFacts(live with { Slots = [.. members] });
+        return timers.AddTimedFacts(live);
     }
 
     private static async Task<ValkeyLive> AddImportSourceAsync(
@@ -59,11 +65,22 @@ internal sealed class ValkeyObserver(DomainServices services, KubernetesView vie
     {
         if (!desired.Manifest.Policy.AllowsImport($"redis://{import}", isManifestMerged: true))
         {
-            return live with { Source = (State: null, Error: "allow.importFrom does not list it") };
+            return live with
+            {
+                Source = (State: null, Error: "allow.importFrom does not list it"),
+                SourceFix = $"Add redis://{import} to allow.importFrom in the operator's configuration",
+            };
         }
 
         var (sourceServer, error) = await queries.QuerySourceAsync(import, cancellationToken);
-        return live with { Source = (sourceServer, error?.Message) };
+        var fix = error switch
+        {
+            PasswordException => "Set spec.importFrom.secretName and spec.importFrom.key to the Secret and key with the source's password. "
+                + "If the source has no password, remove both",
+            ErrorReplyException { Reply.IsProtectedMode: true } => "Set protected-mode no on the source, or give it a password",
+            _ => null,
+        };
+        return live with { Source = (sourceServer, error?.Message), SourceFix = fix };
     }
 
     private async Task<MemberLive> ObserveMemberAsync(

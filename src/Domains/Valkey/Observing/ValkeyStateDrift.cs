@@ -71,7 +71,7 @@ internal sealed class ValkeyStateDrift(ValkeyDesired desired, ValkeyLive live, V
     {
         var value = member.Server!.Settings!.FindValue(settingName);
         var setting = SettingDefinition.Compared.GetValueOrDefault(settingName);
-        if (setting?.Kind != SettingKind.Live || value == record.Spec.Settings.FindValue(settingName))
+        if (setting?.Kind != SettingKind.Live || value == record.Settings.FindValue(settingName))
         {
             return fact;
         }
@@ -98,7 +98,7 @@ internal sealed class ValkeyStateDrift(ValkeyDesired desired, ValkeyLive live, V
         var expectedFence = record.IsFenced ? "1" : "0";
         (string Name, string Live, string Git)[] comparisons =
         [
-            .. record.Spec.Settings.DescribeChangesFrom(liveSettings),
+            .. record.Settings.DescribeChangesFrom(liveSettings),
             .. server.Edits.Select(edit => (edit.Name, edit.Found, edit.Expected)),
             (Role, DescribeRole(server.Follows), DescribeRole(expectedUpstream)),
             (ServerQueries.FenceSetting, DescribeFence(server), expectedFence),

@@ -73,7 +73,7 @@ internal static class BootstrapRules
             return approvalBlock;
         }
 
-        if (context.AcceptedSpec.Settings.ListChangesFrom(server.Settings!).Any())
+        if (context.Record.Settings.ListChangesFrom(server.Settings!).Any())
         {
             return new Act(new ApplySettings(context.Record.Primary));
         }

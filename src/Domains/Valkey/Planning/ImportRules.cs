@@ -58,7 +58,9 @@ internal static class ImportRules
             return new Blocked(
                 ValkeyBlockers.Importing,
                 $"cannot query {importSource}: {error}",
-                "Use a full name such as redis.NAMESPACE.svc in spec.importFrom, and allow the operator and the members to connect to it"
+                context.Live.SourceFix
+                    ?? "Use a full name such as redis.NAMESPACE.svc in spec.importFrom, "
+                        + "and allow the operator and the members to connect to it"
             );
         }
 
@@ -67,23 +69,93 @@ internal static class ImportRules
             return new Progress(WaitKind.DataTask, $"the import from {importSource}, which a plan does not check");
         }
 
-        if (!sourceServer.CanBeImported)
+        if (
+            (DecideSourceRefusal(context, importSource, sourceServer) ?? DecideFailedAttempt(context, importSource, importingServer)) is
+            { } stop
+        )
         {
-            return new Refused(
-                ValkeyBlockers.Importing,
-                $"cannot import {importSource}, because it is a replica, is newer than Redis 7.2, is in cluster mode, "
-                    + "or uses more than 16 databases",
-                "Name the primary in spec.importFrom, or create an empty cluster and copy the keys with a client"
-            );
+            return stop;
         }
 
-        return importingServer switch
+        if (importingServer.Follows != ServerState.ImportedServer)
         {
-            { Follows: not ServerState.ImportedServer } => DecideImportStart(context, importSource, sourceServer),
-            { IsLinked: false } => DecideWaitForFirstCopy(context, importSource, importingServer),
-            _ => DecideImportCutover(context, importSource, sourceServer, importingServer),
+            return DecideImportStart(context, importSource, sourceServer, importingServer);
+        }
+
+        return DecideAttemptUpdate(context, sourceServer, countsAgain: importingServer.IsLinked)
+            ?? (
+                importingServer.IsLinked
+                    ? DecideImportCutover(context, importSource, sourceServer, importingServer)
+                    : DecideWaitForFirstCopy(context, importSource, importingServer)
+            );
+    }
+
+    private static Refused? DecideSourceRefusal(PlanningContext context, ImportSource importSource, ServerState sourceServer)
+    {
+        Refused Refuse(string cause, string fix) => new(ValkeyBlockers.Importing, $"cannot import {importSource}, because {cause}", fix);
+        return sourceServer switch
+        {
+            { IsInClusterMode: true } => Refuse(
+                "it runs in cluster mode",
+                "Create an empty cluster, and copy the keys with a client. See docs/valkey/import.md"
+            ),
+            { IsPrimary: false } => Refuse("it is a replica", "Name its primary in spec.importFrom.endpoint"),
+            { HighestDatabase: var database } when database >= context.AcceptedSpec.CountDatabases() => Refuse(
+                $"it has keys in database {database}",
+                $"Set config.databases to at least {database + 1}"
+            ),
+            _ => null,
         };
     }
+
+    private static Decision<ValkeyStep>? DecideFailedAttempt(
+        PlanningContext context,
+        ImportSource importSource,
+        ServerState importingServer
+    )
+    {
+        var live = context.Live;
+        var attempt = ImportAttempt.FindCurrent(live);
+        if (ImportAttempt.IsFailing(live) && live.ImportFailure is { } cause)
+        {
+            return StoreAttempt(context, attempt! with { Failure = cause }, "the copies of the source have failed");
+        }
+
+        if (attempt?.Failure is null)
+        {
+            return null;
+        }
+
+        return importingServer.Follows == ServerState.ImportedServer
+            ? new Act(new StopImport(importSource))
+            : new Blocked(
+                ValkeyBlockers.Importing,
+                $"stopped copying {importSource} after repeated failures: {attempt.Failure}",
+                $"See the log of pod {live.Names.GetPod(index: 0)}, and remove or convert such data in the source. {DescribeRetry(live)}"
+            );
+    }
+
+    /// <param name="countsAgain">True if the member has a complete copy, so the source's earlier copies were no failures.</param>
+    private static Act? DecideAttemptUpdate(PlanningContext context, ServerState sourceServer, bool countsAgain)
+    {
+        var (attempt, newAttempt) = (ImportAttempt.FindCurrent(context.Live), ImportAttempt.Begin(context.Live.Primary, sourceServer));
+        var isOutdated = attempt is null || (countsAgain && attempt != newAttempt);
+        return isOutdated ? StoreAttempt(context, newAttempt, "the operator counts the copies of the source") : null;
+    }
+
+    private static Act StoreAttempt(PlanningContext context, ImportAttempt attempt, string reason) =>
+        new(
+            new WriteRecord(
+                context.Record with
+                {
+                    Operation = (Operation.Bootstrap)context.Record.Operation! with { Attempt = attempt },
+                },
+                reason
+            )
+        );
+
+    private static string DescribeRetry(ValkeyLive live) =>
+        $"To copy the data again, run gitops-operator restart valkey/{live.Cluster.Namespace}/{live.Cluster.Name}";
 
     private static Decision<ValkeyStep> DecideWaitForFirstCopy(
         PlanningContext context,
@@ -113,12 +185,7 @@ internal static class ImportRules
     {
         if (context.AcceptedSpec.Import is not null)
         {
-            return BootstrapRules.DecidePromotionPrerequisites(context, importingServer)
-                ?? new Blocked(
-                    ValkeyBlockers.Importing,
-                    $"the cluster replicates {importSource} and does not serve yet",
-                    "Stop all writers, and then remove spec.importFrom"
-                );
+            return DecideWaitForWriters(context, importSource, importingServer);
         }
 
         var hasCaughtUp = importingServer.History == sourceServer.History && importingServer.Offset >= sourceServer.Offset;
@@ -136,7 +203,36 @@ internal static class ImportRules
         return approvalBlock ?? BootstrapRules.DecidePromotionIfDataFits(context, importingServer);
     }
 
-    private static Decision<ValkeyStep> DecideImportStart(PlanningContext context, ImportSource importSource, ServerState sourceServer)
+    /// <summary>A current copy is no failure, so it is a wait, which causes only the reminder for slow changes.</summary>
+    private static Decision<ValkeyStep> DecideWaitForWriters(
+        PlanningContext context,
+        ImportSource importSource,
+        ServerState importingServer
+    )
+    {
+        if (importingServer.HasSkippedCommands)
+        {
+            return new Blocked(
+                ValkeyBlockers.Importing,
+                $"the copy is incomplete, because Valkey could not run some commands that {importSource} has replicated",
+                $"The log of pod {context.Live.Names.GetPod(index: 0)} names them after CRITICAL. Stop using them. "
+                    + DescribeRetry(context.Live)
+            );
+        }
+
+        return BootstrapRules.DecidePromotionPrerequisites(context, importingServer)
+            ?? new Progress(
+                WaitKind.DataTask,
+                $"you to stop all writers and then remove spec.importFrom. The cluster replicates {importSource} and does not serve yet"
+            );
+    }
+
+    private static Decision<ValkeyStep> DecideImportStart(
+        PlanningContext context,
+        ImportSource importSource,
+        ServerState sourceServer,
+        ServerState importingServer
+    )
     {
         if (new Version(sourceServer.Version.Major, sourceServer.Version.Minor) > context.AcceptedSpec.Version)
         {
@@ -157,6 +253,16 @@ internal static class ImportRules
             );
         }
 
-        return new Act(new StartImport(importSource));
+        if (sourceServer.HasForeignFormat && !context.Record.ReadsForeignFiles)
+        {
+            return new Act(new WriteRecord(context.Record with { ReadsForeignFiles = true }, "the members must read the files of Redis"));
+        }
+
+        if (context.Record.Settings.ListChangesFrom(importingServer.Settings!).Any())
+        {
+            return new Act(new ApplySettings(0));
+        }
+
+        return DecideAttemptUpdate(context, sourceServer, countsAgain: false) ?? new Act(new StartImport(importSource));
     }
 }

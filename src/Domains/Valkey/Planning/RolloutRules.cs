@@ -149,7 +149,9 @@ internal static class RolloutRules
         var outdatedMember = context
             .Live.Members.Where(member => member.Server is { IsLoading: false })
             .FirstOrDefault(member => member.Server!.HasOutdatedPasswords || NeedsPermissions(member.Server));
-        return outdatedMember is not null && FailoverRules.HasUndisputedPrimary(context)
+
+        // An import can last for days, and the exporter needs its user.
+        return outdatedMember is not null && (context.Live.IsImporting || FailoverRules.HasUndisputedPrimary(context))
             ? new Act(new ApplyAccess(outdatedMember.Index))
             : null;
     }

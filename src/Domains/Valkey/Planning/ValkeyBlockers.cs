@@ -30,8 +30,8 @@ public static class ValkeyBlockers
     /// <remarks>Set <c>valkey.image</c> in the operator's configuration.</remarks>
     public static readonly BlockerRule OperatorImage = new("valkey-operator-image");
 
-    /// <summary>The cluster copies another server and does not serve yet, or cannot copy that server.</summary>
-    /// <remarks>Follow the message. To finish the import, stop all writers and remove <c>spec.importFrom</c>.</remarks>
+    /// <summary>The cluster cannot copy the server in <c>spec.importFrom</c>, or its copy is incomplete.</summary>
+    /// <remarks>Fix the cause in the message. If the operator has stopped copying, restart the cluster to try again.</remarks>
     public static readonly BlockerRule Importing = new("valkey-importing");
 
     /// <summary>A member is down, replies with an error, cannot synchronize or cannot write to its volume.</summary>

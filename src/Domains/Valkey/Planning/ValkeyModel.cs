@@ -93,11 +93,13 @@ internal static class ValkeyModel
         var changesUsers = oldSpec.Users != newSpec.Users || oldSpec.DefaultUser != newSpec.DefaultUser || togglesMetrics;
         var keepsPasswords = oldSpec.PasswordSecret == newSpec.PasswordSecret && !changesUsers;
         var keepsCertificate = newSpec.Tls is not null && oldSpec.Tls?.MemberSecret == newSpec.Tls.MemberSecret;
-        var keepsOperation = live.Record is null || live.Record.Operation == record.Operation;
+        var keepsSource =
+            live.Record is null
+            || (live.Record.Operation as Operation.Bootstrap)?.Import == (record.Operation as Operation.Bootstrap)?.Import;
         return live with
         {
             Record = record,
-            Source = keepsOperation ? live.Source : default,
+            Source = keepsSource ? live.Source : default,
             HandoverError = null,
             PasswordError = keepsPasswords ? live.PasswordError : null,
             Certificate = live.Certificate is { } certificate && !keepsCertificate ? certificate with { Error = null } : live.Certificate,

@@ -97,6 +97,9 @@ internal sealed record ServerSettings([property: JsonPropertyName("Text")] strin
         );
     }
 
+    public ServerSettings WithRelaxedVersionCheck() =>
+        FindValue("rdb-version-check") == "relaxed" ? this : new($"{Text}rdb-version-check relaxed\n");
+
     public bool HasChangedFixedSettings() =>
         ListValues().Any(setting => IsFixed(setting.Name) && setting.Value != SettingDefinition.Compared[setting.Name].Default);
 

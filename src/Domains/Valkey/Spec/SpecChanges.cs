@@ -59,6 +59,7 @@ internal static class SpecChanges
             ["backup"] = spec.Backup?.Describe(),
             ["importFrom"] = spec.Import,
             ["importFrom.secretName"] = spec.Import?.PasswordSecret,
+            ["importFrom.key"] = spec.Import?.PasswordKey,
             ["mode"] = spec.Mode,
         };
         foreach (var (name, value) in JsonNode.Parse(spec.Pods.Spec)!.AsObject())

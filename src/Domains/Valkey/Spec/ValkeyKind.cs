@@ -100,8 +100,19 @@ internal sealed class ValkeyKind : ManifestKind
 
     private static ImportSource? ReadImportSource(SpecSection? import)
     {
+        if (import is not null && import.Has("key") && !import.Has("secretName"))
+        {
+            import.AddError("key", "missing Secret for this key. Add secretName, or remove the key", ValkeyFields.Source);
+        }
+
         var importSource = ValkeyFields.ParseEndpoint(import?["endpoint"].Text);
-        return importSource is null ? null : importSource with { PasswordSecret = import?["secretName"].Text };
+        return importSource is null
+            ? null
+            : importSource with
+            {
+                PasswordSecret = import?["secretName"].Text,
+                PasswordKey = import?["key"].Text,
+            };
     }
 
     private static RestoreSource ReadRestore(SpecSection restore, ValkeyNames names)

@@ -131,5 +131,10 @@ internal sealed record ImportSource(
     [property: JsonPropertyName("PasswordSecret")] string? PasswordSecret
 )
 {
+    /// <summary>The key of the password in the Secret, or null for "password".</summary>
+    [JsonPropertyName("PasswordKey")]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? PasswordKey { get; init; }
+
     public override string ToString() => $"{Host}:{Port}";
 }
