@@ -84,7 +84,7 @@ link_etcd_releases() {
   local view=$binaries/releases release name
   rm -rf "$view"
   mkdir -p "$view/etcd"
-  for name in prometheus alertmanager valkey-server redis_exporter tools; do ln -s "../$name" "$view/$name"; done
+  for name in prometheus alertmanager valkey-server redis-server redis_exporter tools; do ln -s "../$name" "$view/$name"; done
   for release in "$GITOPS_ETCD_RELEASES"/*/; do
     [[ -x $release/etcd && -x $release/etcdctl ]] || continue
     version=$("$release/etcd" --version | sed -n 's/^etcd Version: *//p') || fail "Cannot run ${release}etcd on this machine."

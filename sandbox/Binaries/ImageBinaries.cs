@@ -60,6 +60,13 @@ internal sealed class ImageBinaries(string folder, IReadOnlyDictionary<string, s
             ["/bin/valkey-server"]
         ),
 
+        ["redis"] = new(
+            "redis-server",
+            root => new Dictionary<string, string> { ["/bin/redis-server"] = Path.Combine(root, "redis-server") },
+            [],
+            ["/bin/redis-server"]
+        ),
+
         // Debian has one release of the exporter at a time, which rarely matches the operator's default tag.
         ["redis_exporter"] = new(
             "redis_exporter",

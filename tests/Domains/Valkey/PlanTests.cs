@@ -345,13 +345,13 @@ public sealed class PlanTests
                     }
             );
 
-        // While the source is available, the approval precedes the request to stop its writers.
+        // The approval for a full copy precedes the request to stop the writers.
         live = live with
         {
             Source = isSourceGone ? (null, "gone") : (live.Primary.Server! with { Follows = null }, null),
         };
         var stop = ValkeyForecast
-            .Simulate(isSourceGone ? Desired : ValkeyTestStates.Desire("importFrom: {endpoint: 'old:6379'}"), live)
+            .Simulate(isSourceGone || hasSkippedCommands ? Desired : ValkeyTestStates.Desire("importFrom: {endpoint: 'old:6379'}"), live)
             .Stop;
 
         Assert.NotNull(stop?.Approval);
@@ -368,7 +368,7 @@ public sealed class PlanTests
         var source = Healthy.Primary.Server! with { Keys = keys, Follows = follows };
         var stopped = ValkeyForecast.Simulate(import, new(Desired.Cluster) { Source = (source, null) });
 
-        Assert.Equal(follows is null, stopped.Stop!.Remediation.StartsWith("Stop all writers", StringComparison.Ordinal));
+        Assert.Equal(follows is null, stopped.Stop!.Reason.Contains("stop all writers", StringComparison.Ordinal));
         Assert.Equal(rule, ValkeyForecast.Simulate(Desired, stopped.End).Stop?.Rule);
     }
 }

@@ -63,7 +63,7 @@ public sealed class StartTests
     [InlineData("9.1.7", true)]
     [InlineData("9.2.0", false)]
     public void Import_starts_only_from_a_release_that_is_not_newer(string version, bool starts) =>
-        Assert.Equal(starts, Importing.Decide(PrepareImport(Version.Parse(version))) is Decision<ValkeyStep>.Act(StartImport));
+        Assert.Equal(starts, Simulate(Importing, PrepareImport(Version.Parse(version))).Actions.Any(step => step is StartImport));
 
     [Theory]
     [InlineData(true, false)]
@@ -71,7 +71,7 @@ public sealed class StartTests
     [InlineData(false, false)]
     public void Import_without_a_link_is_blocked_after_the_grace_period_unless_a_copy_may_be_coming(bool isCopying, bool isSourceBusy)
     {
-        var live = PrepareImport(new(9, 1, 0))
+        var live = RunUntil<StartImport>(Importing, PrepareImport(new(9, 1, 0)))
             .WithServer(0, server => server with { Follows = ServerState.ImportedServer, IsCopying = isCopying });
         live = live with { Source = (live.Source.State! with { HasForked = isSourceBusy }, null) };
 

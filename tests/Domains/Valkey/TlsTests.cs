@@ -79,4 +79,27 @@ public sealed class TlsTests
             Read(field).Findings,
             finding => finding.Severity == FindingSeverity.Error && finding.Message.Contains(fix, StringComparison.Ordinal)
         );
+
+    [Fact]
+    public void Suspended_cluster_gets_only_its_certificate_renewed()
+    {
+        var live = Converge(Required) with { Certificate = new(Stored: null) { IsOutdated = true } };
+
+        var forecast = Simulate(Desire("tls: {}", "suspend: true", "size: 4"), live);
+
+        Assert.Equal([new ApplyObject(new(ObjectType.Certificate))], forecast.Actions);
+        Assert.Equal(ValkeyBlockers.Suspended, forecast.Stop?.Kind);
+    }
+
+    [Fact]
+    public void Plan_counts_the_clients_on_the_port_that_closes()
+    {
+        var live = Converge(Desire("tls: {client: {mode: Allowed}}")).WithServer(0, server => server with { ClientCounts = (2, 0) });
+
+        Assert.Contains(
+            "this change closes port 6379, on which the primary still has 2 client connections",
+            ComputePlan(Required, live).Warnings
+        );
+        Assert.DoesNotContain(ComputePlan(Desire(), live).Warnings, warning => warning.Contains("closes port", StringComparison.Ordinal));
+    }
 }

@@ -16,6 +16,7 @@ public sealed class UserTests
     [InlineData("reports", "%R~a %W~a +get", "appears twice")]
     [InlineData("reports", "~*", "permit no command")]
     [InlineData("operator", "~* +get", "reserved")]
+    [InlineData("default", "~* +get", "set auth.defaultUser")]
     public void Refusal_names_its_reason(string name, string rules, string reason)
     {
         var state = Read(WriteUser(name, rules));
@@ -65,6 +66,48 @@ public sealed class UserTests
             "user reports is deleted, and its connections are closed",
             ValkeyForecast.ComputePlan(Desire(), Converge(Desire(WriteUser("reports", "+get")))).Warnings
         );
+
+    [Theory]
+    [InlineData("{defaultUser: {mode: NoPassword}}", true, "spec.networkPolicy.clients")]
+    [InlineData("{defaultUser: {mode: Disabled}}", true, "no application can connect")]
+    [InlineData("{defaultUser: {mode: Disabled, rules: '~* +get'}}", false, "a disabled user can run no command")]
+    [InlineData("{defaultUser: {mode: NoPassword}, secretName: own}", false, "has no password")]
+    [InlineData("{defaultUser: {rules: '~* +config|set'}}", false, "only the operator")]
+    public void Finding_about_the_default_user_names_its_reason(string auth, bool isValid, string reason)
+    {
+        var state = Read($"auth: {auth}");
+
+        Assert.Equal(isValid, state.Manifests.Any());
+        Assert.Contains(state.Findings, finding => finding.Message.Contains(reason, StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void Open_user_behind_a_network_policy_causes_no_warning() =>
+        Assert.Empty(
+            Read(
+                "auth: {defaultUser: {mode: NoPassword}}",
+                "networkPolicy: {clients: [{podSelector: {}}]}",
+                "storage: {size: 8Gi}"
+            ).Findings
+        );
+
+    [Theory]
+    [InlineData(false, 0)]
+    [InlineData(true, 3)]
+    public void Default_user_restarts_only_pods_that_would_reset_it(bool resetsUser, int restarts)
+    {
+        var live = Converge(Desire());
+        live = live.Members.Aggregate(
+            live,
+            (next, member) => next.WithMember(member.Index, _ => member with { Pod = member.Pod! with { ResetsDefaultUser = resetsUser } })
+        );
+
+        var forecast = ValkeyForecast.Simulate(Desire("auth: {defaultUser: {mode: NoPassword}}"), live);
+
+        Assert.Empty(ValkeyForecast.Simulate(Desire(), live).Actions);
+        Assert.Equal(3, forecast.Actions.OfType<ApplyAccess>().Count());
+        Assert.Equal(restarts, forecast.Actions.OfType<RestartMember>().Count());
+    }
 
     private static string WriteUser(string name, string rules) =>
         $"auth: {{users: [{{name: {name}, password: {{secret: own}}, rules: '{rules}'}}]}}";

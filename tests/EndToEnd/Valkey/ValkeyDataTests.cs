@@ -50,16 +50,18 @@ public sealed class ValkeyDataTests
             "--save",
             ""
         );
-        await run.KubectlAsync("create", "secret", "generic", "old", "--from-literal=password=old secret");
+        await run.KubectlAsync("create", "secret", "generic", "old", "--from-literal=redis-password=old secret");
         await run.KubectlAsync("expose", "pod", "old", "--port=6379");
-        await run.CommitAsync(
-            run.Carts.WriteManifest(1, fields: "importFrom: {endpoint: 'old.default.svc:6379', secretName: old}"),
+        const string Endpoint = "endpoint: 'old.default.svc:6379'";
+        var blocked = await run.CommitAsync(
+            run.Carts.WriteManifest(1, fields: $"importFrom: {{{Endpoint}, secretName: old}}"),
             "valkey-importing"
         );
-        await run.WaitUntilAsync(
-            "the copy",
-            async () => (await run.WaitAsync("valkey-importing")).Blocked!.Remediation.StartsWith("Stop", StringComparison.Ordinal)
-        );
+        Assert.Contains("spec.importFrom.key", blocked.Blocked!.Remediation, StringComparison.Ordinal);
+        await run.PushAsync(run.Carts.WriteManifest(1, fields: $"importFrom: {{{Endpoint}}}"));
+        await run.WaitForTextAsync(run.Carts.StatusPath, "the server requires a password");
+        await run.PushAsync(run.Carts.WriteManifest(1, fields: $"importFrom: {{{Endpoint}, secretName: old, key: redis-password}}"));
+        await run.WaitForTextAsync(run.Carts.StatusPath, "stop all writers");
 
         var environment = run.Sandbox.Environment;
         await environment.ExecuteAsync(

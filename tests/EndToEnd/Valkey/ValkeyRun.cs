@@ -52,10 +52,14 @@ internal sealed class ValkeyRun(SandboxRun sandbox) : IAsyncDisposable
         );
 
     /// <summary>Commits a manifest, and waits until the cluster converges or is stopped by the given rule.</summary>
-    public async Task<StatusFile> CommitAsync(string manifest, string? rule = null, ValkeyClient? client = null)
+    public async Task<StatusFile> CommitAsync(string manifest, string? rule = null, ValkeyClient? client = null) =>
+        await WaitAsync(rule, await PushAsync(manifest, client), client);
+
+    /// <summary>Commits a manifest, and returns the commit.</summary>
+    public async Task<string> PushAsync(string manifest, ValkeyClient? client = null)
     {
         await File.WriteAllTextAsync(Path.Combine(sandbox.Clone.Folder, (client ?? Carts).File), manifest, Token);
-        return await WaitAsync(rule, await sandbox.Clone.PushAsync("Change a Valkey", Token), client);
+        return await sandbox.Clone.PushAsync("Change a Valkey", Token);
     }
 
     public async Task<StatusFile> WaitAsync(string? rule, string? commit = null, ValkeyClient? client = null)

@@ -20,6 +20,17 @@ public sealed class ValkeyTlsTests
         await encrypted.StartWritingAsync();
         Assert.Equal(2, (await encrypted.SendAsync("INFO", "replication")).AsSpan().Count("port=6380,state=online"));
 
+        var draft = Path.Combine(run.Sandbox.Folder, "required.yaml");
+        await File.WriteAllTextAsync(draft, run.Carts.WriteManifest(3, fields: "tls: {}"), ValkeyRun.Token);
+        await run.WaitUntilAsync(
+            "the count of plaintext clients",
+            async () =>
+                (await run.Sandbox.Environment.PlanAsync([draft], ValkeyRun.Token)).Output.Contains(
+                    "still has 1 client connection",
+                    StringComparison.Ordinal
+                )
+        );
+
         await run.CommitAsync(run.Carts.WriteManifest(3, fields: "tls: {}"));
         Assert.Equal("port\n0", await encrypted.AdministerAsync(0, "CONFIG", "GET", "port"));
         await run.CommitAsync(run.Carts.WriteManifest(3), "clients-cut-off");
@@ -62,6 +73,22 @@ public sealed class ValkeyTlsTests
 
         async Task<bool> HasReplicaAsync() =>
             (await run.Carts.SendAsync("INFO", "replication")).Contains("state=online", StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Suspended_cluster_gets_a_renewed_certificate()
+    {
+        const string Tls = "tls: {certificates: {memberSecret: own}}";
+        await using var run = await ValkeyRun.StartAsync();
+        await run.KubectlAsync("create", "secret", "generic", "own");
+        await StoreCertificateAsync(run);
+        await run.CommitAsync(run.Carts.WriteManifest(1, fields: Tls));
+        await run.CommitAsync(run.Carts.WriteManifest(1, fields: [Tls, "suspend: true"]), "valkey-suspended");
+
+        await StoreCertificateAsync(run);
+
+        var renewed = await run.ReadSecretAsync("own", "tls.crt");
+        await run.WaitUntilAsync("the renewal", async () => await run.ReadSecretAsync("valkey-carts-certificate", "tls.crt") == renewed);
     }
 
     private static Task<string> StoreCertificateAsync(ValkeyRun run)
