@@ -6,7 +6,7 @@ namespace GitOpsOperator.Domains.Valkey.Planning;
 /// <summary>Rules that block changes to a Valkey.</summary>
 public static class ValkeyBlockers
 {
-    /// <summary>The manifest suspends all changes except certificate renewals, including failovers.</summary>
+    /// <summary>The manifest suspends all changes, including failovers. Only the certificate is renewed.</summary>
     /// <remarks>Remove <c>spec.suspend</c>.</remarks>
     public static readonly BlockerRule Suspended = new("valkey-suspended");
 
