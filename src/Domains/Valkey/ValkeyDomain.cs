@@ -226,11 +226,17 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
         }
     }
 
-    /// <summary>The recovery of an unready replica causes no pod event, but may permit a failover.</summary>
-    protected override bool NeedsPolling(ValkeyLive live) =>
-        live is { HasPrimary: false, Record: { IsDeleted: false, IsSuspended: false, Operation: not Operation.Bootstrap } };
+    /// <summary>
+    /// The recovery of an unready replica causes no event, but may permit a failover. Neither does the deletion of another owner's Service,
+    /// or the return of an unreachable source.
+    /// </summary>
+    protected override bool NeedsPolling(ValkeyLive live)
+    {
+        var mayFailOver = live is { HasPrimary: false, Record.Operation: not Operation.Bootstrap };
+        var awaitsSource = live is { Source.Error: not null, SourceFix: null };
+        return live.Record is { IsDeleted: false, IsSuspended: false } && (mayFailOver || awaitsSource || live.IsAdditionalNameTaken);
+    }
 
-    /// <summary>The deletion of another owner's Service causes no event for this cluster.</summary>
     protected override TimeSpan? GetNextTimeout(ValkeyLive live) =>
         live is { HasPrimary: true, IsSettled: true, IsAdditionalNameTaken: false } ? null : TimeSpan.FromSeconds(1);
 

@@ -50,7 +50,7 @@ public sealed class RedisReplacementTests
         Assert.Contains("master_host:127.0.0.1", await run.Carts.AdministerAsync(0, "INFO", "replication"), StringComparison.Ordinal);
         Assert.Equal("1", await SendAsync(run, "-n", "2", "DEL", "odd"));
 
-        await RestartAsync(run);
+        await RestartAsync(run, Import);
         await run.WaitForTextAsync(run.Carts.StatusPath, ReadyForCutover);
         await run.CommitAsync(run.Carts.WriteManifest(1));
         Assert.Equal("full", await run.Carts.SendAsync("GET", "cart"));
@@ -75,8 +75,7 @@ public sealed class RedisReplacementTests
         await run.CommitAsync(run.Carts.WriteManifest(1, fields: Metrics), "needs-approval");
 
         await SendAsync(run, "DEL", "odd");
-        await RestartAsync(run);
-        await run.WaitAsync(rule: null);
+        await run.WaitAsync(rule: null, await RestartAsync(run, Metrics));
         Assert.Equal("full", await run.Carts.SendAsync("GET", "cart"));
     }
 
@@ -143,8 +142,11 @@ public sealed class RedisReplacementTests
         return run;
     }
 
-    private static Task<string> RestartAsync(ValkeyRun run) =>
-        run.Sandbox.Environment.ExecuteAsync([SandboxRun.OperatorProgram, "restart", "valkey/default/carts"], ValkeyRun.Token);
+    /// <summary>The annotation has the effect of the restart command, which needs the operator's HTTP server.</summary>
+    private static Task<string> RestartAsync(ValkeyRun run, string fields) =>
+        run.PushAsync(
+            ValkeyRun.Annotate(run.Carts.WriteManifest(1, fields: fields), "restart", $"\"{TimeProvider.System.GetUtcNow():s}Z\"")
+        );
 
     private static Task<string> ListServicesAsync(ValkeyRun run) =>
         run.KubectlAsync("get", "services", "-l", "app.kubernetes.io/name=valkey", "-o", "jsonpath={.items[*].metadata.name}");
