@@ -1,5 +1,3 @@
-using GitOpsOperator.Demo;
-
 namespace GitOpsOperator.EndToEnd.Tests.Valkey;
 
 public sealed class RedisReplacementTests

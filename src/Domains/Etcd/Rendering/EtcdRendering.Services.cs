@@ -1,5 +1,4 @@
 using GitOpsOperator.Domains.Etcd.Live;
-using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Drift.Owners;
 using GitOpsOperator.Reconcile.Members;
 using k8s.Models;

@@ -1,4 +1,3 @@
-using GitOpsOperator.Reconcile.Members;
 using GitOpsOperator.Specs.Kubernetes;
 
 namespace GitOpsOperator.Domains.Etcd.Spec;
