@@ -13,6 +13,7 @@ public sealed class BackupCatalogTests
     [InlineData(new[] { 0, 100, 0, 0, 0, 0 }, new[] { 0, 0, 100 }, true)]
     [InlineData(new[] { 100, 49, 60, 70 }, new[] { 70, 60, 100 }, false)]
     [InlineData(new[] { 1000, 0, 10, 0, 20, 0, 8, 0, 0, 0 }, new[] { 0, 0, 8, 1000 }, true)]
+    [InlineData(new[] { 1000, 400, 3, 1, 1, 1 }, new[] { 1, 1, 400, 1000 }, true)]
     public void Retention_keeps_the_latest_and_the_largest_backup_before_a_drop(int[] keyCounts, int[] expected, bool haveKeysDropped)
     {
         var catalog = TakeNightly(keyCounts);

@@ -35,7 +35,7 @@ public sealed class ScheduledBackupTests
         var backups = Create(RunAttempt(history: null, error: null), Idle with { ClaimUid = null });
 
         Assert.False(backups.Schedule!.CreateCondition(new([]), "backups", isOverdue: false).Status);
-        Assert.Equal(new(LastBackupAt: null, NextBackupAt: Noon), backups.Schedule.CreateReport(areLost: true));
+        Assert.Equal(new(LastBackupAt: null, NextBackupAt: Noon), backups.Schedule.CreateReport(new([])));
         Assert.IsType<BackupAction.Start>(backups.DecideNextAction());
     }
 
@@ -71,7 +71,7 @@ public sealed class ScheduledBackupTests
     {
         var history = RunAttempt(RunAttempt(history: null, "no space"), "no space", minutes: 10);
 
-        Assert.Equal(new(LastBackupAt: null, NextBackupAt: Noon), Create(history, Idle).Schedule!.CreateReport(areLost: true));
+        Assert.Equal(new(LastBackupAt: null, NextBackupAt: Noon), Create(history, Idle).Schedule!.CreateReport(new([])));
     }
 
     [Theory]

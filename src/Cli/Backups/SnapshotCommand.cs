@@ -92,9 +92,10 @@ internal static class SnapshotCommand
             loggers.CreateLogger<WatchedConfigMap>()
         );
         var watch = watchedRecord.RunAsync(watchCancellation.Token);
+        V1ConfigMap? request = null;
         try
         {
-            await SubmitRequestAsync(
+            request = await SubmitRequestAsync(
                 client,
                 SnapshotRequest.Render(cluster, names.Request, ownerLabel, requestName),
                 linkedCancellation.Token
@@ -108,7 +109,11 @@ internal static class SnapshotCommand
         }
         finally
         {
-            await DeleteRequestAsync(client, cluster.Namespace, names.Request);
+            if (request is not null)
+            {
+                await DeleteRequestAsync(client, request);
+            }
+
             await watchCancellation.CancelAsync();
             await watch.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
@@ -125,13 +130,19 @@ internal static class SnapshotCommand
             cancellationToken: cancellationToken
         );
 
-    private static async Task DeleteRequestAsync(Kubernetes client, string @namespace, string name)
+    /// <summary>The precondition keeps the request of another command that has replaced this one.</summary>
+    private static async Task DeleteRequestAsync(Kubernetes client, V1ConfigMap request)
     {
         try
         {
             // Use a separate timeout, so that the request is withdrawn even if the command was interrupted.
             using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(5));
-            await client.CoreV1.DeleteNamespacedConfigMapAsync(name, @namespace, cancellationToken: timeout.Token);
+            await client.CoreV1.DeleteNamespacedConfigMapAsync(
+                request.Name(),
+                request.Namespace(),
+                new() { Preconditions = new() { ResourceVersion = request.ResourceVersion() } },
+                cancellationToken: timeout.Token
+            );
         }
         catch (Exception exception) when (exception is HttpOperationException or HttpRequestException or OperationCanceledException)
         {

@@ -4,7 +4,6 @@ using GitOpsOperator.Domains.Etcd.Live.Access;
 using GitOpsOperator.Domains.Etcd.Migration;
 using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Reconcile.Backups;
-using GitOpsOperator.Reconcile.Commands;
 using GitOpsOperator.Reconcile.Modules;
 
 namespace GitOpsOperator.Domains.Etcd;

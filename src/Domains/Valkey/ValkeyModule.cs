@@ -2,7 +2,6 @@ using System.CommandLine;
 using GitOpsOperator.Domains.Valkey.Backups;
 using GitOpsOperator.Domains.Valkey.Spec;
 using GitOpsOperator.Reconcile.Backups;
-using GitOpsOperator.Reconcile.Commands;
 using GitOpsOperator.Reconcile.Members;
 using GitOpsOperator.Reconcile.Modules;
 

@@ -1,7 +1,6 @@
 using System.CommandLine;
 using GitOpsOperator.Reconcile.Backups;
 using GitOpsOperator.Reconcile.Checking;
-using GitOpsOperator.Reconcile.Commands;
 
 namespace GitOpsOperator.Reconcile.Modules;
 

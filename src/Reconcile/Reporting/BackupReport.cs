@@ -4,6 +4,9 @@ namespace GitOpsOperator.Reconcile.Reporting;
 /// <param name="NextBackupAt">When the next backup is due. Until a backup succeeds, this is the time of the first attempt, if any.</param>
 public sealed record BackupReport(DateTimeOffset? LastBackupAt, DateTimeOffset? NextBackupAt)
 {
+    /// <summary>True while the newest backup has far fewer keys than an earlier one that retention keeps.</summary>
+    public bool HaveKeysDropped { get; init; }
+
     /// <summary>Describes the state of the backups. The text has no trailing period.</summary>
     public string Describe(DateTimeOffset now)
     {

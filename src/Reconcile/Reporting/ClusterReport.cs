@@ -111,8 +111,6 @@ public sealed record ClusterReport
     /// <summary>Null unless a backup has failed, has lost most keys, or could not prune its predecessors.</summary>
     public Condition? BackupWarning => BackedUp is { Status: false } or { Status: true, Reason: not "Verified" } ? BackedUp : null;
 
-    public bool HaveBackupKeysDropped => BackedUp is { Reason: "KeysDropped" };
-
     private Condition? BackedUp => Conditions.FirstOrDefault(condition => condition.Type == "BackedUp");
 
     /// <summary>The state of scheduled backups, or null if the cluster has no backup schedule.</summary>

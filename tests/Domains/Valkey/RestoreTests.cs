@@ -78,13 +78,44 @@ public sealed class RestoreTests
         Assert.True(end is { HasPrimary: true, Routed: 3, Record.IsFenced: false });
     }
 
-    [Fact]
-    public void Backup_without_keys_needs_a_second_approval()
+    [Theory]
+    [InlineData(0, 0, "has no keys")]
+    [InlineData(100, 90, "90 of the 100 keys")]
+    [InlineData(100, 10, "")]
+    public void Backup_without_live_keys_needs_a_second_approval(int keys, int expiredKeys, string reason)
     {
         var desired = Approve(Running, Restore);
-        var loaded = RunUntil<FinishRestore>(desired, Running).WithServer(3, server => server with { RunId = "observed", Keys = 0 });
+        var loaded = RunUntil<FinishRestore>(desired, Running)
+            .WithServer(3, server => server with { RunId = "observed", Keys = keys })
+            .WithMember(3, member => member with { Pod = member.Pod! with { ExpiredKeys = expiredKeys } });
 
-        Assert.Contains("has no keys", desired.Decide(loaded).Blocker!.Reason, StringComparison.Ordinal);
+        var blocker = desired.Decide(loaded).Blocker;
+
+        Assert.Equal(reason.Length > 0, blocker?.Approval is not null);
+        Assert.Contains(reason, blocker?.Reason ?? "", StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Restore_with_a_raised_limit_begins_when_all_members_have_the_memory()
+    {
+        var desired = Approve(Running, Restore, "resources: {limits: {memory: 4Gi}}");
+
+        var live = RunUntil<FinishRestore>(desired, Running);
+
+        Assert.Equal(desired.Spec.Settings.GetMaxMemory(), live.Slots[3].Server!.Settings!.GetMaxMemory());
+        Assert.All(live.Members, member => Assert.Equal($"{4L << 30}", member.Pod!.MemoryLimit));
+    }
+
+    [Fact]
+    public void Backup_during_a_restore_runs_on_the_node_that_has_the_volume()
+    {
+        var desired = Approve(Running, Restore);
+        var live = RunUntil<FinishRestore>(desired, Running).WithMember(3, member => member with { Pod = member.Pod! with { Node = "a" } });
+
+        var pod = new Backups.BackupRendering(desired, live.Record!).PlaceBesideClaimUser(new() { Spec = new() }, live);
+
+        var term = Assert.Single(pod.Spec.Affinity.PodAffinity.RequiredDuringSchedulingIgnoredDuringExecution);
+        Assert.Equal(["valkey-carts-3"], term.LabelSelector.MatchLabels.Values);
     }
 
     [Fact]

@@ -120,13 +120,17 @@ public sealed class RedisReplacementTests
         await CommitAsync("{mode: Disabled}");
         Assert.Equal(pods, await ListPodsAsync());
 
+        // The files store a script with several writes as a transaction.
+        await run.Carts.SendAsAsync("app", "secret", "EVAL", "redis.call('SET', 'cart', 'paid'); redis.call('SET', 'order', '1')", "0");
+
         await run.CommitAsync(
             run.Carts.WriteManifest(2, fields: [Named, $"auth: {{{Users}, defaultUser: {{mode: Disabled}}}}", "suspend: true"]),
             "valkey-suspended"
         );
         await run.InjectAsync("delete", 0);
-        await WaitForReplyAsync(run, "full", "--user", "app", "--pass", "secret", "--no-auth-warning", "GET", "cart");
-        Assert.Contains("user default off", await run.Carts.AdministerAsync(0, "ACL", "LIST"), StringComparison.Ordinal);
+        await WaitForReplyAsync(run, "PONG", "--user", "app", "--pass", "secret", "--no-auth-warning", "PING");
+        Assert.Equal("paid", await run.Carts.SendAsAsync("app", "secret", "GET", "cart"));
+        Assert.Matches("user default off .*-@all", await run.Carts.AdministerAsync(0, "ACL", "LIST"));
     }
 
     private static async Task<ValkeyRun> StartWithRedisAsync()

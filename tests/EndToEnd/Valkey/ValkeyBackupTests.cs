@@ -111,6 +111,24 @@ public sealed class ValkeyBackupTests
         Assert.Equal([line], Assert.Single(await commands.ListAsync()).RestoreLines);
     }
 
+    [Fact]
+    public async Task Backup_whose_keys_have_expired_replaces_no_data_without_a_second_approval()
+    {
+        await using var run = await ValkeyRun.StartAsync();
+        var commands = new BackupCommands(run.Sandbox.Environment.Kubeconfig, "valkey/carts", ValkeyRun.Token);
+        await run.CommitAsync(run.Carts.WriteManifest(1));
+        await run.Carts.SendAsync("SET", "session", "1", "EX", "45");
+        await commands.TakeAsync();
+        await run.WaitUntilAsync("the expiry", async () => await run.Carts.SendAsync("EXISTS", "session") == "0");
+
+        var manifest = run.Carts.WriteManifest(1, fields: (await commands.ListAsync())[0].RestoreLines[0]);
+        await run.PushAsync(
+            ValkeyRun.Annotate(manifest, "approve", (await run.CommitAsync(manifest, "needs-approval")).Blocked!.Remediation)
+        );
+
+        await run.WaitForTextAsync(run.Carts.StatusPath, "have expired since the backup");
+    }
+
     private static async Task CommitBackupAsync(ValkeyRun run, string settings) =>
         await run.CommitAsync(run.Carts.WriteManifest(2, fields: $"backup: {{{settings}}}"));
 }

@@ -141,7 +141,7 @@ public static class EtcdReport
     private static BackupReport? ReportBackup(EtcdPlanningContext context)
     {
         var schedule = IsStopped(context) ? null : ScheduledSnapshots.FindSchedule(context.Live.Record, context.Live.Snapshot?.File);
-        return schedule?.CreateReport(SnapshotConditions.AreAllLost(context.Live));
+        return schedule?.CreateReport(SnapshotConditions.ReadAvailableCatalog(context.Live));
     }
 
     private static ImmutableArray<CertificateReport> ReportCertificates(EtcdPlanningContext context)

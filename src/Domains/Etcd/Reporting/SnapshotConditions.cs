@@ -36,8 +36,13 @@ internal static class SnapshotConditions
         return [new("SnapshotKept", true, "Verified", message)];
     }
 
+    public static BackupCatalog ReadAvailableCatalog(EtcdLive live) =>
+        KeptSnapshot
+            .ReadCatalog(live.Record!)
+            .OnClaim(live.SnapshotClaim is { IsLost: false, Terminating: false } claim ? claim.Uid : null);
+
     /// <summary>Returns true if the cluster record lists snapshots, but none of them is on an intact PVC or in an object store.</summary>
-    public static bool AreAllLost(EtcdLive live) => live.Record is { Snapshot: not null } && ListAvailableSnapshots(live).Length == 0;
+    private static bool AreAllLost(EtcdLive live) => live.Record is { Snapshot: not null } && ListAvailableSnapshots(live).Length == 0;
 
     private static KeptSnapshot[] ListAvailableSnapshots(EtcdLive live) =>
         [.. KeptSnapshot.ListAll(live.Record!).Where(snapshot => snapshot.Object is not null || IsOnClaim(live, snapshot))];
@@ -99,11 +104,8 @@ internal static class SnapshotConditions
             return [new("BackedUp", false, "Failed", message)];
         }
 
-        var catalog = KeptSnapshot
-            .ReadCatalog(record)
-            .OnClaim(live.SnapshotClaim is { IsLost: false, Terminating: false } claim ? claim.Uid : null);
         var isOverdue = live.IsBackupOverdue && record is { Hibernates: false, Deleted: null };
-        var condition = schedule.CreateCondition(catalog, context.Names.SnapshotClaim, isOverdue);
+        var condition = schedule.CreateCondition(ReadAvailableCatalog(live), context.Names.SnapshotClaim, isOverdue);
         var suggestion = KeptSnapshots.SuggestNewClaim(context, schedule.Error, record.Scheduled is { WasVolumeUnreachable: true });
         return [condition with { Message = condition.Message + suggestion.ToString() }];
     }

@@ -104,5 +104,12 @@ internal sealed record UserPasswords(ValkeyUser User, string[]? Passwords, strin
     /// <summary>A pod that refers to another Secret gets the default user's password with its restart.</summary>
     public bool AppliesTo(MemberLive member) =>
         Passwords is not null
-        && (User is not { Name: ValkeyUser.DefaultName, Mode: LoginMode.Password } || member.Pod?.PasswordSecret == User.Secret);
+        && (User is not { Name: ValkeyUser.DefaultName, Mode: LoginMode.Password } || member.Pod?.PasswordSecret == User.Secret)
+        && !AwaitsReadinessProbe(member);
+
+    /// <summary>The default user has these settings from the start of a member until its first successful probe.</summary>
+    private bool AwaitsReadinessProbe(MemberLive member) =>
+        User.Name == ValkeyUser.DefaultName
+        && member is { Pod.IsReady: false, Server.Users: { } users }
+        && users.HasRules(User with { Mode = LoginMode.Disabled, Rules = ServerUsers.BasicRules });
 }

@@ -103,6 +103,27 @@ internal sealed class BackupRendering(ValkeyDesired desired, ValkeyRecord record
             .Append(desired.Spec.Restore?.File)
             .OfType<string>();
 
+    /// <summary>Only one node can attach the PVC, so the pod must join a member that restores from it.</summary>
+    public V1Pod PlaceBesideClaimUser(V1Pod pod, ValkeyLive live)
+    {
+        var claimUser = live.Slots.FirstOrDefault(member => member.Pod is { MountsBackup: true, Node: not null });
+        if (claimUser is not null && record.Spec.Restore?.Claim == _names.BackupClaim)
+        {
+            var term = new V1PodAffinityTerm
+            {
+                TopologyKey = "kubernetes.io/hostname",
+                LabelSelector = new()
+                {
+                    MatchLabels = new Dictionary<string, string> { [ObjectLabels.Member] = _names.GetMember(claimUser.Index) },
+                },
+            };
+            pod.Spec.Affinity ??= new();
+            pod.Spec.Affinity.PodAffinity = new() { RequiredDuringSchedulingIgnoredDuringExecution = [term] };
+        }
+
+        return pod;
+    }
+
     private V1Container RenderSaveContainer(MemberLive sourceMember, BackupFile file, string operatorImage)
     {
         // While TLS is being disabled, the NetworkPolicy admits only members to the TLS port.

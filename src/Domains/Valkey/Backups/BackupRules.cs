@@ -83,7 +83,7 @@ internal static class BackupRules
         return report with
         {
             // No backup is due while an import waits for its cutover.
-            Backup = record.Operation is Operation.Bootstrap ? null : schedule.CreateReport(areLost: catalog.Backups.Count == 0),
+            Backup = record.Operation is Operation.Bootstrap ? null : schedule.CreateReport(catalog),
             Conditions = report.Conditions.Add(schedule.CreateCondition(catalog, live.Names.BackupClaim, isOverdue)),
         };
     }

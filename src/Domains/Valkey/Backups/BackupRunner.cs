@@ -128,7 +128,7 @@ internal sealed class BackupRunner(DomainServices services, KubernetesView view,
             await ToolPods.CreateOrExpandClaimAsync(_objects, rendering.RenderClaim(), linkedCancellation.Token);
             await _objects.ApplyAsync(
                 _objects.Kinds.Pods,
-                rendering.RenderPod(live.Slots[step.Index], memberPodSpec, step.Attempt, image),
+                rendering.PlaceBesideClaimUser(rendering.RenderPod(live.Slots[step.Index], memberPodSpec, step.Attempt, image), live),
                 linkedCancellation.Token
             );
             return null;

@@ -99,6 +99,9 @@ internal sealed record PodLive(string Uid, string? Hash, bool IsRunning, bool Is
 
     public bool MountsBackup { get; init; }
 
+    /// <summary>The number of keys in the restored file that had expired when the pod checked it.</summary>
+    public long ExpiredKeys { get; init; }
+
     public bool HasUnreadySidecar { get; init; }
 
     /// <summary>The name of a sidecar that cannot start, and the cause.</summary>

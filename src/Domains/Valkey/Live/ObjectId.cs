@@ -54,7 +54,9 @@ internal readonly record struct ObjectId(ObjectType Type, int Index = 0)
         {
             ObjectType.Authority => record.Spec.Tls is { MemberSecret: null },
             ObjectType.Certificate => record.Spec.Tls is not null,
-            ObjectType.AdditionalService => record.AdditionalService is { } name && name == record.Spec.AdditionalService,
+            // Until the cluster serves, the name may belong to the server that it imports, even if that Service is briefly missing.
+            ObjectType.AdditionalService => record is { AdditionalService: { } name, Operation: not Operation.Bootstrap }
+                && name == record.Spec.AdditionalService,
             _ => true,
         };
 

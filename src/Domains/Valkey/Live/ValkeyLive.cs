@@ -90,8 +90,14 @@ internal sealed record ValkeyLive(ClusterKey Cluster) : LiveState
     public IEnumerable<MemberLive> Replicas => Members.Where(member => member.Index != Primary.Index);
 
     /// <summary>The next member, which counts for failovers and the disruption budget only once its server responds.</summary>
+    /// <remarks>A restore waits until all members have the memory for a raised maxmemory, because they must copy its data.</remarks>
     public MemberLive? Joining =>
-        Record is { } record && (record.IsRestoring || record.Size < record.Spec.Size) ? Slots.ElementAtOrDefault(record.Size) : null;
+        Record switch
+        {
+            { IsRestoring: true } record => record.HeldMaxMemory is null ? Slots.ElementAtOrDefault(record.Size) : null,
+            { } record when record.Size < record.Spec.Size => Slots[record.Size],
+            _ => null,
+        };
 
     /// <summary>True until the cluster has served or has imported keys. A restore can be repeated from its file.</summary>
     public bool HasNothingToLose

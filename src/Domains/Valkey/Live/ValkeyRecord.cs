@@ -147,7 +147,7 @@ internal sealed record ValkeyRecord
 
     public BackupCatalog ReadCatalog() => new(Catalog ?? Backups?.ListLegacyBackups() ?? []);
 
-    /// <summary>A snapshot without a schedule must not delete the files that a removed schedule has left.</summary>
+    /// <summary>Without a schedule, a snapshot replaces only the oldest of the files that a removed schedule has left.</summary>
     public int CountKeptBackups() =>
         Spec.Backup?.Keep
         ?? Math.Max(BackupSettings.MinKept, ReadCatalog().Backups.Count(backup => backup is { File: not null, ProtectedUntil: null }));

@@ -229,12 +229,19 @@ internal sealed class ValkeyObserver(DomainServices services, KubernetesView vie
                     serverStatus is null or { State.Waiting: not null, RestartCount: 0 } && serverStatus?.LastState?.Terminated is null,
                 IsRestoring = isRestoring,
                 MountsBackup = FindVariable(pod, ValkeyNames.RestoreClaimVariable) is not null,
+                ExpiredKeys = ReadExpiredKeys(containerStatuses),
                 HasUnreadySidecar = unreadySidecars.Count > 0,
                 SidecarError = FindSidecarError(pod, unreadySidecars),
                 UnreadySince = PodMessages.IsReady(pod) ? null : FindLastReadinessChange(pod),
                 IsRestartDue = services.Restarts.IsRestartDue(desired.Cluster, desired.Manifest.RestartBefore, pod.CreationTimestamp()),
             },
         };
+    }
+
+    private static long ReadExpiredKeys(List<V1ContainerStatus> containerStatuses)
+    {
+        var message = containerStatuses.Find(status => status.Name == ValkeyNames.RestoreContainer)?.State?.Terminated?.Message;
+        return long.TryParse(message, CultureInfo.InvariantCulture, out var keyCount) ? keyCount : 0;
     }
 
     /// <summary>Prefers the status, because the spec also shows a resize that is still pending.</summary>

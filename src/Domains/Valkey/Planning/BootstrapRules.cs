@@ -51,11 +51,25 @@ internal static class BootstrapRules
             ? DecideEmptyRestoreApproval(context, server) ?? DecidePromotionIfDataFits(context, server)
             : ImportRules.Decide(context, importSource, server);
 
-    /// <summary>A plan does not read the file.</summary>
-    public static Decision<ValkeyStep>? DecideEmptyRestoreApproval(PlanningContext context, ServerState server) =>
-        context.AcceptedSpec.Restore is { File: var file } && server is { Keys: 0, RunId: not ValkeyModel.PlannedId }
-            ? context.DecideApprovalBlock(new("restore nothing", file, $"{file} has no keys, so the cluster would start empty"))
-            : null;
+    /// <summary>A plan does not read the file. A replica still counts its expired keys, which disappear with its promotion.</summary>
+    public static Decision<ValkeyStep>? DecideEmptyRestoreApproval(PlanningContext context, ServerState server)
+    {
+        var expiredKeys = context.Live.Primary.Pod?.ExpiredKeys ?? 0;
+        if (
+            context.AcceptedSpec.Restore is not { File: var file }
+            || server.RunId == ValkeyModel.PlannedId
+            || expiredKeys * 2 < server.Keys
+        )
+        {
+            return null;
+        }
+
+        var loss =
+            server.Keys == 0
+                ? $"{file} has no keys, so the cluster would start empty"
+                : $"{expiredKeys} of the {Plural.Format(server.Keys, "key")} in {file} have expired since the backup, and are not restored";
+        return context.DecideApprovalBlock(new("restore nothing", file, loss));
+    }
 
     public static Decision<ValkeyStep> DecidePromotionIfDataFits(PlanningContext context, ServerState server) =>
         DecidePromotionPrerequisites(context, server) ?? new Act(new Promote(0));
@@ -73,15 +87,16 @@ internal static class BootstrapRules
             return approvalBlock;
         }
 
-        if (context.Record.Settings.ListChangesFrom(server.Settings!).Any())
+        var settings = context.Record.Settings;
+        if (settings.ListChangesFrom(server.Settings!).Any())
         {
             return new Act(new ApplySettings(context.Record.Primary));
         }
 
-        var maxMemory = context.AcceptedSpec.Settings.GetMaxMemory();
-        var fullMemoryBehavior = DataChecks.DescribeFullMemoryBehavior(context.AcceptedSpec.Settings);
+        var maxMemory = settings.GetMaxMemory();
+        var fullMemoryBehavior = DataChecks.DescribeFullMemoryBehavior(settings);
         var lossDescription = $"maxmemory ({ByteSize.Format(maxMemory)}) leaves no room for new data, so the primary {fullMemoryBehavior}";
-        var isNearlyFull = server.Keys > 0 && context.Live.IsNearlyFull(context.AcceptedSpec.Settings);
+        var isNearlyFull = server.Keys > 0 && context.Live.IsNearlyFull(settings);
         return isNearlyFull ? context.DecideApprovalBlock(new($"maxmemory {maxMemory}", "", lossDescription)) : null;
     }
 }

@@ -172,6 +172,16 @@ internal static class ValkeyForecast
             };
         }
 
+        var rules = (desired.Spec.DefaultUser ?? DefaultUser.Standard).Rules;
+        if (
+            loginMode != LoginMode.Disabled
+            && desired.Spec.DefaultUser is not null
+            && rules != (record.Spec.DefaultUser ?? DefaultUser.Standard).Rules
+        )
+        {
+            yield return "the new rules of the default user also apply to its open connections, so other commands fail with NOPERM";
+        }
+
         var oldUserNames = (record.Spec.Users ?? []).Select(user => user.Name);
         var newUserNames = (desired.Spec.Users ?? []).Select(user => user.Name);
         foreach (var deletedUserName in oldUserNames.Except(newUserNames))

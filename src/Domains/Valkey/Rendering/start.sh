@@ -20,9 +20,14 @@ esac
 stored_users=$([ ! -s valkey.conf ] || sed -n -e '/^user default /d' -e '/^user operator /d' -e '/^user /p' valkey.conf)
 default_user="on ~* &* +@all -@admin +role +lastsave +client|list +slowlog|get +slowlog|len +commandlog|get +commandlog|len"
 default_user="$default_user +latency|latest +latency|history +latency|histogram +latency|doctor"
-[ ! -s /config/default-user ] || default_user=$(cat /config/default-user)
 : "${MEMBER_PASSWORD:?the password is empty}" "${MEMBER_INTERNAL_PASSWORD:?the password is empty}"
 digest=$(printf %s "$MEMBER_PASSWORD" | sha256sum)
+# Valkey 9.1 replays its files as the default user, and drops each transaction that this user may not run. With other settings, the user
+# therefore starts without restrictions but cannot log in. The readiness probe applies the settings when the data has loaded.
+if [ -s /config/default-user ]; then
+  echo "#${digest%% *} $(cat /config/default-user)" >temp-default-user
+  default_user="off ~* &* +@all -@admin"
+fi
 {
   cat /config/valkey.conf
   echo

@@ -22,7 +22,8 @@ internal sealed record ApplyObject(ObjectId Id) : ValkeyStep
                 };
             case ObjectType.Certificate:
                 return description with { Sentence = $"store a new certificate in Secret {liveBefore.Names.Certificate}", IsMinor = false };
-            case ObjectType.ClientService when liveBefore.Primary.Pod is { Tls: TlsMode.Allowed } && spec.TlsMode != TlsMode.Allowed:
+            case ObjectType.ClientService
+            or ObjectType.AdditionalService when liveBefore.Primary.Pod is { Tls: TlsMode.Allowed } && spec.TlsMode != TlsMode.Allowed:
                 var closedPort = spec.Tls is null ? ValkeyNames.TlsPort : ValkeyNames.Port;
                 return AddCutOffRisk(description, safeCondition: $"they no longer use port {closedPort}");
             case ObjectType.AdditionalService when !liveBefore.Objects.ContainsKey(Id):

@@ -206,7 +206,7 @@ internal sealed class OperatorMetrics : IDisposable
             () =>
                 Clusters
                     .Where(cluster => cluster.Backup is not null)
-                    .Select(cluster => Measure(cluster.HaveBackupKeysDropped ? 1 : 0, cluster)),
+                    .Select(cluster => Measure(cluster.Backup!.HaveKeysDropped ? 1 : 0, cluster)),
             description: "1 if the latest backup has far fewer keys than an earlier one. Present for each cluster with a backup schedule"
         );
         _meter.CreateObservableGauge(

@@ -50,6 +50,9 @@ internal sealed class BackupReportDto
     public string? Kept { get; set; }
 
     public string? Due { get; set; }
+
+    /// <summary>Null instead of false, so that the status omits the field.</summary>
+    public bool? KeysDropped { get; set; }
 }
 
 internal sealed class DriftEntryDto

@@ -117,7 +117,12 @@ internal sealed class ClusterReportDto
         dto.FindingDetails = [.. report.FindingDetails.Select(RepositoryFindingDto.FromFinding)];
         dto.LeftOut = report.Skipped.IsEmpty ? null : [.. report.Skipped.Select(resource => resource.Message)];
         dto.Backup = report.Backup is { } backup
-            ? new() { Kept = DriftTime.ToText(backup.LastBackupAt), Due = DriftTime.ToText(backup.NextBackupAt) }
+            ? new()
+            {
+                Kept = DriftTime.ToText(backup.LastBackupAt),
+                Due = DriftTime.ToText(backup.NextBackupAt),
+                KeysDropped = backup.HaveKeysDropped ? true : null,
+            }
             : null;
         dto.Drifts = [.. report.Drifts.Select(ToDriftDto)];
         foreach (var (memberDto, memberReport) in dto.Members!.Zip(report.Members))
@@ -149,7 +154,9 @@ internal sealed class ClusterReportDto
             Desired = Desired ?? "",
             Conditions = [.. (Conditions ?? []).Select(ReadCondition)],
             Members = [.. (Members ?? []).Select(ReadMember)],
-            Backup = Backup is { } backup ? new(DriftTime.Parse(backup.Kept), DriftTime.Parse(backup.Due)) : null,
+            Backup = Backup is { } backup
+                ? new(DriftTime.Parse(backup.Kept), DriftTime.Parse(backup.Due)) { HaveKeysDropped = backup.KeysDropped == true }
+                : null,
             Drifts = [.. (Drifts ?? []).Where(drift => drift.IsOpen || drift.IsNotChecked).Select(ReadDrift)],
             CurrentStep = CurrentStep,
             StepSince = DriftTime.Parse(CurrentStepSince),

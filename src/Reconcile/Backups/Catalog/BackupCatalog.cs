@@ -9,6 +9,8 @@ public sealed class BackupCatalog(IEnumerable<StoredBackup> newestFirst)
     /// <summary>Exceeds the most that one cluster can retain, and limits the entries of its predecessors.</summary>
     private const int MaxEntries = 400;
 
+    private const int TinyRatio = 10;
+
     private static readonly TimeSpan ProtectionPeriod = TimeSpan.FromDays(14);
 
     public ValueList<StoredBackup> Backups { get; } =
@@ -87,8 +89,8 @@ public sealed class BackupCatalog(IEnumerable<StoredBackup> newestFirst)
     }
 
     /// <summary>
-    /// Protects at most two backups, so that a queue that drains every day cannot fill the volume. The largest stays next to the latest,
-    /// because the few keys that follow a loss can drop again.
+    /// Protects at most two backups, so that a queue that drains every day cannot fill the volume. They are the largest one, and the latest
+    /// one that is not tiny among the rest, because the few keys that follow a loss can drop again.
     /// </summary>
     private static IEnumerable<StoredBackup> UpdateProtection(List<StoredBackup> olderBackups, StoredBackup newBackup)
     {
@@ -98,7 +100,9 @@ public sealed class BackupCatalog(IEnumerable<StoredBackup> newestFirst)
         }
 
         var candidates = olderBackups.FindAll(backup => backup.ProtectedUntil > newBackup.TakenAt);
-        var (latest, largest) = (candidates.FirstOrDefault(), candidates.MaxBy(backup => backup.Keys ?? long.MaxValue));
+        var largest = candidates.MaxBy(backup => backup.Keys ?? long.MaxValue);
+        var others = candidates.FindAll(backup => backup != largest);
+        var latest = others.Find(backup => !others.Exists(other => other.Keys > TinyRatio * backup.Keys));
         return olderBackups.Select(backup => backup == latest || backup == largest ? backup : backup with { ProtectedUntil = null });
     }
 

@@ -37,15 +37,17 @@ public sealed record BackupSchedule(BackupSettings Settings, string ClusterUid, 
 
     public bool IsOverdue(DateTimeOffset now) => NextStart + OverdueDelay < now;
 
-    /// <param name="areLost">True if no backup is available any more.</param>
-    public BackupReport CreateReport(bool areLost)
+    /// <param name="catalog">The backups that are available.</param>
+    public BackupReport CreateReport(BackupCatalog catalog)
     {
         if (LastSuccess is not { } takenAt)
         {
             return new(LastBackupAt: null, NextBackupAt: FirstAttempt);
         }
 
-        return areLost ? new(LastBackupAt: null, NextBackupAt: takenAt) : new(takenAt, Settings.GetNextStart(takenAt, ClusterUid));
+        return catalog.Backups.Count == 0
+            ? new(LastBackupAt: null, NextBackupAt: takenAt)
+            : new(takenAt, Settings.GetNextStart(takenAt, ClusterUid)) { HaveKeysDropped = catalog.HaveKeysDropped };
     }
 
     /// <param name="catalog">The backups that are available.</param>
@@ -101,7 +103,7 @@ public sealed record BackupSchedule(BackupSettings Settings, string ClusterUid, 
 
         var file = backup.File is null ? null : $"file {backup.File} on PVC {claimName}";
         var uploadedObject = backup.Object is null ? null : $"object {backup.Object}";
-        var content = backup.Keys is { } keys ? $" and has {Plural.Format(keys, "key")}" : "";
+        var content = backup.Keys is { } keys ? $" and has {Plural.Format(keys, "key")}" : ", but its keys were not counted";
         return $"The latest backup was taken at {FormatTime(backup.TakenAt)}{content} "
             + $"({string.Join(", ", new[] { file, uploadedObject }.OfType<string>())})";
     }

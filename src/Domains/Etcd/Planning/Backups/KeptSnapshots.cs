@@ -130,7 +130,8 @@ internal static class KeptSnapshots
         }
 
         var location = KeptSnapshot.GetNextFileName(context.Record, context.Accepted.Spec.KeptSnapshots);
-        return new(file, location, member.Index, version, image);
+        var restore = context.Record.Successor?.From ?? context.Desired.Spec.Restore;
+        return new(file, location, member.Index, version, image) { RestoredObject = restore?.Store is null ? null : restore.File };
     }
 
     /// <summary>

@@ -21,6 +21,9 @@ public abstract partial record EtcdStep
         /// </summary>
         public string? ServedBy { get; init; }
 
+        /// <summary>The object that a pending restore names, or null. Pruning spares it, because the restore may wait for days.</summary>
+        public string? RestoredObject { get; init; }
+
         public override StepDescription Describe(EtcdLive liveBefore) =>
             new()
             {
@@ -60,7 +63,7 @@ public abstract partial record EtcdStep
                 : new(operatorImage, ServedBy ?? Image, execution.Incarnation)
                 {
                     IsTrial = ServedBy is not null,
-                    SparedObjects = [.. survivors.Backups.Select(backup => backup.Object).OfType<string>()],
+                    SparedObjects = [.. survivors.Backups.Select(backup => backup.Object).Append(RestoredObject).OfType<string>()],
                 };
             await ToolPodWriter.ApplyOrRetryWithoutScratchSpaceAsync(
                 objects,
