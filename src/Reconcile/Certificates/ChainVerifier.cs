@@ -6,7 +6,7 @@ namespace GitOpsOperator.Reconcile.Certificates;
 /// <summary>Verifies server certificates against a trust bundle. It permits intermediate CAs, and ignores validity periods.</summary>
 public sealed class ChainVerifier : IDisposable
 {
-    private const string ServerUse = "1.3.6.1.5.5.7.3.1";
+    internal const string ServerUse = "1.3.6.1.5.5.7.3.1";
 
     private readonly X509Certificate2Collection _certificatesToDispose = [];
 
