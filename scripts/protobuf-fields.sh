@@ -8,8 +8,8 @@ set -euo pipefail
 api=${1:?missing path to a checkout of kubernetes/api} machinery=${2:?missing path to a checkout of kubernetes/apimachinery}
 
 # The types that `kubectl drain` sends, and the types that the manual and the operator's messages create with `kubectl create`.
-roots="core.Namespace core.ConfigMap core.Secret core.ServiceAccount rbac.Role rbac.RoleBinding authentication.TokenRequest
-  policy.Eviction runtime.Unknown"
+roots="core.Namespace core.ConfigMap core.Secret core.ServiceAccount rbac.Role rbac.RoleBinding rbac.ClusterRoleBinding
+  authentication.TokenRequest policy.Eviction runtime.Unknown"
 
 files=()
 for group in core policy rbac authentication; do
