@@ -36,8 +36,8 @@ internal static class DriftRules
         context.Desired.KeepsManualEdits(context.Live) && context.Intent is null or EtcdIntent.Update;
 
     /// <summary>
-    /// In <c>report</c> mode, allows only routine maintenance and reports the first withheld step. This rule does not block new commits.
-    /// An earlier rule accepts each commit, and the operator then rolls the commit out completely.
+    /// In <c>report</c> mode, allows only routine maintenance and requested restarts, and reports the first withheld step. This rule does
+    /// not block new commits. An earlier rule accepts each commit, and the operator then rolls the commit out completely.
     /// </summary>
     public static Decision<EtcdStep>? DecideInReportMode(EtcdPlanningContext context)
     {
@@ -46,7 +46,7 @@ internal static class DriftRules
             return null;
         }
 
-        var isRestarting = context.Intent is not null || HasTrustChanged(context);
+        var isRestarting = context.Intent is not null || IsRestartRequested(context) || HasTrustChanged(context);
         var (decision, _, withheldStep) = SelectionMode
             .ForReportMode(isRestarting)
             .SelectDecision(context, PlannerRules.ListRulesAfter(ReconcileBlockers.ReportOnly.Id));
@@ -58,6 +58,14 @@ internal static class DriftRules
         var isRestartWaitingOrBlocked = isRestarting && decision is not null;
         return isRestartWaitingOrBlocked ? decision : CreateSkippedStepBlocker(context, withheldStep);
     }
+
+    /// <summary>
+    /// In <c>report</c> mode, only a user's request makes a restart due. Members with ephemeral storage must be replaced instead, which
+    /// this mode never does.
+    /// </summary>
+    private static bool IsRestartRequested(EtcdPlanningContext context) =>
+        context.Live.Members.Any(member => member.Pod is { Terminating: false, IsRestartDue: true })
+        && !context.Voters.Any(voter => RollingRestartRules.NeedsReplacement(context, voter));
 
     /// <summary>
     /// Returns whether the trusted CA certificates have changed since a member's StatefulSet was applied. Renewing a CA certificate counts

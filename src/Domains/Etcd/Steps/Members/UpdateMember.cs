@@ -233,8 +233,8 @@ public abstract partial record EtcdStep
         }
 
         /// <summary>
-        /// Returns the rendered StatefulSet with manual changes preserved. This method is used in <c>report</c> mode, where a restart only
-        /// updates the trusted CAs.
+        /// Returns the rendered StatefulSet with manual changes preserved. This method is used in <c>report</c> mode, where a restart was
+        /// requested or only updates the trusted CAs.
         /// </summary>
         private async Task<V1StatefulSet> KeepManualEditsAsync(
             V1StatefulSet renderedSet,

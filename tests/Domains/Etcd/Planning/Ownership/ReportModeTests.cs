@@ -139,11 +139,40 @@ public sealed class ReportModeTests
     }
 
     [Fact]
+    public void Requested_restart_runs_and_keeps_the_drift()
+    {
+        var live = EtcdTestStates.AtRest(Reporting, EtcdTestStates.Running(3));
+        var drifted = RequestRestart(live with { Shared = live.Shared with { ClientServiceHash = null } });
+
+        var end = EtcdTestStates.AtRest(Reporting, drifted);
+
+        Assert.DoesNotContain(end.Members, member => member.Pod!.IsRestartDue);
+        Assert.Equal(3, end.Voters.Count(MemberHealth.IsHealthyVoter));
+        Assert.Null(end.Shared.ClientServiceHash);
+        Assert.Equal("report-only", Decide(Reporting, end).Blocker?.Rule);
+    }
+
+    [Fact]
+    public void Requested_restart_does_not_replace_ephemeral_members()
+    {
+        var ephemeral = With(EtcdTestStates.Desired(3, ephemeral: true), spec => spec);
+        var live = EtcdTestStates.AtRest(ephemeral, EtcdTestStates.Nothing);
+
+        Assert.Equal("report-only", Decide(ephemeral, RequestRestart(live)).Blocker?.Rule);
+    }
+
+    [Fact]
     public void Lost_member_is_reported_but_not_replaced() =>
         Assert.Equal(
             "report-only",
             Decide(Reporting, EtcdTestStates.AtRest(Reporting, EtcdTestStates.Running(3)).With(1, member => member.Wiped())).Blocker?.Rule
         );
+
+    private static EtcdLive RequestRestart(EtcdLive live) =>
+        live with
+        {
+            Members = [.. live.Members.Select(member => member with { Pod = member.Pod! with { IsRestartDue = true } })],
+        };
 
     private static EtcdDesired With(EtcdDesired desired, Func<EtcdSpec, EtcdSpec> change) =>
         desired with
