@@ -7,10 +7,10 @@ metadata:
   name: gitops-operator-prometheus
 rules:
   # The operator reads the monitors' credentials and certificates from Secrets. It stores each shard's current and last known good
-  # configuration in Secrets, because they can contain passwords.
+  # configuration in Secrets, because they can contain passwords. It deletes these Secrets when a tombstone deletes the server.
   - apiGroups: [""]
     resources: [secrets]
-    verbs: [list, watch, get, create, patch]
+    verbs: [list, watch, get, create, patch, delete]
   # For a PrometheusAgent in DaemonSet mode. deploy/rbac.yaml covers the StatefulSet mode.
   - apiGroups: [apps]
     resources: [daemonsets]

@@ -165,7 +165,7 @@ public abstract class ServerDomain<TDesired, TLive, TContext>(
         using var watch = WatchReferences(desired);
         ChartOverlay.Current = desired.Source.Overlay as ChartOverlay;
         var live = await Observer.ObserveAsync(desired, cancellationToken);
-        live = live with { Shards = live.ListShardsWithDueRestarts(desired, Services.Restarts) };
+        live = ServersLive.MarkDueRestarts(live, desired, Services.Restarts);
         await Selectable.WaitFreshAsync(SelectsFromCluster(desired), cancellationToken);
         live = Output.Mask(await RenderAsync(desired, live, cancellationToken));
         live = await ObserveHealthAsync(desired, live, cancellationToken);
@@ -173,7 +173,7 @@ public abstract class ServerDomain<TDesired, TLive, TContext>(
         var stateDrift = CreateDriftDetection(context);
         var objectDrifts = await DriftDetector.DetectAsync(ListExpectedObjects(context), cancellationToken);
         live = live with { Drifts = stateDrift.Detect(objectDrifts) };
-        return live with { Shards = live.ListShardsWithDueRestarts(desired, Services.Restarts) };
+        return ServersLive.MarkDueRestarts(live, desired, Services.Restarts);
     }
 
     /// <summary>

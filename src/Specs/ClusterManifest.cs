@@ -37,6 +37,9 @@ public abstract record ClusterManifest(
     /// <summary>With the value <c>Cluster</c>, the spec comes from the Kubernetes object of the same kind and name.</summary>
     public const string SpecFromAnnotation = "gitops-operator.dev/spec-from";
 
+    /// <summary>The spec fields that control deletion. They never come from a Kubernetes object, and do not affect the pods.</summary>
+    public static readonly ImmutableArray<string> DeletionFields = ["deletionPolicy", "deleteVolumes"];
+
     private const string OwnAnnotationPrefix = "metadata.annotations.gitops-operator.dev/";
 
     /// <summary>Annotations that authorize an action on the live cluster. They are not part of the desired state.</summary>

@@ -89,7 +89,9 @@ public sealed record ManifestPolicy
     {
         // If the manifest awaits its spec, the remaining checks run when the spec is read from Kubernetes.
         var violations = FindScopeViolations(manifest, kind);
-        return manifest.AwaitsSpec ? violations : violations.Concat(FindSpecViolations(manifest));
+        return manifest.AwaitsSpec
+            ? violations.Append<Finding?>(FindVolumeDeletionViolation(manifest)).OfType<Finding>()
+            : violations.Concat(FindSpecViolations(manifest));
     }
 
     private IEnumerable<Finding> FindScopeViolations(ClusterManifest manifest, string kind)

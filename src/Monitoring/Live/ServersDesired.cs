@@ -1,5 +1,6 @@
 using GitOpsOperator.Drift.Owners;
 using GitOpsOperator.Reconcile.Deciding;
+using GitOpsOperator.Reconcile.Members;
 using GitOpsOperator.Reconcile.Reviews;
 using GitOpsOperator.Specs.Kubernetes;
 using k8s;
@@ -76,6 +77,12 @@ public abstract record ServersDesired(ClusterKey Cluster, OwnerId Owner, string 
     public bool WasPaused { get; init; }
 
     public bool Paused => WasPaused || Spec["paused"].Boolean == true;
+
+    /// <summary>The UID of the cluster to delete. Null unless the manifest has a tombstone and permits deletion.</summary>
+    public string? Tombstone =>
+        Spec["deletionPolicy"].Text == LifecycleReader.DeletePolicy
+            ? Source.Annotations.GetValueOrDefault(ClusterManifest.TombstoneAnnotation)
+            : null;
 
     /// <summary>The prefix of all HTTP paths, without leading or trailing slashes.</summary>
     public string RoutePrefix => (Spec["routePrefix"].NonEmptyText ?? "/").Trim('/');

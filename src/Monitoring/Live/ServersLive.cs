@@ -82,11 +82,32 @@ public abstract record ServersLive : LiveState
     /// <summary>The change that is on hold because its plan is worse than the reviewed plan. Null if no change is on hold.</summary>
     public HeldChange? HeldChange { get; init; }
 
-    public ImmutableArray<ShardLive> ListShardsWithDueRestarts(ServersDesired desired, RestartRequests requests) =>
-        ListShardsWithRestartMarks(
-            causesRestart: drift => !drift.AwaitsRevert,
-            isRestartRequested: replica => requests.IsRestartDue(Cluster, desired.Source.RestartBefore, replica.CreatedAt)
-        );
+    /// <summary>Identifies this incarnation of the cluster. Null if the cluster does not exist.</summary>
+    public string? Uid { get; init; }
+
+    /// <summary>The cluster's objects in the order of their deletion. Empty unless the manifest has a tombstone.</summary>
+    public ImmutableArray<ServerObject> DeletableObjects { get; init; } = [];
+
+    /// <summary>True if the manifest in Git has a tombstone, and its stored copy still describes a running cluster.</summary>
+    public bool HasUnrecordedDeletion { get; init; }
+
+    /// <summary>True if a user has requested a restart, and at least one pod is older than the request.</summary>
+    public bool IsRestartRequested { get; init; }
+
+    /// <summary>Marks the pods to restart. In <c>report</c> mode, a request must not also restart newer pods to undo their edits.</summary>
+    public static T MarkDueRestarts<T>(T live, ServersDesired desired, RestartRequests requests)
+        where T : ServersLive
+    {
+        bool IsRequested(ReplicaLive replica) => requests.IsRestartDue(live.Cluster, desired.Source.RestartBefore, replica.CreatedAt);
+
+        var isRequested = live.Shards.Where(shard => !desired.IsBeingRemoved(shard)).SelectMany(shard => shard.Replicas).Any(IsRequested);
+        var keepsEditedPods = isRequested && desired.RepositoryMode == DriftMode.Report;
+        return live with
+        {
+            IsRestartRequested = isRequested,
+            Shards = live.ListShardsWithRestartMarks(drift => !drift.AwaitsRevert && !keepsEditedPods, IsRequested),
+        };
+    }
 
     internal ImmutableArray<ShardLive> ListShardsWithRestartMarks(
         Func<DriftFact, bool> causesRestart,

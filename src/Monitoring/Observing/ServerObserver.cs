@@ -42,7 +42,7 @@ public sealed class ServerObserver<TLive>(
         {
             UsesSeparateFileNames = await NeedsSeparateNamesAsync(desired, objects, workloads, isServiceUpstream, cancellationToken),
         };
-        var live = ReadStoredState(objects, names);
+        var live = new ServerInventory(view, desired, objects).AddTo(ReadStoredState(objects, names));
         var shards = FindShards(desired, objects, names, workloads);
         var budgetNames = shards.Select(shard => shard.Index).Union(Enumerable.Range(0, desired.Shards)).Select(names.GetBudgetName);
         var pods = shards.SelectMany(shard => shard.Pods).Select(numberedPod => numberedPod.Pod).ToList();

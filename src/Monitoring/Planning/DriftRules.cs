@@ -62,6 +62,8 @@ internal static class DriftRules
         return driftToRevert is null ? null : new(new ServerStep.RevertDrift(driftToRevert.Target));
     }
 
+    public static bool HasFileDrift(ServerComparison context) => context.Live.Drifts.Any(drift => drift.IsDrift && IsFileDrift(drift));
+
     private static bool IsFileDrift(DriftFact fact) => FileKinds.Any(kind => fact.Target.StartsWith(kind, StringComparison.Ordinal));
 
     /// <summary>

@@ -40,7 +40,8 @@ public sealed class ServerForecast<TLive>(ServerModel<TLive> model, TLive observ
         );
         var replicaDelta = CountReplicas(forecast.End) - CountReplicas(initialState);
         var omittedRestartCount = omittedAgents.Count(agent =>
-            (forecast.End.FindMatchingPod(agent.PodUid)?.SpecHash ?? agent.TemplateHash) != forecast.End.FindShard(0)?.Set?.TemplateHash
+            !_context.IsBeingDeleted
+            && (forecast.End.FindMatchingPod(agent.PodUid)?.SpecHash ?? agent.TemplateHash) != forecast.End.FindShard(0)?.Set?.TemplateHash
         );
         var restartCount = forecast.Actions.Count(step => step is ServerStep.Restart) + omittedRestartCount;
         var addedCount = Math.Max(0, replicaDelta);
@@ -49,7 +50,9 @@ public sealed class ServerForecast<TLive>(ServerModel<TLive> model, TLive observ
             observedState.Cluster,
             $"{Desired.Source.Entry.Path}:{Desired.Source.Entry.Line}",
             Desired.Commit,
-            [.. ListChanges(kind, listChanges), .. _context.Takeover.Changes],
+            Desired.Tombstone is null
+                ? [.. ListChanges(kind, listChanges), .. _context.Takeover.Changes]
+                : DescribeDeletion(kind, forecast),
             forecast.Steps,
             new PlanSummary(addedCount, removedCount, Replace: 0, restartCount),
             [.. ValidationAdvice.ListAssumptions(_context, forecast.Actions)],
@@ -60,9 +63,15 @@ public sealed class ServerForecast<TLive>(ServerModel<TLive> model, TLive observ
             Noun = "replica",
             Trace = forecast.Trace,
             FollowsNodes = Desired.OnEachNode,
-            Skipped = observedState.Outcome.SkippedResources,
-            Warnings = CollectWarnings(forecast, listWarnings, omittedRestartCount),
+            Skipped = _context.IsBeingDeleted ? [] : observedState.Outcome.SkippedResources,
+            Warnings = _context.IsBeingDeleted ? [] : CollectWarnings(forecast, listWarnings, omittedRestartCount),
         };
+    }
+
+    private static ImmutableArray<string> DescribeDeletion(string kind, Forecast<TLive, ServerStep> forecast)
+    {
+        var volumeEffect = forecast.End.DeletableObjects.Any(remaining => remaining.IsClaim) ? "but keep its volumes" : "and its data";
+        return forecast.Steps.IsEmpty ? [] : [$"delete the {kind} {volumeEffect}"];
     }
 
     private ImmutableArray<string> CollectWarnings(

@@ -27,6 +27,7 @@ public sealed class ServerPlanner<TContext>
             // Check that the operator owns the cluster's objects and may change them.
             new("foreign-objects", SafetyRules.DecideForeignObjectsRefusal),
             new(ReconcileBlockers.OtherOperatorActive.Id, SafetyRules.DecideOtherOperatorBlock),
+            new("tombstone", context => context.Desired.Paused ? null : DeletionRules.DecideForTombstone(context)),
             .. domainRules.Safety,
             new("paused", SafetyRules.DecidePauseBlock),
             new(ReconcileBlockers.ReportOnly.Id, DecideInReportMode),
@@ -153,7 +154,14 @@ public sealed class ServerPlanner<TContext>
 
         var decision = _rules.DecideAfterRule(ReconcileBlockers.ReportOnly.Id, context);
         return decision is Decision<ServerStep>.Act { Step: var step } && !DriftRules.CompletesOwnChange(context, step)
-            ? DriftRules.DecideReportModeBlock(context, step)
+            ? DecideRequestedRestart(context, step) ?? DriftRules.DecideReportModeBlock(context, step)
             : decision;
+    }
+
+    /// <summary>A requested restart is not drift. It waits while the files differ from Git, because a new pod might not start.</summary>
+    private Decision<ServerStep>? DecideRequestedRestart(TContext context, ServerStep withheldStep)
+    {
+        var areFilesIntact = withheldStep is not ServerStep.Publish && !DriftRules.HasFileDrift(context);
+        return context.Live.IsRestartRequested && areFilesIntact ? _domainRules.DecideOutdatedRestart(context) : null;
     }
 }

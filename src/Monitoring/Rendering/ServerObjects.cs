@@ -19,12 +19,17 @@ public static class ServerObjects
 
     /// <summary>
     /// Returns the hash of the manifest's spec. The hash must remain stable across operator versions, so it omits
-    /// <c>retentionPercentage</c>, which older versions drop. That field affects only the configuration file.
+    /// <c>retentionPercentage</c>, which older versions drop. That field affects only the configuration file. The hash also omits
+    /// the deletion settings, which affect no object.
     /// </summary>
     public static string ComputeDesiredHash(ServersDesired desired)
     {
         var fields = JsonSerializer.Deserialize<Dictionary<string, JsonElement>>(desired.Spec.ToString())!;
-        fields.Remove("retentionPercentage");
+        foreach (var name in ClusterManifest.DeletionFields.Add("retentionPercentage"))
+        {
+            fields.Remove(name);
+        }
+
         return RenderedHash.Hash(CanonicalJson.Serialize(JsonSerializer.SerializeToElement(fields)));
     }
 

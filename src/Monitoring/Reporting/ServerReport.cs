@@ -30,6 +30,35 @@ public sealed class ServerReport(ServerComparison context)
     /// <param name="note">The reason why the chosen step is incomplete, or null if there is no incomplete step.</param>
     public ClusterReport Create(Decision<ServerStep> decision, string? note)
     {
+        var report = CreateForRunningCluster(decision, note);
+        var hasDeletionStarted = context.IsBeingDeleted && (decision.Blocker is null || !context.Pods.ShardsWithWorkload.Any());
+        return hasDeletionStarted ? MarkAsDeleted(report, decision) : report;
+    }
+
+    /// <summary>Missing replicas and failed checks are expected during a deletion, so they must not raise alerts.</summary>
+    private ClusterReport MarkAsDeleted(ClusterReport report, Decision<ServerStep> decision)
+    {
+        var remainingObjects = context.Live.DeletableObjects;
+        var isStopped = !remainingObjects.Any(remaining => remaining.RunsServers);
+        var finalSummary = remainingObjects.Any(remaining => remaining.IsClaim) ? "deleted, volumes retained" : "deleted";
+        return report with
+        {
+            Desired = "deleted",
+            Summary = report.Phase == ClusterPhase.Converged ? finalSummary : "deleting",
+            Conditions =
+            [
+                Conditions.First(condition => condition.Type == "Ready"),
+                new("Deleted", isStopped, "Tombstone", "The manifest's tombstone deletes the cluster"),
+                ServerConditions.CreateAcceptedCondition(decision),
+            ],
+            Health = [],
+            Skipped = [],
+            Findings = [],
+        };
+    }
+
+    private ClusterReport CreateForRunningCluster(Decision<ServerStep> decision, string? note)
+    {
         var (desired, live) = (context.Desired, context.Live);
         var phase = DecisionReport.GetPhase(decision, desired.Paused);
         var readyCount = live
@@ -41,6 +70,7 @@ public sealed class ServerReport(ServerComparison context)
         return new()
         {
             Cluster = live.Cluster,
+            Uid = live.Uid,
             Revision = desired.Commit,
             Path = desired.Source.Entry.Path,
             Desired = context.DescribeDesired() + originSuffix,

@@ -11,9 +11,13 @@ public static class DatabaseFields
         {
             "spec.suspend" => "use paused: true",
             "spec.mode" => "set mode for the whole repository in the operator's configuration, or use paused: true",
-            "spec.size" => "use replicas",
+            "spec.size" or "spec.members" => "use replicas",
+            "spec.hibernate" => "use replicas: 0 to stop the pods",
+            "spec.rolloutPolicy" => $"use the annotation {ClusterManifest.RolloutPolicyAnnotation}",
+            "spec.podLabels" or "spec.podAnnotations" => "use podMetadata",
+            "spec.podTemplate" => "set pod fields, such as containers and volumes, directly under spec",
             "spec.storage.size" => "use storage.volumeClaimTemplate.spec.resources.requests.storage",
-            "spec.deletionPolicy" => "the operator cannot delete this kind, so remove the field",
+            "spec.storage.storageClassName" => "use storage.volumeClaimTemplate.spec.storageClassName",
             _ => null,
         };
 }

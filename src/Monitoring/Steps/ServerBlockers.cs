@@ -19,4 +19,8 @@ public static class ServerBlockers
     /// </summary>
     /// <remarks>Fix the error in the message. To skip the check, add the annotation that the message shows.</remarks>
     public static readonly BlockerRule ConfigurationCheckFailed = new("configuration-check-failed");
+
+    /// <summary>A tombstone would delete workloads of prometheus-operator, or PVCs that the manifest keeps.</summary>
+    /// <remarks>Follow the steps in the message.</remarks>
+    public static readonly BlockerRule DeletionUnsafe = new("deletion-unsafe");
 }

@@ -33,6 +33,11 @@ public abstract class ServerModel
     /// </summary>
     public ServersLive Advance(ServersLive live)
     {
+        if (live.DeletableObjects.FirstOrDefault(candidate => candidate.IsTerminating) is { } terminatingObject)
+        {
+            return Apply(live, new ServerStep.DeleteObject(terminatingObject));
+        }
+
         foreach (var shard in live.Shards.Where(shard => shard.Set is not null))
         {
             if (shard.Set!.Terminating)

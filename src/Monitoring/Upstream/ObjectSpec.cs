@@ -2,6 +2,7 @@ using System.Text.Json.Nodes;
 using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Monitoring.References;
 using GitOpsOperator.Monitoring.Spec;
+using GitOpsOperator.Reconcile.Members;
 using GitOpsOperator.Specs.Kubernetes;
 
 namespace GitOpsOperator.Monitoring.Upstream;
@@ -30,6 +31,7 @@ public sealed record ObjectSpec(ClusterManifest? Manifest, ImmutableArray<Findin
             spec["paused"] = true;
         }
 
+        CopyDeletionFields(manifest, spec);
         var resource = new CustomObject
         {
             Metadata = new() { Name = manifest.Key.Name, NamespaceProperty = manifest.Key.Namespace },
@@ -40,6 +42,25 @@ public sealed record ObjectSpec(ClusterManifest? Manifest, ImmutableArray<Findin
         var manifestWithSpec = desiredState.Manifests is [var parsedManifest] ? manifest.WithSpecFrom(parsedManifest) : null;
         var findings = desiredState.Findings.Select(finding => finding with { Location = manifest.Location, Subject = manifest.Key });
         return new(manifestWithSpec, [.. findings]);
+    }
+
+    /// <summary>Only Git can permit a deletion, so the object's own values are discarded.</summary>
+    private static void CopyDeletionFields(ClusterManifest manifest, JsonObject spec)
+    {
+        foreach (var name in ClusterManifest.DeletionFields)
+        {
+            spec.Remove(name);
+        }
+
+        if (manifest.Fields.GetValueOrDefault("spec.deletionPolicy") == LifecycleReader.DeletePolicy)
+        {
+            spec["deletionPolicy"] = LifecycleReader.DeletePolicy;
+        }
+
+        if (manifest.DeletesVolumes)
+        {
+            spec["deleteVolumes"] = true;
+        }
     }
 
     /// <summary>

@@ -114,7 +114,10 @@ internal sealed class UpstreamStatus(ManifestKind kind, ServersDesired desired, 
         }
 
         var objectSpec = desired.WithManifest(manifest).Spec;
-        var fieldNames = objectSpec.Fields.Concat(desired.Spec.Fields).Select(entry => entry.Key).Except(["paused"]);
+        var fieldNames = objectSpec
+            .Fields.Concat(desired.Spec.Fields)
+            .Select(entry => entry.Key)
+            .Except(["paused", .. ClusterManifest.DeletionFields]);
         return [.. fieldNames.Where(name => objectSpec[name] != desired.Spec[name]).Select(name => $"spec.{name}")];
     }
 

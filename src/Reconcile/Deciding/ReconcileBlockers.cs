@@ -110,6 +110,13 @@ public static class ReconcileBlockers
     /// <remarks>Correct or revert the change, or provide the missing image, object or node. The operator retries automatically.</remarks>
     public static readonly BlockerRule ReplacementCannotStart = new("replacement-cannot-start");
 
+    /// <summary>A tombstone has no UID, or has the UID of another cluster with the same name.</summary>
+    /// <remarks>
+    /// Use the UID from the message, or remove the tombstone. See <see href="../git/removed-manifests.md#delete-a-cluster">deleting a
+    /// cluster</see>.
+    /// </remarks>
+    public static readonly BlockerRule TombstoneOfAnotherUid = new("tombstone-of-another-uid");
+
     /// <summary>A setting that was added outside Git would make the next step destroy data.</summary>
     /// <remarks>
     /// Remove the setting with the command that <c>gitops-operator diff</c> shows. The operator then resumes automatically.

@@ -16,9 +16,21 @@ public static class LifecycleReader
             _ => null,
         };
 
-    public static bool ReadAndValidateMayBeDeleted(SpecSection spec, Metadata? metadata)
+    public static bool ReadAndValidateMayBeDeleted(SpecSection spec, Metadata? metadata) =>
+        ValidateMayBeDeleted(spec, spec["deletionPolicy"].Text, metadata);
+
+    public static bool ReadDeleteVolumes(SpecSection spec, bool mayBeDeleted) =>
+        ValidateDeleteVolumes(spec, spec["deleteVolumes"].Boolean ?? false, mayBeDeleted);
+
+    /// <summary>Validates the deletion settings of a kind whose other fields another project defines.</summary>
+    public static void ValidateDeletion(Fields spec, SpecNode parsedSpec, Metadata? metadata)
     {
-        var policy = spec["deletionPolicy"].Text;
+        var mayBeDeleted = ValidateMayBeDeleted(spec, parsedSpec["deletionPolicy"].Text, metadata);
+        ValidateDeleteVolumes(spec, parsedSpec["deleteVolumes"].Boolean ?? false, mayBeDeleted);
+    }
+
+    private static bool ValidateMayBeDeleted(Fields spec, string? policy, Metadata? metadata)
+    {
         var hasTombstone = metadata is not null && metadata.Annotations.ContainsKey(ClusterManifest.TombstoneAnnotation);
         if (hasTombstone && policy != DeletePolicy)
         {
@@ -32,9 +44,8 @@ public static class LifecycleReader
         return policy == DeletePolicy;
     }
 
-    public static bool ReadDeleteVolumes(SpecSection spec, bool mayBeDeleted)
+    private static bool ValidateDeleteVolumes(Fields spec, bool deleteVolumes, bool mayBeDeleted)
     {
-        var deleteVolumes = spec["deleteVolumes"].Boolean ?? false;
         if (deleteVolumes && !mayBeDeleted)
         {
             const string Message = $"this setting has no effect unless deletionPolicy is {DeletePolicy}";

@@ -103,6 +103,14 @@ public sealed partial class OwnedObjects(IKubernetes client, KubernetesView view
         await _watches.WaitForDeletionAsync(kind.Cache, key, options.Preconditions.Uid, cancellationToken, waitsWhileTerminating: force);
     }
 
+    /// <summary>Deletes a PVC that lacks the operator's labels. Kubernetes rejects the request if the PVC has another UID.</summary>
+    public async Task DeleteClaimAsync(ObjectKey key, string uid, CancellationToken cancellationToken)
+    {
+        var options = new V1DeleteOptions { Preconditions = new V1Preconditions { Uid = uid } };
+        await SendDeletionAsync($"delete {Kinds.Claims.Kind}/{key}", () => Kinds.Claims.DeleteAsync(key, options, cancellationToken));
+        await _watches.WaitForDeletionAsync(Kinds.Claims.Cache, key, uid, cancellationToken);
+    }
+
     private static string GetPropagationPolicy<T>(bool orphanDependents)
     {
         if (orphanDependents)

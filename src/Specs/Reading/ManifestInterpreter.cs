@@ -150,12 +150,12 @@ public sealed class ManifestInterpreter(
 
     private static void RejectFieldsOfExternalSpec(Fields spec)
     {
-        foreach (var name in spec.Mapping.Entries.Select(entry => entry.Key.Text).Where(name => name != "paused"))
+        foreach (var name in spec.Mapping.Entries.Select(entry => entry.Key.Text).Except(["paused", .. ClusterManifest.DeletionFields]))
         {
             spec.AddError(
                 name,
                 "cannot set this field, because the spec comes from Kubernetes. Set it in the chart's values, or remove the annotation "
-                    + ClusterManifest.SpecFromAnnotation,
+                    + $"{ClusterManifest.SpecFromAnnotation}. Only paused, deletionPolicy and deleteVolumes are read from Git",
                 ManifestRules.Annotation
             );
         }

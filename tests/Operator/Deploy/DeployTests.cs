@@ -147,7 +147,7 @@ public sealed partial class DeployTests : IDisposable
     }
 
     [Theory]
-    [InlineData("prometheus", "list, watch, get, create, patch")]
+    [InlineData("prometheus", "list, watch, get, create, patch, delete")]
     [InlineData("etcd-tls", "list, watch, get, create, patch, delete")]
     public async Task Components_grant_only_the_Secret_verbs_that_they_need(string component, string verbs)
     {

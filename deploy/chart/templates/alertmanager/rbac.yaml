@@ -10,10 +10,10 @@ metadata:
     app.kubernetes.io/part-of: gitops-operator
 rules:
   # The operator reads the base configuration and the receivers' credentials from Secrets. It stores the current and the last known good
-  # configuration in Secrets, because they can contain passwords.
+  # configuration in Secrets, because they can contain passwords. It deletes these Secrets when a tombstone deletes the server.
   - apiGroups: [""]
     resources: [secrets]
-    verbs: [list, watch, get, create, patch]
+    verbs: [list, watch, get, create, patch, delete]
   # The operator reads namespace labels to evaluate alertmanagerConfigNamespaceSelector.
   - apiGroups: [""]
     resources: [namespaces]

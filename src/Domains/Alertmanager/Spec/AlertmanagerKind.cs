@@ -1,5 +1,6 @@
 using GitOpsOperator.Monitoring.PodSpecs;
 using GitOpsOperator.Monitoring.Spec;
+using GitOpsOperator.Reconcile.Members;
 using GitOpsOperator.Specs.Kubernetes;
 using GitOpsOperator.Specs.Reading;
 using GitOpsOperator.Specs.Yaml;
@@ -45,6 +46,7 @@ public sealed class AlertmanagerKind : ManifestKind
         CheckServerSettings(spec, parsedSpec);
         CheckBaseConfiguration(spec, parsedSpec, metadata?.Key.Namespace ?? "");
         CheckPodSettings(spec, parsedSpec, metadata?.Key.Name);
+        LifecycleReader.ValidateDeletion(spec, parsedSpec, metadata);
         if (metadata is null)
         {
             return null;

@@ -25,6 +25,8 @@ public sealed record AlertmanagerManifest(
 
     public override bool IsSuspended => Spec["paused"].Boolean == true;
 
+    public override bool DeletesVolumes => Spec["deleteVolumes"].Boolean == true;
+
     public AlertmanagerVersion Version =>
         AlertmanagerVersion.TryParse(Spec["version"].Text, out var version) ? version : RunningVersion ?? AlertmanagerVersion.Default;
 

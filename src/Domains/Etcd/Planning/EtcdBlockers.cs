@@ -414,13 +414,6 @@ internal static class EtcdBlockers
     /// <remarks>Delete the pod.</remarks>
     public static readonly BlockerRule PodWithoutStatefulSet = new("pod-without-statefulset");
 
-    /// <summary>A tombstone has no UID, or has the UID of another cluster with the same name.</summary>
-    /// <remarks>
-    /// Use the UID from the message, or remove the tombstone. See <see href="../etcd/hibernation-and-deletion.md#delete-a-cluster">deleting
-    /// a cluster</see>.
-    /// </remarks>
-    public static readonly BlockerRule TombstoneOfAnotherUid = new("tombstone-of-another-uid");
-
     /// <summary>The operator cannot read the etcd member list from a quorum, so it does not change membership.</summary>
     /// <remarks>The operator resumes automatically once the members respond.</remarks>
     public static readonly BlockerRule MembershipKnown = new("membership-known");

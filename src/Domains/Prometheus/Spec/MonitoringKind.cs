@@ -1,4 +1,5 @@
 using GitOpsOperator.Monitoring.Spec;
+using GitOpsOperator.Reconcile.Members;
 using GitOpsOperator.Specs.Kubernetes;
 using GitOpsOperator.Specs.Reading;
 using GitOpsOperator.Specs.Yaml;
@@ -210,6 +211,7 @@ public sealed class MonitoringKind : ManifestKind
         if (DefinesCluster)
         {
             PrometheusValidator.Check(metadata, spec, parsedSpec, isAgent: this == PrometheusAgent);
+            LifecycleReader.ValidateDeletion(spec, parsedSpec, metadata);
         }
         else if (Name == Probe.Name)
         {

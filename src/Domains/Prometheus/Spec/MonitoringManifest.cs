@@ -44,6 +44,8 @@ public sealed record MonitoringManifest(
         return Enumerable.Range(0, listedShardCount).Select(shard => ShardNames.GetStatefulSetName(Key, shard));
     }
 
+    public override bool DeletesVolumes => Spec["deleteVolumes"].Boolean == true;
+
     public override string ObjectName => DefinesCluster ? ShardNames.GetStatefulSetName(Key, shard: 0) : Key.Name;
 
     public override OwnObject? FindObject(string suffix) => DefinesCluster ? ShardNames.FindReservedObject(suffix, Spec) : null;

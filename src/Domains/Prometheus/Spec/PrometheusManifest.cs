@@ -38,6 +38,8 @@ public sealed partial record PrometheusManifest(
 
     public override bool IsSuspended => Prometheus.Spec["paused"].Boolean == true;
 
+    public override bool DeletesVolumes => Prometheus.DeletesVolumes;
+
     private Lazy<ImmutableSortedDictionary<string, string>>? _fields;
 
     /// <summary>

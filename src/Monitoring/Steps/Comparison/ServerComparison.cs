@@ -28,6 +28,9 @@ public abstract class ServerComparison
 
     public TakeoverComparison Takeover => field ??= new(this);
 
+    /// <summary>True if the tombstone names this cluster, or if nothing is left that it could name.</summary>
+    public bool IsBeingDeleted => Desired.Tombstone is { } tombstone && (Live.Uid ?? tombstone) == tombstone;
+
     /// <summary>Returns true if a desired shard has existed before, but has no workload now.</summary>
     public bool HasLostWorkload(ShardLive shard)
     {

@@ -20,6 +20,7 @@ public sealed class ServerExpectedObjects(ServerComparison context, ServerRender
         context switch
         {
             { Live.ForeignObjects.IsEmpty: false } or { Live.OtherOperator: not null } => "some objects have another owner",
+            { IsBeingDeleted: true } => "the manifest deletes the cluster",
             { FilePlan.DesiredFiles: null } or { Live.Confirmed: null } => "the operator has no working configuration to compare with",
             _ => null,
         };

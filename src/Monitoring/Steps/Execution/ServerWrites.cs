@@ -32,6 +32,7 @@ internal sealed class ServerWrites(ServerComparison context, ServerRendering ren
                 .. rendering.ListAdditionalFiles(publish),
             ],
             ServerStep.Confirm => [new ObjectWrite.Store(V1Secret.KubeKind, context.Names.ConfirmedSecret)],
+            ServerStep.DeleteObject { Target: var target } => [new ObjectWrite.Delete(target.Kind, target.Name)],
             _ => [],
         };
 

@@ -7,10 +7,12 @@ using GitOpsOperator.Domains.Alertmanager.Rendering;
 using GitOpsOperator.Domains.Alertmanager.Steps;
 using GitOpsOperator.Drift.Comparison;
 using GitOpsOperator.Monitoring.Observing;
+using GitOpsOperator.Monitoring.Rendering;
 using GitOpsOperator.Monitoring.Tests;
 using GitOpsOperator.TestKit;
 using GitOpsOperator.TestKit.Drift;
 using k8s;
+using k8s.Models;
 using static GitOpsOperator.Domains.Alertmanager.Tests.AlertmanagerTestStates;
 
 namespace GitOpsOperator.Domains.Alertmanager.Tests.Live;
@@ -73,6 +75,35 @@ public sealed class ObservationTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Tombstone_lists_only_the_objects_of_its_own_cluster()
+    {
+        const string Claim = "alertmanager-main-db-alertmanager-main";
+        await CreateClaimAsync($"{Claim}-0", instance: "main");
+        await CreateClaimAsync($"{Claim}-1", instance: null);
+        await CreateClaimAsync($"{Claim}-copy", instance: "main");
+        var neighbor = _desired with { Cluster = _desired.Cluster with { Name = "main-b" } };
+        await _cluster.ApplyAsync(ServerObjects.RenderSecret(ServerObjects.RenderMetadata(neighbor, "alertmanager-main-b-generated"), []));
+        var manifest = Desired("replicas: 2\ndeletionPolicy: Delete").Manifest;
+        var annotations = manifest.Annotations.Add("gitops-operator.dev/tombstone", "uid");
+
+        var live = (await ObserveAsync(_desired with { Manifest = manifest with { Annotations = annotations } })).Live;
+
+        Assert.Equal(
+            [
+                "StatefulSet/alertmanager-main",
+                "Pod/alertmanager-main-0",
+                "Pod/alertmanager-main-1",
+                "PodDisruptionBudget/alertmanager-main",
+                $"PersistentVolumeClaim/{Claim}-0",
+                $"Secret/{Secret}",
+                "Secret/alertmanager-main-confirmed",
+            ],
+            live.DeletableObjects.Select(candidate => candidate.Target)
+        );
+        Assert.Equal((await ObserveAsync(_desired)).Live.Uid!, live.Uid);
+    }
+
+    [Fact]
     public async Task Reload_error_masks_the_secrets_of_a_manually_edited_configuration()
     {
         const string Url = "ftp://edited.example/token";
@@ -121,6 +152,26 @@ public sealed class ObservationTests : IAsyncLifetime
 
         Assert.Empty(live.ForeignObjects);
         Assert.Null(live.Set);
+    }
+
+    private async Task CreateClaimAsync(string name, string? instance)
+    {
+        var labels = new Dictionary<string, string>
+        {
+            ["app.kubernetes.io/name"] = "alertmanager",
+            ["app.kubernetes.io/instance"] = instance!,
+        };
+        var claim = new V1PersistentVolumeClaim
+        {
+            Metadata = new() { Name = name, Labels = instance is null ? null : labels },
+            Spec = new()
+            {
+                AccessModes = ["ReadWriteOnce"],
+                Resources = new() { Requests = new Dictionary<string, ResourceQuantity> { ["storage"] = new("1Gi") } },
+            },
+        };
+        await _cluster.Client.CoreV1.CreateNamespacedPersistentVolumeClaimAsync(claim, "monitoring", cancellationToken: Token);
+        await _cluster.View.Claims.WaitAsync(new("monitoring", name), found => found is not null, Token);
     }
 
     private AlertmanagerObjects Objects(AlertmanagerComparison context) =>

@@ -28,21 +28,12 @@ internal static class DeletionRules
             };
         }
 
-        // The UID prevents a copied or outdated manifest from deleting another cluster with the same name.
-        if (tombstone != context.Record.Incarnation)
-        {
-            var volumeEffect = context.Desired.Spec.DeleteVolumes ? "and its volumes" : "but keep its volumes";
-            return new Blocked(
-                EtcdBlockers.TombstoneOfAnotherUid,
-                $"cannot delete the cluster: the annotation {ClusterManifest.TombstoneAnnotation} is {ShortenForDisplay(tombstone)}, "
-                    + $"but the cluster's UID is {context.Record.Incarnation}",
-                $"To delete this cluster {volumeEffect}, set "
-                    + $"{new BlockerFix.DeleteCluster(context.Record.Incarnation)} in {context.Desired.Source.Path}. "
-                    + $"To keep the cluster, remove the annotation"
-            );
-        }
-
-        return DecideClusterDeletion(context);
+        var desired = context.Desired;
+        return
+            Tombstones.FindUidMismatch(tombstone, context.Record.Incarnation, desired.Spec.DeleteVolumes, desired.Source.Path)
+                is { } mismatch
+            ? new Blocked(mismatch)
+            : DecideClusterDeletion(context);
     }
 
     private static Decision<EtcdStep>? DecideClusterDeletion(EtcdPlanningContext context)
@@ -185,15 +176,4 @@ internal static class DeletionRules
 
     private static IEnumerable<string> MergeNames(IEnumerable<string>? recordedNames, IEnumerable<string> addedNames) =>
         (recordedNames ?? []).Union(addedNames).Order(StringComparer.Ordinal);
-
-    private static string ShortenForDisplay(string text)
-    {
-        if (text.Length == 0)
-        {
-            return "empty";
-        }
-
-        const int MaxLength = 40;
-        return text.Length <= MaxLength ? text : text[..MaxLength] + "…";
-    }
 }
