@@ -51,6 +51,9 @@ internal static class CommonOptions
     public static Option<TimeSpan> AddQueryTimeout(this Command command) =>
         command.AddTimeout(KubernetesAccess.Timeout, "How long to wait for a response");
 
+    public static Option<string?> AddNamespaceOption(this Command command) =>
+        command.AddOption<string?>("--namespace", "Namespace of the cluster", "-n");
+
     public static Option<TimeSpan> AddTimeout(
         this Command command,
         TimeSpan defaultTimeout,

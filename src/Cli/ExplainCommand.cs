@@ -33,6 +33,7 @@ internal sealed class ExplainCommand(string clusterName, ParseResult parsed, Ter
         var allModules = modules();
         var cluster = command.AddArgument<string>(ClusterArgument.Name, ClusterArgument.Syntax);
         var path = command.AddArgument<string?>("path", "Folder or file with the manifests to explain offline", isOptional: true);
+        var @namespace = command.AddNamespaceOption();
         var output = command.AddOutputOption();
         var render = command.AddOption(new RenderOption());
         command.AddColorOption();
@@ -41,7 +42,7 @@ internal sealed class ExplainCommand(string clusterName, ParseResult parsed, Ter
         return command.WithAction(
             async (parsed, terminal, cancellationToken) =>
             {
-                var clusterName = parsed.GetRequiredValue(cluster);
+                var clusterName = ClusterSelection.Qualify(parsed.GetRequiredValue(cluster), parsed.GetValue(@namespace));
                 var isJson = parsed.GetValue(output) == "json";
                 var colors = isJson ? TerminalColors.Disabled : terminal.Colors;
                 var explainCommand = new ExplainCommand(clusterName, parsed, terminal);

@@ -22,9 +22,10 @@ internal static partial class InitCommand
             "cluster",
             "Name of the new cluster, as KIND/NAME or KIND/NAMESPACE/NAME, such as etcd/orders"
         );
+        var @namespace = command.AddNamespaceOption();
         return command.WithPrintAction(parsed =>
         {
-            var key = ClusterSelection.Parse(parsed.GetRequiredValue(cluster), @namespace: null).Cluster!.Value;
+            var key = ClusterSelection.Parse(parsed.GetRequiredValue(cluster), parsed.GetValue(@namespace)).Cluster!.Value;
             var template = GetTemplate(ListTemplates(modules), key.Domain);
             var exampleNamePattern = $@"\b{Regex.Escape(template.Name)}\b";
             var yaml = Regex.Replace(template.Text(), exampleNamePattern, _ => key.Name);

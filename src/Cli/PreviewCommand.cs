@@ -114,7 +114,8 @@ internal static class PreviewCommand
         return parsed =>
         {
             var historyText = parsed.GetRequiredValue(history);
-            if (!Duration.TryParse(historyText, out var period) || !PreviewLimits.IsValidHistory(period))
+            var period = TimeoutOption.ParseDuration(historyText) ?? TimeSpan.Zero;
+            if (!PreviewLimits.IsValidHistory(period))
             {
                 throw new CommandException($"{history.Name}: invalid duration '{historyText}'. Use 1m to 365d, such as 12h or 14d");
             }

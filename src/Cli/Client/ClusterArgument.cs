@@ -20,7 +20,7 @@ internal sealed class ClusterArgument(Command command, string? defaultHelp = nul
         isOptional: defaultHelp is not null
     );
 
-    private readonly Option<string?> _namespace = command.AddOption<string?>("--namespace", "Namespace of the cluster", "-n");
+    private readonly Option<string?> _namespace = command.AddNamespaceOption();
 
     /// <exception cref="CommandException">The argument is not a valid cluster name.</exception>
     public ClusterSelection Read(ParseResult parsed) => ClusterSelection.Parse(parsed.GetValue(_cluster), parsed.GetValue(_namespace));

@@ -40,12 +40,18 @@ internal sealed class ReconcileCommand(string? target, Verdict failedPassVerdict
             "Repository or cluster to reconcile, such as etcd/orders. Defaults to all repositories",
             isOptional: true
         );
+        var @namespace = command.AddNamespaceOption();
         var options = new OperatorConnectionOptions(command);
         return command.WithAction(
             async (parsed, terminal, cancellationToken) =>
             {
+                var targetName = parsed.GetValue(target) is { } name ? ClusterSelection.Qualify(name, parsed.GetValue(@namespace)) : null;
+                if (targetName is null && parsed.GetValue(@namespace) is not null)
+                {
+                    throw new CommandException("Missing cluster name. --namespace needs a cluster, such as etcd/orders");
+                }
+
                 using var allShards = options.CreateOperatorShards(parsed);
-                var targetName = parsed.GetValue(target);
                 var targetShards = ClusterKey.TryParse(targetName, out var cluster)
                     ? [await allShards.FindShardAsync(cluster, cancellationToken)]
                     : await allShards.ListShardsAsync(cancellationToken);

@@ -47,6 +47,11 @@ internal sealed record ClusterSelection(ClusterKey? Cluster, string? Namespace)
         );
     }
 
+    /// <summary>Returns the name with the namespace of <c>--namespace</c>. Without that flag, the name is returned as it is.</summary>
+    /// <exception cref="CommandException">The flag is set, and the name is not a valid cluster name.</exception>
+    public static string Qualify(string name, string? @namespace) =>
+        @namespace is not null && Parse(name, @namespace).Cluster is { } key ? $"{key.Domain}/{key.Namespace}/{key.Name}" : name;
+
     /// <exception cref="CommandException">The operator does not know the named cluster.</exception>
     public IEnumerable<ClusterReportDto> SelectReports(OperatorStatusDto status)
     {

@@ -29,10 +29,10 @@ internal static class EventsCommand
         return command.WithAction(
             async (parsed, terminal, cancellationToken) =>
             {
+                var selection = cluster.Read(parsed);
                 using var shards = options.CreateOperatorShards(parsed, timeout: parsed.GetValue(timeout));
                 var status = await shards.ReadStatusAsync(cancellationToken);
-                var events = cluster
-                    .Read(parsed)
+                var events = selection
                     .SelectReports(status)
                     .SelectMany(ListEvents)
                     .OrderBy(clusterEvent => DriftTime.Parse(clusterEvent.Time))

@@ -27,7 +27,7 @@ internal static class LogsCommand
                 + "Defaults to the operator's pods",
             isOptional: true
         );
-        var @namespace = command.AddOption<string?>("--namespace", "Namespace of the cluster", "-n");
+        var @namespace = command.AddNamespaceOption();
         var follow = command.AddOption<bool>("--follow", "Stream new log lines", "-f");
         var previous = command.AddOption<bool>("--previous", "Print the logs of the previous container instance", "-p");
         var tail = command.AddOption<int?>("--tail", "Number of recent lines to print per pod. Defaults to all lines");
@@ -93,6 +93,11 @@ internal static class LogsCommand
         name.Split('/') switch
         {
             [var kind, var cluster] => [(new(kind, @namespace ?? "default", cluster), Member: null)],
+            [var kind, var first, var second] when first == @namespace =>
+            [
+                (new(kind, first, second), Member: null),
+                (new(kind, first, first), Member: second),
+            ],
             [var kind, var cluster, var member] when @namespace is not null => [(new(kind, @namespace, cluster), member)],
             [var kind, var namespaceOrCluster, var clusterOrMember] =>
             [

@@ -46,7 +46,7 @@ internal sealed class WaitCommand(OperatorClient client, ClusterKey cluster, str
         command.AddColorOption();
         var clusters = command.AddArgument<string[]>(ClusterArgument.Name, $"{ClusterArgument.Syntax}. You can specify several clusters");
         clusters.Arity = ArgumentArity.OneOrMore;
-        var @namespace = command.AddOption<string?>("--namespace", "Namespace of the cluster", "-n");
+        var @namespace = command.AddNamespaceOption();
         var options = new OperatorConnectionOptions(command);
         return command.WithAction(
             async (parsed, terminal, cancellationToken) =>

@@ -45,6 +45,8 @@ internal static class EtcdForeignFieldNames
         ["template"] = Pods,
         ["labels"] = "use podLabels to set pod labels",
         ["annotations"] = "use podAnnotations to set pod annotations",
+        ["podMetadata"] = "use podLabels and podAnnotations",
+        ["additionalArgs"] = Flags,
         ["schedulingConstraints"] = "use topologySpreadConstraints and affinity",
         ["paused"] = "set suspend: true to pause reconciliation",
         ["pause"] = "set suspend: true to pause reconciliation",

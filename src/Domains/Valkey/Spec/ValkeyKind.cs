@@ -27,7 +27,7 @@ internal sealed class ValkeyKind : ManifestKind
 
     public override ClusterManifest? Read(Metadata? metadata, Fields spec)
     {
-        var reader = new SpecReader(spec.Findings, ValkeyFields.Table) { Rules = Rules };
+        var reader = new SpecReader(spec.Findings, ValkeyFields.Table) { Rules = Rules, FindOwnFieldHint = ForeignFieldNames.FindHint };
         var section = reader.OpenSection(spec, ValkeyFields.Spec);
         var parsedSpec = ReadSpec(section, new(metadata?.Key ?? default));
         var mayBeDeleted = LifecycleReader.ReadAndValidateMayBeDeleted(section, metadata);

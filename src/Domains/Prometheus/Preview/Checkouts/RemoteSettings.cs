@@ -176,7 +176,7 @@ internal sealed class RemoteSettings(CheckoutReport report)
         parsed.GetValue(_intervalOption) switch
         {
             null => null,
-            var text when PrometheusDuration.TryParse(text, out var interval) && interval > TimeSpan.Zero => interval,
+            var text when TimeoutOption.ParseDuration(text) is { Ticks: > 0 } interval => interval,
             var text => throw new CommandException($"{_intervalOption.Name}: invalid duration '{text}'. Use a value such as 30s"),
         };
 
