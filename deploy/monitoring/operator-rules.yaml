@@ -10,7 +10,7 @@ spec:
         - alert: GitOpsOperatorNobodyActs
           expr: sum by (operator_id, shard) (gitops_operator_leader) < 1 or absent(gitops_operator_leader)
           for: 3m
-          labels: {severity: critical}
+          labels: {severity: critical, kubernetes_cluster: "{{ $externalLabels.cluster }}"}
           annotations:
             summary: No replica of GitOps Operator is active.
             description: Clusters keep running, but the operator does not apply commits or replace failed members. Check the operator's pods, logs and Lease.
@@ -18,7 +18,7 @@ spec:
           # Counts the shards, because a shard without a running pod exports no series that could be compared with 0.
           expr: count by (operator_id) (count by (operator_id, shard) (gitops_operator_leader)) < max by (operator_id) (gitops_operator_shards)
           for: 3m
-          labels: {severity: critical}
+          labels: {severity: critical, kubernetes_cluster: "{{ $externalLabels.cluster }}"}
           annotations:
             summary: A shard of GitOps Operator is not running.
             description: The clusters of this shard keep running, but they are not reconciled and the operator cannot alert on them. Check the pods of each shard.
@@ -26,35 +26,35 @@ spec:
           # Each shard has one active replica (docs/sizing.md).
           expr: sum by (operator_id, shard) (gitops_operator_leader) > 1
           for: 2m
-          labels: {severity: critical}
+          labels: {severity: critical, kubernetes_cluster: "{{ $externalLabels.cluster }}"}
           annotations:
             summary: More than one replica of GitOps Operator is active.
             description: Two operators with the same ID use different Leases, or one runs without leader election. Stop one of them.
         - alert: GitOpsOperatorRepositoryNotFollowed
           expr: max by (repository) (gitops_operator_repository_error) == 1
           for: 10m
-          labels: {severity: warning}
+          labels: {severity: warning, kubernetes_cluster: "{{ $externalLabels.cluster }}"}
           annotations:
             summary: The operator cannot sync repository {{ $labels.repository }}.
             description: New commits are not applied. Existing clusters keep running. Run "gitops-operator status" to see the error.
         - alert: GitOpsOperatorSyncStale
           expr: min by (repository) (gitops_operator_sync_age_seconds) > 900
           for: 5m
-          labels: {severity: warning}
+          labels: {severity: warning, kubernetes_cluster: "{{ $externalLabels.cluster }}"}
           annotations:
             summary: The last successful poll of repository {{ $labels.repository }} was {{ $value | humanizeDuration }} ago.
             description: New commits are not applied. Run "gitops-operator status" and check the operator's log for Git errors.
         - alert: GitOpsOperatorLiveStateStale
           expr: max by (domain) (gitops_operator_watch_staleness_seconds) > 300
           for: 5m
-          labels: {severity: warning}
+          labels: {severity: warning, kubernetes_cluster: "{{ $externalLabels.cluster }}"}
           annotations:
             summary: The operator's cached state of {{ $labels.domain }} clusters is {{ $value | humanizeDuration }} old.
             description: The API server is not responding to the operator's watches, so reconciliation is paused. Check the API server and the network policies.
         - alert: GitOpsOperatorRefused
           expr: max by (domain, cluster_namespace, cluster, rule) (gitops_operator_cluster_blocked_info) == 1
           for: 15m
-          labels: {severity: warning, namespace: "{{ $labels.cluster_namespace }}"}
+          labels: {severity: warning, namespace: "{{ $labels.cluster_namespace }}", kubernetes_cluster: "{{ $externalLabels.cluster }}"}
           annotations:
             summary: Cluster {{ $labels.cluster_namespace }}/{{ $labels.cluster }} is blocked by rule {{ $labels.rule }}.
             description: The operator cannot apply the desired state. Run "gitops-operator status {{ $labels.domain }}/{{ $labels.cluster_namespace }}/{{ $labels.cluster }}" to see the cause and the fix.
@@ -62,7 +62,7 @@ spec:
           # Uses the operator's metrics, so that the alert works even if the member is not scraped.
           expr: max by (domain, cluster_namespace, cluster) (gitops_operator_cluster_members{healthy="false"}) > 0
           for: 10m
-          labels: {severity: warning, namespace: "{{ $labels.cluster_namespace }}"}
+          labels: {severity: warning, namespace: "{{ $labels.cluster_namespace }}", kubernetes_cluster: "{{ $externalLabels.cluster }}"}
           annotations:
             summary: Cluster {{ $labels.cluster_namespace }}/{{ $labels.cluster }} has {{ $value }} unhealthy member(s).
             description: At least one member has been unhealthy for 10 minutes. Run "gitops-operator status {{ $labels.domain }}/{{ $labels.cluster_namespace }}/{{ $labels.cluster }}" to see the cause.
@@ -70,98 +70,98 @@ spec:
           expr: max by (domain, cluster_namespace, cluster, rule) (gitops_operator_cluster_blocked_info{rule=~"quorum-lost|no-space|corrupt"}) == 1
             or label_replace(max by (domain, cluster_namespace, cluster) (gitops_operator_cluster_unavailable{domain="valkey"}) == 1, "rule", "unavailable", "", "")
           for: 1m
-          labels: {severity: critical, namespace: "{{ $labels.cluster_namespace }}"}
+          labels: {severity: critical, namespace: "{{ $labels.cluster_namespace }}", kubernetes_cluster: "{{ $externalLabels.cluster }}"}
           annotations:
             summary: Cluster {{ $labels.cluster_namespace }}/{{ $labels.cluster }} is unavailable or rejects writes ({{ $labels.rule }}).
             description: The operator cannot recover the cluster automatically. Run "gitops-operator status {{ $labels.domain }}/{{ $labels.cluster_namespace }}/{{ $labels.cluster }}" to see the recovery steps.
         - alert: GitOpsOperatorDataAtRisk
           # The operator can replace the members within a minute, so the alert has no delay and lasts long enough to be delivered.
           expr: max by (domain, cluster_namespace, cluster) (max_over_time(gitops_operator_cluster_data_at_risk[5m])) == 1
-          labels: {severity: critical, namespace: "{{ $labels.cluster_namespace }}"}
+          labels: {severity: critical, namespace: "{{ $labels.cluster_namespace }}", kubernetes_cluster: "{{ $externalLabels.cluster }}"}
           annotations:
             summary: A PVC of cluster {{ $labels.cluster_namespace }}/{{ $labels.cluster }} was deleted or lost.
             description: Do not delete the cluster's pods, because their data would be lost. Run "gitops-operator status {{ $labels.domain }}/{{ $labels.cluster_namespace }}/{{ $labels.cluster }}" to see the progress of the replacement.
         - alert: GitOpsOperatorAlertsNotDelivered
           expr: max by (domain, cluster_namespace, cluster) (gitops_operator_cluster_health_info{check="AlertsDelivered", status="False", reason!="SomeSendsFailing"}) == 1
           for: 5m
-          labels: {severity: critical, namespace: "{{ $labels.cluster_namespace }}"}
+          labels: {severity: critical, namespace: "{{ $labels.cluster_namespace }}", kubernetes_cluster: "{{ $externalLabels.cluster }}"}
           annotations:
             summary: Prometheus {{ $labels.cluster_namespace }}/{{ $labels.cluster }} delivers no alerts.
             description: A replica has no active Alertmanager, or cannot send to any. Run "gitops-operator status {{ $labels.domain }}/{{ $labels.cluster_namespace }}/{{ $labels.cluster }}" to see the cause.
         - alert: GitOpsOperatorAlertmanagerUnreachable
           expr: max by (domain, cluster_namespace, cluster) (gitops_operator_cluster_health_info{check="AlertsDelivered", reason="SomeSendsFailing"}) == 1
           for: 15m
-          labels: {severity: warning, namespace: "{{ $labels.cluster_namespace }}"}
+          labels: {severity: warning, namespace: "{{ $labels.cluster_namespace }}", kubernetes_cluster: "{{ $externalLabels.cluster }}"}
           annotations:
             summary: Prometheus {{ $labels.cluster_namespace }}/{{ $labels.cluster }} cannot send alerts to some Alertmanagers.
             description: The other Alertmanagers still receive the alerts. Check the Alertmanager pods and the log of Prometheus.
         - alert: GitOpsOperatorNotificationsFailing
           expr: max by (domain, cluster_namespace, cluster) (gitops_operator_cluster_health_problems{check="NotificationsDelivered"}) > 0
           for: 5m
-          labels: {severity: warning, namespace: "{{ $labels.cluster_namespace }}"}
+          labels: {severity: warning, namespace: "{{ $labels.cluster_namespace }}", kubernetes_cluster: "{{ $externalLabels.cluster }}"}
           annotations:
             summary: Alertmanager {{ $labels.cluster_namespace }}/{{ $labels.cluster }} has {{ $value }} failing receiver(s) or integration(s).
             description: Run "gitops-operator status {{ $labels.domain }}/{{ $labels.cluster_namespace }}/{{ $labels.cluster }}" to see their names.
         - alert: GitOpsOperatorRulesFailing
           expr: max by (domain, cluster_namespace, cluster) (gitops_operator_cluster_health_problems{check="RulesEvaluated"}) > 0
           for: 15m
-          labels: {severity: warning, namespace: "{{ $labels.cluster_namespace }}"}
+          labels: {severity: warning, namespace: "{{ $labels.cluster_namespace }}", kubernetes_cluster: "{{ $externalLabels.cluster }}"}
           annotations:
             summary: Prometheus {{ $labels.cluster_namespace }}/{{ $labels.cluster }} cannot evaluate {{ $value }} rule(s).
             description: A failing rule records nothing and fires no alerts. Run "gitops-operator status {{ $labels.domain }}/{{ $labels.cluster_namespace }}/{{ $labels.cluster }}" to see the rules.
         - alert: GitOpsOperatorRemoteWriteFailing
           expr: max by (domain, cluster_namespace, cluster) (gitops_operator_cluster_health_problems{check="SamplesDelivered"}) > 0
           for: 15m
-          labels: {severity: warning, namespace: "{{ $labels.cluster_namespace }}"}
+          labels: {severity: warning, namespace: "{{ $labels.cluster_namespace }}", kubernetes_cluster: "{{ $externalLabels.cluster }}"}
           annotations:
             summary: Cluster {{ $labels.cluster_namespace }}/{{ $labels.cluster }} has {{ $value }} failing remote write queue(s).
             description: Check the log of Prometheus, and the URL and credentials in spec.remoteWrite.
         - alert: GitOpsOperatorDataNotSaved
           expr: max by (domain, cluster_namespace, cluster) (gitops_operator_cluster_health_problems{check=~"SilencesSaved|BlocksUploaded"}) > 0
           for: 15m
-          labels: {severity: warning, namespace: "{{ $labels.cluster_namespace }}"}
+          labels: {severity: warning, namespace: "{{ $labels.cluster_namespace }}", kubernetes_cluster: "{{ $externalLabels.cluster }}"}
           annotations:
             summary: Cluster {{ $labels.cluster_namespace }}/{{ $labels.cluster }} cannot save its silences or upload its blocks.
             description: Run "gitops-operator status {{ $labels.domain }}/{{ $labels.cluster_namespace }}/{{ $labels.cluster }}" to see the fix.
         - alert: GitOpsOperatorResourcesRejected
           expr: max by (domain, cluster_namespace, cluster, kind) (gitops_operator_cluster_rejected_resources) > 0
           for: 5m
-          labels: {severity: warning, namespace: "{{ $labels.cluster_namespace }}"}
+          labels: {severity: warning, namespace: "{{ $labels.cluster_namespace }}", kubernetes_cluster: "{{ $externalLabels.cluster }}"}
           annotations:
             summary: Cluster {{ $labels.cluster_namespace }}/{{ $labels.cluster }} has {{ $value }} rejected {{ $labels.kind }}(s).
             description: Run "gitops-operator status {{ $labels.domain }}/{{ $labels.cluster_namespace }}/{{ $labels.cluster }}" to see the errors.
         - alert: GitOpsOperatorMonitorsWithoutTargets
           expr: max by (domain, cluster_namespace, cluster) (gitops_operator_cluster_health_problems{check="TargetsDiscovered"}) > 0
           for: 1h
-          labels: {severity: info, namespace: "{{ $labels.cluster_namespace }}"}
+          labels: {severity: info, namespace: "{{ $labels.cluster_namespace }}", kubernetes_cluster: "{{ $externalLabels.cluster }}"}
           annotations:
             summary: Cluster {{ $labels.cluster_namespace }}/{{ $labels.cluster }} has {{ $value }} monitor(s) without targets.
             description: Run "gitops-operator explain {{ $labels.domain }}/{{ $labels.cluster_namespace }}/{{ $labels.cluster }}" to see the monitors and the likely causes.
         - alert: GitOpsOperatorStatusNotWritten
           expr: max by (repository) (gitops_operator_repository_status_error) == 1
           for: 10m
-          labels: {severity: warning}
+          labels: {severity: warning, kubernetes_cluster: "{{ $externalLabels.cluster }}"}
           annotations:
             summary: The operator cannot update the status branch of repository {{ $labels.repository }}.
             description: Clusters are still reconciled, but their status in Git is out of date. Check the operator's log or web UI for the error.
         - alert: GitOpsOperatorNotConverging
           expr: max by (domain, cluster_namespace, cluster) (gitops_operator_cluster_phase{phase="progressing"}) == 1
           for: 1h
-          labels: {severity: warning, namespace: "{{ $labels.cluster_namespace }}"}
+          labels: {severity: warning, namespace: "{{ $labels.cluster_namespace }}", kubernetes_cluster: "{{ $externalLabels.cluster }}"}
           annotations:
             summary: Cluster {{ $labels.cluster_namespace }}/{{ $labels.cluster }} has been progressing for more than an hour.
             description: A change may be stuck. Run "gitops-operator status {{ $labels.domain }}/{{ $labels.cluster_namespace }}/{{ $labels.cluster }}" to see the current step.
         - alert: GitOpsOperatorDrift
           expr: max by (domain, cluster_namespace, cluster) (gitops_operator_cluster_drifts) > 0
           for: 30m
-          labels: {severity: info, namespace: "{{ $labels.cluster_namespace }}"}
+          labels: {severity: info, namespace: "{{ $labels.cluster_namespace }}", kubernetes_cluster: "{{ $externalLabels.cluster }}"}
           annotations:
             summary: Cluster {{ $labels.cluster_namespace }}/{{ $labels.cluster }} has {{ $value }} difference(s) from Git.
             description: The drift has lasted for 30 minutes. Run "gitops-operator diff" to see the changed fields.
         - alert: GitOpsOperatorCertificateNotRenewed
           expr: time() - max by (domain, cluster_namespace, cluster, certificate) (gitops_operator_cluster_certificate_renewal_timestamp_seconds) > 3600
           for: 5m
-          labels: {severity: warning, namespace: "{{ $labels.cluster_namespace }}"}
+          labels: {severity: warning, namespace: "{{ $labels.cluster_namespace }}", kubernetes_cluster: "{{ $externalLabels.cluster }}"}
           annotations:
             summary: The certificate in Secret {{ $labels.certificate }} of cluster {{ $labels.cluster_namespace }}/{{ $labels.cluster }} was due for renewal {{ $value | humanizeDuration }} ago.
             description: New TLS connections will fail when the certificate expires. Run "gitops-operator status {{ $labels.domain }}/{{ $labels.cluster_namespace }}/{{ $labels.cluster }}" to see what blocks the renewal.
@@ -175,21 +175,21 @@ spec:
         - alert: GitOpsOperatorPassesFail
           expr: sum by (domain) (increase(gitops_operator_passes_total{result="failed"}[15m])) > 10
           for: 5m
-          labels: {severity: warning}
+          labels: {severity: warning, kubernetes_cluster: "{{ $externalLabels.cluster }}"}
           annotations:
             summary: Reconciliation of {{ $labels.domain }} clusters fails repeatedly.
             description: In the last 15 minutes, {{ $value | humanize }} reconciliation passes failed. Check the operator's log for the errors.
         - alert: GitOpsOperatorClusterOrphaned
           expr: max by (domain, cluster_namespace, cluster) (gitops_operator_cluster_phase{phase="orphaned"}) == 1
           for: 30m
-          labels: {severity: warning, namespace: "{{ $labels.cluster_namespace }}"}
+          labels: {severity: warning, namespace: "{{ $labels.cluster_namespace }}", kubernetes_cluster: "{{ $externalLabels.cluster }}"}
           annotations:
             summary: Cluster {{ $labels.cluster_namespace }}/{{ $labels.cluster }} still runs, but its manifest was removed from Git.
             description: The operator does not repair it, back it up or report its outages. Restore its manifest, or delete the cluster.
         - alert: GitOpsOperatorStopped
           expr: max by (operator_id) (gitops_operator_stopped) == 1
           for: 1h
-          labels: {severity: warning}
+          labels: {severity: warning, kubernetes_cluster: "{{ $externalLabels.cluster }}"}
           annotations:
             summary: An emergency stop of GitOps Operator has lasted for more than an hour.
             description: The operator applies no commits, repairs no clusters and renews no certificates. Run "gitops-operator resume" to end the stop.

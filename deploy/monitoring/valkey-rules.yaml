@@ -17,7 +17,7 @@ spec:
               and on (namespace, pod) redis_instance_info{role="master", maxmemory_policy="noeviction"}
             ) > 0.9
           for: 10m
-          labels: {severity: warning}
+          labels: {severity: warning, kubernetes_cluster: "{{ $externalLabels.cluster }}"}
           annotations:
             summary: Valkey {{ $labels.namespace }}/{{ $labels.cluster }} uses {{ $value | humanizePercentage }} of maxmemory.
             description: It has no eviction policy, so it rejects writes at the limit. Delete keys, or raise the memory limit and maxmemory.
@@ -25,7 +25,7 @@ spec:
           # Also covers the volatile-* policies, which reject writes when no key has an expiry.
           expr: sum by (namespace, cluster) (increase(redis_errors_total{managed_by="gitops-operator", err="OOM"}[5m])) > 0
           for: 5m
-          labels: {severity: critical}
+          labels: {severity: critical, kubernetes_cluster: "{{ $externalLabels.cluster }}"}
           annotations:
             summary: Valkey {{ $labels.namespace }}/{{ $labels.cluster }} rejects writes, because it has reached maxmemory.
             description: It has no keys that it may evict. Delete keys, or raise the memory limit and maxmemory.
@@ -38,21 +38,21 @@ spec:
             sum by (namespace, cluster) (rate(redis_keyspace_misses_total{managed_by="gitops-operator"}[10m]))
               > sum by (namespace, cluster) (rate(redis_keyspace_hits_total{managed_by="gitops-operator"}[10m]))
           for: 15m
-          labels: {severity: warning}
+          labels: {severity: warning, kubernetes_cluster: "{{ $externalLabels.cluster }}"}
           annotations:
             summary: Valkey {{ $labels.namespace }}/{{ $labels.cluster }} evicts keys before clients can read them.
             description: It evicts more keys in 10 minutes than it holds, and most reads miss. Raise the memory limit and maxmemory, or cache less data.
         - alert: ValkeyConnectionsNearLimit
           expr: max by (namespace, cluster, pod) (redis_connected_clients{managed_by="gitops-operator"} / redis_max_clients) > 0.9
           for: 5m
-          labels: {severity: warning}
+          labels: {severity: warning, kubernetes_cluster: "{{ $externalLabels.cluster }}"}
           annotations:
             summary: Member {{ $labels.pod }} of Valkey {{ $labels.namespace }}/{{ $labels.cluster }} uses {{ $value | humanizePercentage }} of its connections.
             description: It rejects new clients at the limit. Find the application that holds the connections, or raise maxclients in spec.config.
         - alert: ValkeyConnectionsRejected
           # The server rejects the exporter too, so the range must span the scrapes that failed.
           expr: max by (namespace, cluster, pod) (increase(redis_rejected_connections_total{managed_by="gitops-operator"}[15m])) > 0
-          labels: {severity: warning}
+          labels: {severity: warning, kubernetes_cluster: "{{ $externalLabels.cluster }}"}
           annotations:
             summary: Member {{ $labels.pod }} of Valkey {{ $labels.namespace }}/{{ $labels.cluster }} has rejected connections.
             description: It reached maxclients in the last 15 minutes. Find the application that holds the connections, or raise maxclients in spec.config.
@@ -60,7 +60,7 @@ spec:
           # The link is also down while a new or restarted replica copies the data.
           expr: max by (namespace, cluster, pod) (redis_master_link_up{managed_by="gitops-operator"}) == 0
           for: 15m
-          labels: {severity: warning}
+          labels: {severity: warning, kubernetes_cluster: "{{ $externalLabels.cluster }}"}
           annotations:
             summary: Member {{ $labels.pod }} of Valkey {{ $labels.namespace }}/{{ $labels.cluster }} is not replicating.
             description: The replica lacks recent writes. Run "gitops-operator status valkey/{{ $labels.namespace }}/{{ $labels.cluster }}", and check the replica's log.
@@ -73,14 +73,14 @@ spec:
               redis_master_repl_offset offset 1m
             )
           for: 5m
-          labels: {severity: warning}
+          labels: {severity: warning, kubernetes_cluster: "{{ $externalLabels.cluster }}"}
           annotations:
             summary: Replica {{ $labels.slave_ip }} of Valkey {{ $labels.namespace }}/{{ $labels.cluster }} is more than a minute behind.
             description: A failover to this replica would lose those writes. Check its CPU, disk and network.
         - alert: ValkeyExporterFailing
           expr: max by (namespace, cluster, pod) (redis_up{managed_by="gitops-operator"}) == 0
           for: 10m
-          labels: {severity: warning}
+          labels: {severity: warning, kubernetes_cluster: "{{ $externalLabels.cluster }}"}
           annotations:
             summary: The exporter cannot query member {{ $labels.pod }} of Valkey {{ $labels.namespace }}/{{ $labels.cluster }}.
             description: The member is down, has reached maxclients or rejects the exporter. Check the log of the container "exporter".

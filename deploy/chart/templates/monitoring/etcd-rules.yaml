@@ -18,7 +18,7 @@ spec:
         - alert: EtcdNoLeader
           expr: max by (namespace, cluster) (etcd_server_has_leader) == 0
           for: 1m
-          labels: {severity: critical}
+          labels: {severity: critical, kubernetes_cluster: "{{`{{`}} $externalLabels.cluster }}"}
           annotations:
             {{- with $.Values.monitoring.runbookUrl }}
             runbook_url: {{ . }}#etcdnoleader
@@ -28,7 +28,7 @@ spec:
         - alert: EtcdMemberWithoutLeader
           expr: etcd_server_has_leader == 0
           for: 2m
-          labels: {severity: warning}
+          labels: {severity: warning, kubernetes_cluster: "{{`{{`}} $externalLabels.cluster }}"}
           annotations:
             {{- with $.Values.monitoring.runbookUrl }}
             runbook_url: {{ . }}#etcdmemberwithoutleader
@@ -38,7 +38,7 @@ spec:
         - alert: EtcdLeaderChangesOften
           expr: max by (namespace, cluster) (increase(etcd_server_leader_changes_seen_total[15m])) >= 4
           for: 5m
-          labels: {severity: warning}
+          labels: {severity: warning, kubernetes_cluster: "{{`{{`}} $externalLabels.cluster }}"}
           annotations:
             {{- with $.Values.monitoring.runbookUrl }}
             runbook_url: {{ . }}#etcdleaderchangesoften
@@ -48,7 +48,7 @@ spec:
         - alert: EtcdSlowDisk
           expr: histogram_quantile(0.99, sum by (namespace, cluster, pod, le) (rate(etcd_disk_wal_fsync_duration_seconds_bucket[5m]))) > 0.5
           for: 10m
-          labels: {severity: warning}
+          labels: {severity: warning, kubernetes_cluster: "{{`{{`}} $externalLabels.cluster }}"}
           annotations:
             {{- with $.Values.monitoring.runbookUrl }}
             runbook_url: {{ . }}#etcdslowdisk
@@ -58,7 +58,7 @@ spec:
         - alert: EtcdDatabaseNearQuota
           expr: etcd_mvcc_db_total_size_in_bytes / etcd_server_quota_backend_bytes > 0.85
           for: 10m
-          labels: {severity: warning}
+          labels: {severity: warning, kubernetes_cluster: "{{`{{`}} $externalLabels.cluster }}"}
           annotations:
             {{- with $.Values.monitoring.runbookUrl }}
             runbook_url: {{ . }}#etcddatabasenearquota
@@ -73,7 +73,7 @@ spec:
               and etcd_mvcc_db_total_size_in_use_in_bytes > etcd_server_quota_backend_bytes / 2
             )
           for: 1h
-          labels: {severity: warning}
+          labels: {severity: warning, kubernetes_cluster: "{{`{{`}} $externalLabels.cluster }}"}
           annotations:
             {{- with $.Values.monitoring.runbookUrl }}
             runbook_url: {{ . }}#etcddatabasefullsoon
@@ -83,7 +83,7 @@ spec:
         - alert: EtcdProposalsPending
           expr: etcd_server_proposals_pending > 50
           for: 10m
-          labels: {severity: warning}
+          labels: {severity: warning, kubernetes_cluster: "{{`{{`}} $externalLabels.cluster }}"}
           annotations:
             {{- with $.Values.monitoring.runbookUrl }}
             runbook_url: {{ . }}#etcdproposalspending

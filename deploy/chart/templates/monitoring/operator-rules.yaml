@@ -17,7 +17,7 @@ spec:
         - alert: GitOpsOperatorNobodyActs
           expr: sum by (operator_id, shard) (gitops_operator_leader) < 1 or absent(gitops_operator_leader)
           for: 3m
-          labels: {severity: critical}
+          labels: {severity: critical, kubernetes_cluster: "{{`{{`}} $externalLabels.cluster }}"}
           annotations:
             {{- with $.Values.monitoring.runbookUrl }}
             runbook_url: {{ . }}#gitopsoperatornobodyacts
@@ -28,7 +28,7 @@ spec:
           # Counts the shards, because a shard without a running pod exports no series that could be compared with 0.
           expr: count by (operator_id) (count by (operator_id, shard) (gitops_operator_leader)) < max by (operator_id) (gitops_operator_shards)
           for: 3m
-          labels: {severity: critical}
+          labels: {severity: critical, kubernetes_cluster: "{{`{{`}} $externalLabels.cluster }}"}
           annotations:
             {{- with $.Values.monitoring.runbookUrl }}
             runbook_url: {{ . }}#gitopsoperatorshardmissing
@@ -39,7 +39,7 @@ spec:
           # Each shard has one active replica (docs/sizing.md).
           expr: sum by (operator_id, shard) (gitops_operator_leader) > 1
           for: 2m
-          labels: {severity: critical}
+          labels: {severity: critical, kubernetes_cluster: "{{`{{`}} $externalLabels.cluster }}"}
           annotations:
             {{- with $.Values.monitoring.runbookUrl }}
             runbook_url: {{ . }}#gitopsoperatortwoact
@@ -49,7 +49,7 @@ spec:
         - alert: GitOpsOperatorRepositoryNotFollowed
           expr: max by (repository) (gitops_operator_repository_error) == 1
           for: 10m
-          labels: {severity: warning}
+          labels: {severity: warning, kubernetes_cluster: "{{`{{`}} $externalLabels.cluster }}"}
           annotations:
             {{- with $.Values.monitoring.runbookUrl }}
             runbook_url: {{ . }}#gitopsoperatorrepositorynotfollowed
@@ -59,7 +59,7 @@ spec:
         - alert: GitOpsOperatorSyncStale
           expr: min by (repository) (gitops_operator_sync_age_seconds) > 900
           for: 5m
-          labels: {severity: warning}
+          labels: {severity: warning, kubernetes_cluster: "{{`{{`}} $externalLabels.cluster }}"}
           annotations:
             {{- with $.Values.monitoring.runbookUrl }}
             runbook_url: {{ . }}#gitopsoperatorsyncstale
@@ -69,7 +69,7 @@ spec:
         - alert: GitOpsOperatorLiveStateStale
           expr: max by (domain) (gitops_operator_watch_staleness_seconds) > 300
           for: 5m
-          labels: {severity: warning}
+          labels: {severity: warning, kubernetes_cluster: "{{`{{`}} $externalLabels.cluster }}"}
           annotations:
             {{- with $.Values.monitoring.runbookUrl }}
             runbook_url: {{ . }}#gitopsoperatorlivestatestale
@@ -79,7 +79,7 @@ spec:
         - alert: GitOpsOperatorRefused
           expr: max by (domain, cluster_namespace, cluster, rule) (gitops_operator_cluster_blocked_info) == 1
           for: 15m
-          labels: {severity: warning, namespace: "{{`{{`}} $labels.cluster_namespace }}"}
+          labels: {severity: warning, namespace: "{{`{{`}} $labels.cluster_namespace }}", kubernetes_cluster: "{{`{{`}} $externalLabels.cluster }}"}
           annotations:
             {{- with $.Values.monitoring.runbookUrl }}
             runbook_url: {{ . }}#gitopsoperatorrefused
@@ -90,7 +90,7 @@ spec:
           # Uses the operator's metrics, so that the alert works even if the member is not scraped.
           expr: max by (domain, cluster_namespace, cluster) (gitops_operator_cluster_members{healthy="false"}) > 0
           for: 10m
-          labels: {severity: warning, namespace: "{{`{{`}} $labels.cluster_namespace }}"}
+          labels: {severity: warning, namespace: "{{`{{`}} $labels.cluster_namespace }}", kubernetes_cluster: "{{`{{`}} $externalLabels.cluster }}"}
           annotations:
             {{- with $.Values.monitoring.runbookUrl }}
             runbook_url: {{ . }}#gitopsoperatormemberdown
@@ -101,7 +101,7 @@ spec:
           expr: max by (domain, cluster_namespace, cluster, rule) (gitops_operator_cluster_blocked_info{rule=~"quorum-lost|no-space|corrupt"}) == 1
             or label_replace(max by (domain, cluster_namespace, cluster) (gitops_operator_cluster_unavailable{domain="valkey"}) == 1, "rule", "unavailable", "", "")
           for: 1m
-          labels: {severity: critical, namespace: "{{`{{`}} $labels.cluster_namespace }}"}
+          labels: {severity: critical, namespace: "{{`{{`}} $labels.cluster_namespace }}", kubernetes_cluster: "{{`{{`}} $externalLabels.cluster }}"}
           annotations:
             {{- with $.Values.monitoring.runbookUrl }}
             runbook_url: {{ . }}#gitopsoperatorclientsnotserved
@@ -111,7 +111,7 @@ spec:
         - alert: GitOpsOperatorDataAtRisk
           # The operator can replace the members within a minute, so the alert has no delay and lasts long enough to be delivered.
           expr: max by (domain, cluster_namespace, cluster) (max_over_time(gitops_operator_cluster_data_at_risk[5m])) == 1
-          labels: {severity: critical, namespace: "{{`{{`}} $labels.cluster_namespace }}"}
+          labels: {severity: critical, namespace: "{{`{{`}} $labels.cluster_namespace }}", kubernetes_cluster: "{{`{{`}} $externalLabels.cluster }}"}
           annotations:
             {{- with $.Values.monitoring.runbookUrl }}
             runbook_url: {{ . }}#gitopsoperatordataatrisk
@@ -121,7 +121,7 @@ spec:
         - alert: GitOpsOperatorAlertsNotDelivered
           expr: max by (domain, cluster_namespace, cluster) (gitops_operator_cluster_health_info{check="AlertsDelivered", status="False", reason!="SomeSendsFailing"}) == 1
           for: 5m
-          labels: {severity: critical, namespace: "{{`{{`}} $labels.cluster_namespace }}"}
+          labels: {severity: critical, namespace: "{{`{{`}} $labels.cluster_namespace }}", kubernetes_cluster: "{{`{{`}} $externalLabels.cluster }}"}
           annotations:
             {{- with $.Values.monitoring.runbookUrl }}
             runbook_url: {{ . }}#gitopsoperatoralertsnotdelivered
@@ -131,7 +131,7 @@ spec:
         - alert: GitOpsOperatorAlertmanagerUnreachable
           expr: max by (domain, cluster_namespace, cluster) (gitops_operator_cluster_health_info{check="AlertsDelivered", reason="SomeSendsFailing"}) == 1
           for: 15m
-          labels: {severity: warning, namespace: "{{`{{`}} $labels.cluster_namespace }}"}
+          labels: {severity: warning, namespace: "{{`{{`}} $labels.cluster_namespace }}", kubernetes_cluster: "{{`{{`}} $externalLabels.cluster }}"}
           annotations:
             {{- with $.Values.monitoring.runbookUrl }}
             runbook_url: {{ . }}#gitopsoperatoralertmanagerunreachable
@@ -141,7 +141,7 @@ spec:
         - alert: GitOpsOperatorNotificationsFailing
           expr: max by (domain, cluster_namespace, cluster) (gitops_operator_cluster_health_problems{check="NotificationsDelivered"}) > 0
           for: 5m
-          labels: {severity: warning, namespace: "{{`{{`}} $labels.cluster_namespace }}"}
+          labels: {severity: warning, namespace: "{{`{{`}} $labels.cluster_namespace }}", kubernetes_cluster: "{{`{{`}} $externalLabels.cluster }}"}
           annotations:
             {{- with $.Values.monitoring.runbookUrl }}
             runbook_url: {{ . }}#gitopsoperatornotificationsfailing
@@ -151,7 +151,7 @@ spec:
         - alert: GitOpsOperatorRulesFailing
           expr: max by (domain, cluster_namespace, cluster) (gitops_operator_cluster_health_problems{check="RulesEvaluated"}) > 0
           for: 15m
-          labels: {severity: warning, namespace: "{{`{{`}} $labels.cluster_namespace }}"}
+          labels: {severity: warning, namespace: "{{`{{`}} $labels.cluster_namespace }}", kubernetes_cluster: "{{`{{`}} $externalLabels.cluster }}"}
           annotations:
             {{- with $.Values.monitoring.runbookUrl }}
             runbook_url: {{ . }}#gitopsoperatorrulesfailing
@@ -161,7 +161,7 @@ spec:
         - alert: GitOpsOperatorRemoteWriteFailing
           expr: max by (domain, cluster_namespace, cluster) (gitops_operator_cluster_health_problems{check="SamplesDelivered"}) > 0
           for: 15m
-          labels: {severity: warning, namespace: "{{`{{`}} $labels.cluster_namespace }}"}
+          labels: {severity: warning, namespace: "{{`{{`}} $labels.cluster_namespace }}", kubernetes_cluster: "{{`{{`}} $externalLabels.cluster }}"}
           annotations:
             {{- with $.Values.monitoring.runbookUrl }}
             runbook_url: {{ . }}#gitopsoperatorremotewritefailing
@@ -171,7 +171,7 @@ spec:
         - alert: GitOpsOperatorDataNotSaved
           expr: max by (domain, cluster_namespace, cluster) (gitops_operator_cluster_health_problems{check=~"SilencesSaved|BlocksUploaded"}) > 0
           for: 15m
-          labels: {severity: warning, namespace: "{{`{{`}} $labels.cluster_namespace }}"}
+          labels: {severity: warning, namespace: "{{`{{`}} $labels.cluster_namespace }}", kubernetes_cluster: "{{`{{`}} $externalLabels.cluster }}"}
           annotations:
             {{- with $.Values.monitoring.runbookUrl }}
             runbook_url: {{ . }}#gitopsoperatordatanotsaved
@@ -181,7 +181,7 @@ spec:
         - alert: GitOpsOperatorResourcesRejected
           expr: max by (domain, cluster_namespace, cluster, kind) (gitops_operator_cluster_rejected_resources) > 0
           for: 5m
-          labels: {severity: warning, namespace: "{{`{{`}} $labels.cluster_namespace }}"}
+          labels: {severity: warning, namespace: "{{`{{`}} $labels.cluster_namespace }}", kubernetes_cluster: "{{`{{`}} $externalLabels.cluster }}"}
           annotations:
             {{- with $.Values.monitoring.runbookUrl }}
             runbook_url: {{ . }}#gitopsoperatorresourcesrejected
@@ -191,7 +191,7 @@ spec:
         - alert: GitOpsOperatorMonitorsWithoutTargets
           expr: max by (domain, cluster_namespace, cluster) (gitops_operator_cluster_health_problems{check="TargetsDiscovered"}) > 0
           for: 1h
-          labels: {severity: info, namespace: "{{`{{`}} $labels.cluster_namespace }}"}
+          labels: {severity: info, namespace: "{{`{{`}} $labels.cluster_namespace }}", kubernetes_cluster: "{{`{{`}} $externalLabels.cluster }}"}
           annotations:
             {{- with $.Values.monitoring.runbookUrl }}
             runbook_url: {{ . }}#gitopsoperatormonitorswithouttargets
@@ -201,7 +201,7 @@ spec:
         - alert: GitOpsOperatorStatusNotWritten
           expr: max by (repository) (gitops_operator_repository_status_error) == 1
           for: 10m
-          labels: {severity: warning}
+          labels: {severity: warning, kubernetes_cluster: "{{`{{`}} $externalLabels.cluster }}"}
           annotations:
             {{- with $.Values.monitoring.runbookUrl }}
             runbook_url: {{ . }}#gitopsoperatorstatusnotwritten
@@ -211,7 +211,7 @@ spec:
         - alert: GitOpsOperatorNotConverging
           expr: max by (domain, cluster_namespace, cluster) (gitops_operator_cluster_phase{phase="progressing"}) == 1
           for: 1h
-          labels: {severity: warning, namespace: "{{`{{`}} $labels.cluster_namespace }}"}
+          labels: {severity: warning, namespace: "{{`{{`}} $labels.cluster_namespace }}", kubernetes_cluster: "{{`{{`}} $externalLabels.cluster }}"}
           annotations:
             {{- with $.Values.monitoring.runbookUrl }}
             runbook_url: {{ . }}#gitopsoperatornotconverging
@@ -221,7 +221,7 @@ spec:
         - alert: GitOpsOperatorDrift
           expr: max by (domain, cluster_namespace, cluster) (gitops_operator_cluster_drifts) > 0
           for: 30m
-          labels: {severity: info, namespace: "{{`{{`}} $labels.cluster_namespace }}"}
+          labels: {severity: info, namespace: "{{`{{`}} $labels.cluster_namespace }}", kubernetes_cluster: "{{`{{`}} $externalLabels.cluster }}"}
           annotations:
             {{- with $.Values.monitoring.runbookUrl }}
             runbook_url: {{ . }}#gitopsoperatordrift
@@ -231,7 +231,7 @@ spec:
         - alert: GitOpsOperatorCertificateNotRenewed
           expr: time() - max by (domain, cluster_namespace, cluster, certificate) (gitops_operator_cluster_certificate_renewal_timestamp_seconds) > 3600
           for: 5m
-          labels: {severity: warning, namespace: "{{`{{`}} $labels.cluster_namespace }}"}
+          labels: {severity: warning, namespace: "{{`{{`}} $labels.cluster_namespace }}", kubernetes_cluster: "{{`{{`}} $externalLabels.cluster }}"}
           annotations:
             {{- with $.Values.monitoring.runbookUrl }}
             runbook_url: {{ . }}#gitopsoperatorcertificatenotrenewed
@@ -251,7 +251,7 @@ spec:
         - alert: GitOpsOperatorPassesFail
           expr: sum by (domain) (increase(gitops_operator_passes_total{result="failed"}[15m])) > 10
           for: 5m
-          labels: {severity: warning}
+          labels: {severity: warning, kubernetes_cluster: "{{`{{`}} $externalLabels.cluster }}"}
           annotations:
             {{- with $.Values.monitoring.runbookUrl }}
             runbook_url: {{ . }}#gitopsoperatorpassesfail
@@ -261,7 +261,7 @@ spec:
         - alert: GitOpsOperatorClusterOrphaned
           expr: max by (domain, cluster_namespace, cluster) (gitops_operator_cluster_phase{phase="orphaned"}) == 1
           for: 30m
-          labels: {severity: warning, namespace: "{{`{{`}} $labels.cluster_namespace }}"}
+          labels: {severity: warning, namespace: "{{`{{`}} $labels.cluster_namespace }}", kubernetes_cluster: "{{`{{`}} $externalLabels.cluster }}"}
           annotations:
             {{- with $.Values.monitoring.runbookUrl }}
             runbook_url: {{ . }}#gitopsoperatorclusterorphaned
@@ -271,7 +271,7 @@ spec:
         - alert: GitOpsOperatorStopped
           expr: max by (operator_id) (gitops_operator_stopped) == 1
           for: 1h
-          labels: {severity: warning}
+          labels: {severity: warning, kubernetes_cluster: "{{`{{`}} $externalLabels.cluster }}"}
           annotations:
             {{- with $.Values.monitoring.runbookUrl }}
             runbook_url: {{ . }}#gitopsoperatorstopped

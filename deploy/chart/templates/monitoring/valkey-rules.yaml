@@ -24,7 +24,7 @@ spec:
               and on (namespace, pod) redis_instance_info{role="master", maxmemory_policy="noeviction"}
             ) > 0.9
           for: 10m
-          labels: {severity: warning}
+          labels: {severity: warning, kubernetes_cluster: "{{`{{`}} $externalLabels.cluster }}"}
           annotations:
             {{- with $.Values.monitoring.runbookUrl }}
             runbook_url: {{ . }}#valkeymemorynearlimit
@@ -35,7 +35,7 @@ spec:
           # Also covers the volatile-* policies, which reject writes when no key has an expiry.
           expr: sum by (namespace, cluster) (increase(redis_errors_total{managed_by="gitops-operator", err="OOM"}[5m])) > 0
           for: 5m
-          labels: {severity: critical}
+          labels: {severity: critical, kubernetes_cluster: "{{`{{`}} $externalLabels.cluster }}"}
           annotations:
             {{- with $.Values.monitoring.runbookUrl }}
             runbook_url: {{ . }}#valkeyoutofmemory
@@ -51,7 +51,7 @@ spec:
             sum by (namespace, cluster) (rate(redis_keyspace_misses_total{managed_by="gitops-operator"}[10m]))
               > sum by (namespace, cluster) (rate(redis_keyspace_hits_total{managed_by="gitops-operator"}[10m]))
           for: 15m
-          labels: {severity: warning}
+          labels: {severity: warning, kubernetes_cluster: "{{`{{`}} $externalLabels.cluster }}"}
           annotations:
             {{- with $.Values.monitoring.runbookUrl }}
             runbook_url: {{ . }}#valkeyevictionshigh
@@ -61,7 +61,7 @@ spec:
         - alert: ValkeyConnectionsNearLimit
           expr: max by (namespace, cluster, pod) (redis_connected_clients{managed_by="gitops-operator"} / redis_max_clients) > 0.9
           for: 5m
-          labels: {severity: warning}
+          labels: {severity: warning, kubernetes_cluster: "{{`{{`}} $externalLabels.cluster }}"}
           annotations:
             {{- with $.Values.monitoring.runbookUrl }}
             runbook_url: {{ . }}#valkeyconnectionsnearlimit
@@ -71,7 +71,7 @@ spec:
         - alert: ValkeyConnectionsRejected
           # The server rejects the exporter too, so the range must span the scrapes that failed.
           expr: max by (namespace, cluster, pod) (increase(redis_rejected_connections_total{managed_by="gitops-operator"}[15m])) > 0
-          labels: {severity: warning}
+          labels: {severity: warning, kubernetes_cluster: "{{`{{`}} $externalLabels.cluster }}"}
           annotations:
             {{- with $.Values.monitoring.runbookUrl }}
             runbook_url: {{ . }}#valkeyconnectionsrejected
@@ -82,7 +82,7 @@ spec:
           # The link is also down while a new or restarted replica copies the data.
           expr: max by (namespace, cluster, pod) (redis_master_link_up{managed_by="gitops-operator"}) == 0
           for: 15m
-          labels: {severity: warning}
+          labels: {severity: warning, kubernetes_cluster: "{{`{{`}} $externalLabels.cluster }}"}
           annotations:
             {{- with $.Values.monitoring.runbookUrl }}
             runbook_url: {{ . }}#valkeyreplicationdown
@@ -98,7 +98,7 @@ spec:
               redis_master_repl_offset offset 1m
             )
           for: 5m
-          labels: {severity: warning}
+          labels: {severity: warning, kubernetes_cluster: "{{`{{`}} $externalLabels.cluster }}"}
           annotations:
             {{- with $.Values.monitoring.runbookUrl }}
             runbook_url: {{ . }}#valkeyreplicalagging
@@ -108,7 +108,7 @@ spec:
         - alert: ValkeyExporterFailing
           expr: max by (namespace, cluster, pod) (redis_up{managed_by="gitops-operator"}) == 0
           for: 10m
-          labels: {severity: warning}
+          labels: {severity: warning, kubernetes_cluster: "{{`{{`}} $externalLabels.cluster }}"}
           annotations:
             {{- with $.Values.monitoring.runbookUrl }}
             runbook_url: {{ . }}#valkeyexporterfailing
