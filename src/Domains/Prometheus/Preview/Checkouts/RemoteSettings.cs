@@ -1,7 +1,6 @@
 using System.CommandLine;
 using System.Net;
 using System.Text.Json;
-using GitOpsOperator.Domains.Prometheus.Spec;
 using GitOpsOperator.Monitoring.Access;
 using GitOpsOperator.Preview;
 using GitOpsOperator.Reconcile.Commands;
