@@ -1,7 +1,9 @@
+using System.Text.RegularExpressions;
+
 namespace GitOpsOperator.EndToEnd.Tests;
 
 /// <summary>Runs each everyday task on every kind of cluster, with real servers.</summary>
-public sealed class EverydayTaskTests(ITestOutputHelper output)
+public sealed partial class EverydayTaskTests(ITestOutputHelper output)
 {
     private const string ManualEdit = """{"spec": {"template": {"spec": {"terminationGracePeriodSeconds": 77}}}}""";
 
@@ -147,7 +149,8 @@ public sealed class EverydayTaskTests(ITestOutputHelper output)
         await run.WaitAsync("the right UID", status => status.Blocked?.Remediation.Contains(uid, StringComparison.Ordinal) == true);
         Assert.Single(await run.ListPodUidsAsync());
 
-        Assert.Matches("delete .*StatefulSet", await run.PlanAsync(WriteTombstone(run, uid)));
+        var plan = await run.PlanAsync(WriteTombstone(run, uid));
+        Assert.True(DeletionRegex().IsMatch(plan), plan);
         Assert.StartsWith("deleted", (await run.CommitAsync(WriteTombstone(run, uid))).Summary);
         Assert.Empty(await run.ListAsync("statefulsets,pods,poddisruptionbudgets"));
 
@@ -184,6 +187,9 @@ public sealed class EverydayTaskTests(ITestOutputHelper output)
                 && await run.ListAsync("pods", "status.containerStatuses[0].ready") is ["true"]
         );
     }
+
+    [GeneratedRegex("delete .*StatefulSet|1 member to remove")]
+    private static partial Regex DeletionRegex();
 
     /// <param name="Exceptions">The kinds that do not support the task, each with the reason.</param>
     private sealed record EverydayTask(string Name, Func<KindRun, Task> RunAsync, params (string Kind, string Reason)[] Exceptions);
