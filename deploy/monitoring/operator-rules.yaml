@@ -168,7 +168,7 @@ spec:
         - alert: GitOpsOperatorBackupLate
           expr: time() - max by (domain, cluster_namespace, cluster) (gitops_operator_cluster_backup_due_timestamp_seconds) > 3600
           for: 5m
-          labels: {severity: warning, namespace: "{{ $labels.cluster_namespace }}"}
+          labels: {severity: warning, namespace: "{{ $labels.cluster_namespace }}", kubernetes_cluster: "{{ $externalLabels.cluster }}"}
           annotations:
             summary: A backup of cluster {{ $labels.cluster_namespace }}/{{ $labels.cluster }} was due {{ $value | humanizeDuration }} ago.
             description: Check the cluster's BackedUp condition for the cause.
@@ -196,13 +196,13 @@ spec:
         - alert: GitOpsOperatorBackupNeverStarted
           expr: max by (domain, cluster_namespace, cluster) (gitops_operator_cluster_backup_keys_dropped) unless on (domain, cluster_namespace, cluster) (gitops_operator_cluster_backup_due_timestamp_seconds or gitops_operator_cluster_backup_timestamp_seconds)
           for: 1h
-          labels: {severity: warning, namespace: "{{ $labels.cluster_namespace }}"}
+          labels: {severity: warning, namespace: "{{ $labels.cluster_namespace }}", kubernetes_cluster: "{{ $externalLabels.cluster }}"}
           annotations:
             summary: Cluster {{ $labels.cluster_namespace }}/{{ $labels.cluster }} has a backup schedule, but its first backup has not started for an hour.
             description: A backup waits for a stable cluster. Check the cluster's status for the cause.
         - alert: GitOpsOperatorBackupKeysDropped
           expr: max by (domain, cluster_namespace, cluster) (gitops_operator_cluster_backup_keys_dropped) == 1
-          labels: {severity: info, namespace: "{{ $labels.cluster_namespace }}"}
+          labels: {severity: info, namespace: "{{ $labels.cluster_namespace }}", kubernetes_cluster: "{{ $externalLabels.cluster }}"}
           annotations:
             summary: The latest backup of cluster {{ $labels.cluster_namespace }}/{{ $labels.cluster }} has less than half the keys of an earlier one.
             description: The earlier backup is kept for 14 days. If the keys were deleted by mistake, run "gitops-operator backups {{ $labels.domain }}/{{ $labels.cluster_namespace }}/{{ $labels.cluster }}" and restore it.

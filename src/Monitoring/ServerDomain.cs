@@ -200,6 +200,7 @@ public abstract class ServerDomain<TDesired, TLive, TContext>(
         var acceptedRevision = new ManifestRevision(manifestRevision.Repository, storedManifest.Commit, manifestRevision.Mode);
         return BuildDesired(manifest, acceptedRevision, previousDesired: null) with
         {
+            IsStored = true,
             WasPaused =
                 manifestRevision.StatusReadError is not null || manifestRevision.ReadStoredReport()?.Phase == ClusterPhase.Suspended,
         };

@@ -12,9 +12,9 @@ public sealed class BackupCatalogTests
     [InlineData(new[] { 100, 90, 50, 51 }, new[] { 51, 50 }, false)]
     [InlineData(new[] { 0, 100, 0, 0, 0, 0 }, new[] { 0, 0, 100 }, true)]
     [InlineData(new[] { 100, 49, 60, 70 }, new[] { 70, 60, 100 }, false)]
-    [InlineData(new[] { 1000, 0, 10, 0, 20, 0, 8, 0, 0, 0 }, new[] { 0, 0, 8, 1000 }, true)]
-    [InlineData(new[] { 1000, 400, 3, 1, 1, 1 }, new[] { 1, 1, 400, 1000 }, true)]
-    public void Retention_keeps_the_latest_and_the_largest_backup_before_a_drop(int[] keyCounts, int[] expected, bool haveKeysDropped)
+    [InlineData(new[] { 1000, 0, 10, 0, 20, 0, 8, 0, 0, 0 }, new[] { 0, 0, 8, 20, 1000 }, true)]
+    [InlineData(new[] { 1000, 400, 3, 1, 1, 1 }, new[] { 1, 1, 3, 400, 1000 }, true)]
+    public void Retention_keeps_the_latest_and_the_largest_backups_before_a_drop(int[] keyCounts, int[] expected, bool haveKeysDropped)
     {
         var catalog = TakeNightly(keyCounts);
 
@@ -30,7 +30,7 @@ public sealed class BackupCatalogTests
         Assert.Equal(isKept, TakeNightly([100, .. new int[emptyNights]]).Backups.Any(backup => backup.Keys == 100));
 
     [Fact]
-    public void Queue_that_drains_at_random_needs_at_most_two_more_files()
+    public void Queue_that_drains_at_random_needs_at_most_three_more_files()
     {
         var random = new Random(1);
         var catalog = new BackupCatalog([]);
@@ -39,7 +39,7 @@ public sealed class BackupCatalogTests
             var spared = catalog.SelectSurvivors(keep: 2, retention: null, Start.AddDays(night));
             catalog = catalog.Add(CreateBackup(night, random.Next(3) * random.Next(10_000)), keep: 2, retention: null);
 
-            Assert.InRange(catalog.Backups.Count, 1, 4);
+            Assert.InRange(catalog.Backups.Count, 1, 5);
             Assert.Equal(spared.Backups.Select(backup => backup.File), catalog.Backups.Skip(1).Select(backup => backup.File));
         }
     }
@@ -52,6 +52,10 @@ public sealed class BackupCatalogTests
         Assert.Equal(["uid/39", "uid/38", null, null], catalog.Backups.Select(backup => backup.File));
         Assert.Equal(["s3/39", "s3/38", "s3/37", "s3/30"], catalog.Backups.Select(backup => backup.Object));
     }
+
+    [Fact]
+    public void Backup_that_a_manifest_restores_stays_listed() =>
+        Assert.Equal("uid/0", TakeNightly([5, 5]).Sparing("s3/0").Add(CreateBackup(2, 5), keep: 2, retention: null).Backups[^1].File);
 
     [Fact]
     public void Backups_of_a_previous_cluster_stay_listed()

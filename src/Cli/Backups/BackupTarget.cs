@@ -24,9 +24,12 @@ internal sealed record BackupTarget(ClusterKey Cluster, IBackupRecords Records, 
         return parsed =>
         {
             var cluster = argument.Read(parsed).Cluster!.Value;
+            var recordsByDomain = modules()
+                .Where(module => module.Backups is not null)
+                .ToDictionary(module => module.Kinds[0].Domain, module => module.Backups!);
             var records =
-                modules().FirstOrDefault(module => module.Kinds[0].Domain == cluster.Domain)?.Backups
-                ?? throw new CommandException($"Cannot use {cluster}, because the operator backs up only databases");
+                recordsByDomain.GetValueOrDefault(cluster.Domain)
+                ?? throw new CommandException($"Cannot use {cluster}. These kinds have backups: {string.Join(", ", recordsByDomain.Keys)}");
             return new(cluster, records, program.Connect(parsed.GetValue(kubeconfig), parsed.GetValue(context)));
         };
     }

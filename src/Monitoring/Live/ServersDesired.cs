@@ -67,6 +67,9 @@ public abstract record ServersDesired(ClusterKey Cluster, OwnerId Owner, string 
     public bool RollsForRendering =>
         Source.Annotations.GetValueOrDefault(ClusterManifest.RolloutPolicyAnnotation) == nameof(RolloutPolicy.Always);
 
+    /// <summary>True if the manifest is the copy that is stored in Kubernetes, because the operator has none from Git.</summary>
+    public bool IsStored { get; init; }
+
     /// <summary>Whether the servers listen only on localhost.</summary>
     public bool ListensLocally => Spec["listenLocal"].Boolean == true;
 

@@ -42,7 +42,7 @@ internal sealed class ServerInventory(KubernetesView view, ServersDesired desire
             .. ListOwned(view.DaemonSets).Select(Describe),
             .. ListOwned(view.Pods).Where(pod => pod.GetController() is null).Select(Describe),
             .. ListOwned(view.DisruptionBudgets).Select(Describe),
-            .. ListLabeled(view.Claims, ClaimPrefix + _names.GetShardName(0)).Where(IsReplicaClaim).Select(Describe),
+            .. ListNamed(view.Claims, ClaimPrefix + _names.GetShardName(0)).Where(IsReplicaClaim).Select(DescribeClaim),
             .. ListOwned(view.ConfigMaps).Select(Describe),
             .. ListOwned(view.Secrets).OrderBy(secret => secret.Name() == _names.ConfirmedSecret).Select(Describe),
         ];
@@ -51,20 +51,26 @@ internal sealed class ServerInventory(KubernetesView view, ServersDesired desire
 
     private IEnumerable<T> ListOwned<T>(CachedKind<T>? kind)
         where T : class, IKubernetesObject<V1ObjectMeta> =>
-        kind is null ? [] : ListLabeled(kind, _names.GetShardName(0)).Where(ownObjects.IsOwned);
+        kind is null ? [] : ListNamed(kind, _names.GetShardName(0)).Where(HasClusterLabels).Where(ownObjects.IsOwned);
 
-    /// <summary>
-    /// A PVC has no owner label, but Kubernetes copies the StatefulSet's selector to each PVC that it creates. A PVC that a user has
-    /// created in advance lacks these labels, and is never deleted.
-    /// </summary>
-    private IEnumerable<T> ListLabeled<T>(CachedKind<T> kind, string namePrefix)
+    private IEnumerable<T> ListNamed<T>(CachedKind<T> kind, string namePrefix)
         where T : class, IKubernetesObject<V1ObjectMeta> =>
         kind
             .Objects.ListByPrefix(desired.Cluster.Namespace, namePrefix)
             .Select(entry => entry.Value)
-            .Where(resource => resource.GetLabel(ObjectLabels.Application) == _names.Application)
-            .Where(resource => resource.GetLabel(ObjectLabels.Instance) == desired.Cluster.Name)
             .OrderBy(resource => resource.Name(), StringComparer.Ordinal);
+
+    private bool HasClusterLabels(IKubernetesObject<V1ObjectMeta> resource) =>
+        resource.GetLabel(ObjectLabels.Application) == _names.Application
+        && resource.GetLabel(ObjectLabels.Instance) == desired.Cluster.Name;
+
+    /// <summary>A PVC has no owner label, but Kubernetes copies the StatefulSet's selector to each PVC that it creates.</summary>
+    private ServerObject DescribeClaim(V1PersistentVolumeClaim claim) =>
+        Describe(claim) with
+        {
+            IsForeign = !HasClusterLabels(claim),
+            IsOwnedBySet = claim.OwnerReferences()?.Any(owner => owner.Kind == V1StatefulSet.KubeKind) == true,
+        };
 
     private bool IsReplicaClaim(V1PersistentVolumeClaim claim)
     {

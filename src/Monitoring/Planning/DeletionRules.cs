@@ -39,10 +39,20 @@ internal static class DeletionRules
             return new Blocked(mismatch);
         }
 
-        return deletesVolumes ? DecideNextDeletion(live.DeletableObjects) ?? new Converged() : DecideDeletionWithoutVolumes(live);
+        // The stored manifest gets its tombstone after the workloads are gone, so a workload shows that Git has withdrawn it.
+        if (desired.IsStored && live.DeletableObjects.Any(candidate => candidate.RunsServers))
+        {
+            return new Blocked(
+                ReconcileBlockers.ManifestUnread,
+                "the stored manifest has a tombstone, but the cluster runs again",
+                "The operator continues when it can use the manifest in Git"
+            );
+        }
+
+        return (deletesVolumes ? null : DecideVolumeLossRefusal(live)) ?? DecideDeletion(live, deletesVolumes);
     }
 
-    private static Decision<ServerStep> DecideDeletionWithoutVolumes(ServersLive live)
+    private static Refused? DecideVolumeLossRefusal(ServersLive live)
     {
         if (live.DeletableObjects.FirstOrDefault(candidate => candidate is { OwnsClaims: true, IsTerminating: false }) is { } set)
         {
@@ -53,12 +63,24 @@ internal static class DeletionRules
             );
         }
 
-        if (!live.DeletableObjects.Any(candidate => candidate.IsClaim))
+        return live.DeletableObjects.FirstOrDefault(candidate => candidate is { IsOwnedBySet: true, IsTerminating: false }) is { } claim
+            ? new Refused(
+                ServerBlockers.DeletionUnsafe,
+                $"cannot keep {claim.Target}, because Kubernetes deletes it with the StatefulSet that owns it",
+                "To delete the data, set spec.deleteVolumes: true. To keep it, remove the ownerReferences of the PVC"
+            )
+            : null;
+    }
+
+    private static Decision<ServerStep> DecideDeletion(ServersLive live, bool deletesVolumes)
+    {
+        bool IsKeptClaim(ServerObject candidate) => candidate.IsClaim && (!deletesVolumes || candidate.IsForeign);
+        if (!live.DeletableObjects.Any(IsKeptClaim))
         {
             return DecideNextDeletion(live.DeletableObjects) ?? new Converged();
         }
 
-        var deletion = DecideNextDeletion(live.DeletableObjects.Where(candidate => candidate is { IsClaim: false, HoldsFiles: false }));
+        var deletion = DecideNextDeletion(live.DeletableObjects.Where(candidate => !IsKeptClaim(candidate) && !candidate.HoldsFiles));
         return deletion ?? (live.HasUnrecordedDeletion ? new Act(new ServerStep.RecordDeletion()) : new Converged());
     }
 

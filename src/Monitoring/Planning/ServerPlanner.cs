@@ -158,10 +158,14 @@ public sealed class ServerPlanner<TContext>
             : decision;
     }
 
-    /// <summary>A requested restart is not drift. It waits while the files differ from Git, because a new pod might not start.</summary>
+    /// <summary>
+    /// A requested restart is not drift. It waits while the files differ from Git, because a new pod might not start. It also waits for a
+    /// withheld replica, which may have to take over the data of the restarted one.
+    /// </summary>
     private Decision<ServerStep>? DecideRequestedRestart(TContext context, ServerStep withheldStep)
     {
         var areFilesIntact = withheldStep is not ServerStep.Publish && !DriftRules.HasFileDrift(context);
-        return context.Live.IsRestartRequested && areFilesIntact ? _domainRules.DecideOutdatedRestart(context) : null;
+        var lacksReplica = context.Pods.ShardsWithWorkload.Any(shard => shard.Set!.Replicas < context.Pods.GetReplicaCount(shard));
+        return context.Live.IsRestartRequested && areFilesIntact && !lacksReplica ? _domainRules.DecideOutdatedRestart(context) : null;
     }
 }

@@ -13,7 +13,12 @@ internal static class AcceptedSpec
         if (acceptedManifest is not null && ObjectSpec.ReadStored(kind, desired.Source, acceptedManifest.Spec).Manifest is { } manifest)
         {
             var restoredManifest = manifest with { UnknownFields = [.. acceptedManifest.UnknownFields ?? []] };
-            return desired.WithManifest(restoredManifest) with { SpecRejection = rejection };
+
+            // A cluster that is being deleted needs no current spec, and its chart is often gone already.
+            return desired.WithManifest(restoredManifest) with
+            {
+                SpecRejection = desired.Tombstone is null ? rejection : null,
+            };
         }
 
         throw new MissingSpecException(rejection);

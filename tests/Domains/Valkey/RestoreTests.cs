@@ -137,6 +137,23 @@ public sealed class RestoreTests
     }
 
     [Fact]
+    public void Restore_with_a_raised_limit_serves_although_all_members_are_down()
+    {
+        var broken = Crash(Crash(Crash(Running, 0), 1), 2);
+        var desired = Approve(broken, Restore, "resources: {limits: {memory: 4Gi}}");
+        var accepted = broken with { Record = broken.Record! with { Spec = desired.Spec, IsRestoring = true, HeldMaxMemory = "1" } };
+
+        Assert.Equal(3, accepted.Joining?.Index);
+    }
+
+    [Fact]
+    public void Unknown_file_is_refused_in_the_own_folder_and_reported_elsewhere()
+    {
+        Assert.Equal(ValkeyBlockers.HasData, Simulate(Desire($"restore: {{file: {Running.Record!.Uid}/a.rdb}}"), Running).Stop?.Kind);
+        Assert.Contains(ComputePlan(Approve(Running, Restore), Running).Warnings, warning => warning.Contains("not checked"));
+    }
+
+    [Fact]
     public void Restore_into_five_members_is_refused() =>
         Assert.Equal(ValkeyBlockers.HasData, Simulate(Desire(Restore, "size: 5"), Converge(Desire("size: 5"))).Stop?.Kind);
 

@@ -66,7 +66,7 @@ public sealed class ValkeyBackupTests
         await ValkeyBackups.WaitForConditionAsync(run, "the warning", condition => condition.Reason == "KeysDropped");
 
         var restore = backups[2].RestoreLines[source];
-        var failed = await ApproveAsync(restore.Replace(".rdb", "-typo.rdb", StringComparison.Ordinal), "valkey-member-down");
+        var failed = await ApproveAsync(restore.Replace("file: \"", "file: \"typo-", StringComparison.Ordinal), "valkey-member-down");
         Assert.Contains("gitops-operator backups valkey/carts", failed.Blocked!.Remediation, StringComparison.Ordinal);
         Assert.Equal("4", await run.Carts.SendAsync("GET", "later"));
 

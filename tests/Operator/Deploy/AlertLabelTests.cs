@@ -37,10 +37,7 @@ public sealed partial class AlertLabelTests
     [InlineData("etcd")]
     [InlineData("valkey")]
     public void Every_alert_names_its_Kubernetes_cluster(string file) =>
-        Assert.All(
-            ReadAlerts(file).Where(alert => !alert.StartsWith("GitOpsOperatorBackup", StringComparison.Ordinal)),
-            alert => Assert.Contains("kubernetes_cluster: \"{{ $externalLabels.cluster }}\"", alert)
-        );
+        Assert.All(ReadAlerts(file), alert => Assert.Contains("kubernetes_cluster: \"{{ $externalLabels.cluster }}\"", alert));
 
     private static string[] ReadAlerts(string file) =>
         File.ReadAllText(Checkout.File("deploy", "monitoring", $"{file}-rules.yaml")).Split("- alert: ")[1..];

@@ -241,7 +241,7 @@ spec:
         - alert: GitOpsOperatorBackupLate
           expr: time() - max by (domain, cluster_namespace, cluster) (gitops_operator_cluster_backup_due_timestamp_seconds) > 3600
           for: 5m
-          labels: {severity: warning, namespace: "{{`{{`}} $labels.cluster_namespace }}"}
+          labels: {severity: warning, namespace: "{{`{{`}} $labels.cluster_namespace }}", kubernetes_cluster: "{{`{{`}} $externalLabels.cluster }}"}
           annotations:
             {{- with $.Values.monitoring.runbookUrl }}
             runbook_url: {{ . }}#gitopsoperatorbackuplate
@@ -281,7 +281,7 @@ spec:
         - alert: GitOpsOperatorBackupNeverStarted
           expr: max by (domain, cluster_namespace, cluster) (gitops_operator_cluster_backup_keys_dropped) unless on (domain, cluster_namespace, cluster) (gitops_operator_cluster_backup_due_timestamp_seconds or gitops_operator_cluster_backup_timestamp_seconds)
           for: 1h
-          labels: {severity: warning, namespace: "{{`{{`}} $labels.cluster_namespace }}"}
+          labels: {severity: warning, namespace: "{{`{{`}} $labels.cluster_namespace }}", kubernetes_cluster: "{{`{{`}} $externalLabels.cluster }}"}
           annotations:
             {{- with $.Values.monitoring.runbookUrl }}
             runbook_url: {{ . }}#gitopsoperatorbackupneverstarted
@@ -290,7 +290,7 @@ spec:
             description: A backup waits for a stable cluster. Check the cluster's status for the cause.
         - alert: GitOpsOperatorBackupKeysDropped
           expr: max by (domain, cluster_namespace, cluster) (gitops_operator_cluster_backup_keys_dropped) == 1
-          labels: {severity: info, namespace: "{{`{{`}} $labels.cluster_namespace }}"}
+          labels: {severity: info, namespace: "{{`{{`}} $labels.cluster_namespace }}", kubernetes_cluster: "{{`{{`}} $externalLabels.cluster }}"}
           annotations:
             {{- with $.Values.monitoring.runbookUrl }}
             runbook_url: {{ . }}#gitopsoperatorbackupkeysdropped

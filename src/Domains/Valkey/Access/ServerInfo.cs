@@ -72,6 +72,7 @@ internal sealed class ServerInfo(string text)
             UsedMemory = (ParseNumber(this["used_memory"]) - uncountedMemory) ?? long.MaxValue,
             MemoryToLoad = ParseNumber(this["used_memory_peak"]) ?? long.MaxValue,
             HasForeignFormat = ParseVersion(this["redis_version"]) >= FirstForeignRedis,
+            EvictionPolicy = this["maxmemory_policy"],
             IsInClusterMode = this["cluster_enabled"] == "1",
             HighestDatabase = databases.Select(database => database.Index).DefaultIfEmpty().Max(),
             FullCopies = ParseNumber(this["sync_full"]) ?? 0,

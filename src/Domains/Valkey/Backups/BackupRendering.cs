@@ -98,6 +98,7 @@ internal sealed class BackupRendering(ValkeyDesired desired, ValkeyRecord record
     private IEnumerable<string> ListSparedNames(DateTimeOffset now) =>
         record
             .ReadCatalog()
+            .Sparing(desired.Spec.Restore?.File)
             .SelectSurvivors(_keep, _settings?.Retain, now)
             .Backups.SelectMany(backup => new[] { backup.File, backup.Object })
             .Append(desired.Spec.Restore?.File)

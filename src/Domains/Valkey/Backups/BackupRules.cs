@@ -38,7 +38,7 @@ internal static class BackupRules
         return action switch
         {
             BackupAction.DeletePod(var uid) => new DeleteBackupPod(uid),
-            BackupAction.Record(var history) => new RecordBackup(history),
+            BackupAction.Record(var history) => new RecordBackup(history, desired.Spec.Restore?.File),
             BackupAction.Start attempt when plannerDecision is not Decision<ValkeyStep>.Progress => DecideBackupStart(
                 desired,
                 live,

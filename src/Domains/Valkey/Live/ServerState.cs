@@ -120,6 +120,9 @@ internal sealed record ServerState(string RunId, int? Follows, Version Version)
 
     public bool IsInClusterMode { get; init; }
 
+    /// <summary>The maxmemory-policy, which an imported server also reports.</summary>
+    public string? EvictionPolicy { get; init; }
+
     /// <summary>The index of the last database that has keys.</summary>
     public long HighestDatabase { get; init; }
 

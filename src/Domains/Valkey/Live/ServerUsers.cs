@@ -23,6 +23,13 @@ internal sealed class ServerUsers(string[] lines)
     /// <summary>The names of the users whose connections belong on the primary.</summary>
     public IEnumerable<string> Applications => Names.Where(name => name != ValkeyUser.ExporterName);
 
+    public LoginMode DefaultMode =>
+        ListWords(ValkeyUser.DefaultName) switch
+        {
+            ["off", ..] => LoginMode.Disabled,
+            var words => words.Contains("nopass") ? LoginMode.NoPassword : LoginMode.Password,
+        };
+
     /// <summary>Established connections stay authenticated.</summary>
     public static string[] CreateSetCommand(ValkeyUser user, string[] passwords) =>
         ["ACL", "SETUSER", user.Name, "reset", "resetchannels", .. passwords.Select(Hash), .. user.Definition.Split(' ')];

@@ -90,11 +90,11 @@ internal sealed record ValkeyLive(ClusterKey Cluster) : LiveState
     public IEnumerable<MemberLive> Replicas => Members.Where(member => member.Index != Primary.Index);
 
     /// <summary>The next member, which counts for failovers and the disruption budget only once its server responds.</summary>
-    /// <remarks>A restore waits until all members have the memory for a raised maxmemory, because they must copy its data.</remarks>
+    /// <remarks>While the cluster serves, a restore waits until all members have the memory for a raised maxmemory.</remarks>
     public MemberLive? Joining =>
         Record switch
         {
-            { IsRestoring: true } record => record.HeldMaxMemory is null ? Slots.ElementAtOrDefault(record.Size) : null,
+            { IsRestoring: true } record => record.HeldMaxMemory is null || !HasPrimary ? Slots.ElementAtOrDefault(record.Size) : null,
             { } record when record.Size < record.Spec.Size => Slots[record.Size],
             _ => null,
         };

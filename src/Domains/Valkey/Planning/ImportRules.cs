@@ -3,6 +3,7 @@ using GitOpsOperator.Domains.Valkey.Spec;
 using GitOpsOperator.Domains.Valkey.Steps;
 using GitOpsOperator.Reconcile.Approvals;
 using GitOpsOperator.Reconcile.Deciding;
+using GitOpsOperator.Specs.Yaml;
 using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.Valkey.Steps.ValkeyStep>;
 
 namespace GitOpsOperator.Domains.Valkey.Planning;
@@ -18,6 +19,21 @@ internal static class ImportRules
         return hasUserEndedImport && importDecision.Blocker is { Approval: null } blocker
             ? DecideIncompleteImportPromotion(context, blocker, server)
             : importDecision;
+    }
+
+    public static IEnumerable<string> ListWarnings(ValkeyDesired desired, ValkeyLive live)
+    {
+        if (desired.Spec.Import is { } importSource && importSource != live.Record?.Spec.Import)
+        {
+            yield return $"not checked: whether Valkey can reach {importSource} and load its data, which the status shows after the merge. "
+                + "The cluster serves and adds its replicas only when you remove spec.importFrom";
+        }
+
+        var policy = desired.Spec.Settings.FindValue("maxmemory-policy") ?? "noeviction";
+        if (live.Source.State?.EvictionPolicy is { } sourcePolicy && sourcePolicy != policy)
+        {
+            yield return $"the source has the maxmemory-policy {DisplayText.EscapeAndShorten(sourcePolicy)}, but this cluster has {policy}";
+        }
     }
 
     private static Decision<ValkeyStep> DecideIncompleteImportPromotion(PlanningContext context, Blocker cause, ServerState importingServer)

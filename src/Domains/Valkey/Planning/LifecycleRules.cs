@@ -41,7 +41,11 @@ internal static class LifecycleRules
         var isSuspended = context.Desired.Manifest.IsSuspended;
         var hasDeletionStarted = IsPrimaryStatefulSetDeleted(context.Live) && context.Desired.RequestsDeletion(record);
         var staysDeleted = record.IsDeleted && isSuspended;
-        var updatedRecord = record with { IsSuspended = isSuspended, IsDeleted = hasDeletionStarted || staysDeleted };
+        var isDeleted = hasDeletionStarted || staysDeleted;
+
+        // The objects of a cluster that returns are missing, which is no drift.
+        var returns = record.IsDeleted && !isDeleted;
+        var updatedRecord = record with { IsSuspended = isSuspended, IsDeleted = isDeleted, IsApplied = record.IsApplied && !returns };
         return updatedRecord == record ? null : new Act(new WriteRecord(updatedRecord, "spec.suspend or the tombstone has changed"));
     }
 

@@ -1,6 +1,7 @@
 using GitOpsOperator.Domains.Valkey.Live;
 using GitOpsOperator.Domains.Valkey.Spec;
 using GitOpsOperator.Domains.Valkey.Steps;
+using GitOpsOperator.Reconcile.Backups;
 using GitOpsOperator.Reconcile.Deciding;
 using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.Valkey.Steps.ValkeyStep>;
 
@@ -29,13 +30,31 @@ internal static class RestoreRules
             );
         }
 
-        // The count keeps a revert of a later commit from repeating the restore with its old approval.
+        if (!desired.NamesOtherBackup(record))
+        {
+            return null;
+        }
+
+        // The catalog has every backup in the cluster's own folder, but users can copy files to other places.
         var source = desired.Spec.Restore!;
-        var loss = $"the restore replaces all data with {source} ({DescribeBackup(record, source)}), so all later writes are lost";
-        return desired.NamesOtherBackup(record)
-            ? context.DecideApprovalBlock(new($"restore {source}", $"{record.AppliedCount}", loss))
-            : null;
+        var isInOwnFolder =
+            source.Claim == context.Live.Names.BackupClaim && source.File.StartsWith($"{record.Uid}/", StringComparison.Ordinal);
+        if (isInOwnFolder && FindBackup(record, source) is null)
+        {
+            return new Refused(
+                ValkeyBlockers.HasData,
+                $"cannot restore {source}, because that backup does not exist or has expired",
+                $"Choose a backup from gitops-operator backups {desired.Cluster}"
+            );
+        }
+
+        // The count keeps a revert of a later commit from repeating the restore with its old approval.
+        return context.DecideApprovalBlock(new($"restore {source}", $"{record.AppliedCount}", DescribeLoss(record, source)));
     }
+
+    /// <summary>Keeps the facts about the backup in the plan after the approval.</summary>
+    public static IEnumerable<string> ListWarnings(ValkeyDesired desired, ValkeyLive live) =>
+        live.Record is { IsDeleted: false } record && desired.RequestsRestore(record) ? [DescribeLoss(record, desired.Spec.Restore!)] : [];
 
     /// <summary>Does not wait for healthy members, because the restore may be their repair.</summary>
     public static Decision<ValkeyStep>? Decide(PlanningContext context)
@@ -84,7 +103,12 @@ internal static class RestoreRules
             ? new Blocked(blocker.Kind, blocker.Reason, $"{blocker.Remediation}. The data is unchanged. To cancel, remove spec.restore")
             : wait;
 
-    private static string DescribeBackup(ValkeyRecord record, RestoreSource source) =>
-        record.ReadCatalog().Backups.FirstOrDefault(backup => source.File == backup.File || source.File == backup.Object)?.Describe()
-        ?? "which is not among this cluster's known backups";
+    private static string DescribeLoss(ValkeyRecord record, RestoreSource source)
+    {
+        var backup = FindBackup(record, source)?.Describe() ?? "not checked, because it is not among this cluster's known backups";
+        return $"the restore replaces all data with {source} ({backup}), so all later writes are lost";
+    }
+
+    private static StoredBackup? FindBackup(ValkeyRecord record, RestoreSource source) =>
+        record.ReadCatalog().Backups.FirstOrDefault(backup => source.File == backup.File || source.File == backup.Object);
 }

@@ -3,6 +3,7 @@ using GitOpsOperator.Domains.Valkey.Spec;
 using GitOpsOperator.Domains.Valkey.Steps;
 using GitOpsOperator.Reconcile.Backups;
 using GitOpsOperator.Reconcile.Certificates;
+using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Members;
 using GitOpsOperator.Reconcile.Plans;
 
@@ -12,7 +13,7 @@ internal static class ValkeyForecast
 {
     public static PlanForecast ComputePlan(ValkeyDesired desired, ValkeyLive initialLive)
     {
-        var forecast = Simulate(desired, initialLive);
+        var forecast = CompleteIfImportAwaitsUser(desired, Simulate(desired, initialLive));
         var isCreated = initialLive.Record?.Uid != forecast.End.Record?.Uid;
         var existingSpec = isCreated ? null : initialLive.Record?.Spec;
         var baselineSpec = existingSpec ?? desired.Spec with { Restore = null, Import = null };
@@ -44,6 +45,8 @@ internal static class ValkeyForecast
             Warnings =
             [
                 .. ListWarnings(desired, initialLive, actions),
+                .. ImportRules.ListWarnings(desired, initialLive),
+                .. RestoreRules.ListWarnings(desired, initialLive),
                 .. BackupSettings.ListRetentionWarnings(existingSpec?.Backup, desired.Spec.Backup),
             ],
         };
@@ -62,6 +65,25 @@ internal static class ValkeyForecast
             ListFigures,
             isSuspended: desired.Manifest.IsSuspended
         );
+
+    /// <summary>The first commit of an import only starts a copy that serves no client. The cutover has its own commit and plan.</summary>
+    private static Forecast<ValkeyLive, ValkeyStep> CompleteIfImportAwaitsUser(
+        ValkeyDesired desired,
+        Forecast<ValkeyLive, ValkeyStep> forecast
+    )
+    {
+        var isImporting = desired.Spec.Import is not null && forecast.End.Record?.Spec == desired.Spec;
+        var awaitsUser =
+            isImporting
+            && ValkeyPlanner.Rules.Decide(new(desired, forecast.End)).Decision is Decision<ValkeyStep>.Progress(WaitKind.DataTask, _);
+        return awaitsUser
+            ? forecast with
+            {
+                Verdict = forecast.Steps.IsEmpty ? PlanVerdict.NothingToDo : PlanVerdict.Changes,
+                Stop = null,
+            }
+            : forecast;
+    }
 
     private static IEnumerable<string> ListAssumptions(ValkeyLive start, Forecast<ValkeyLive, ValkeyStep> forecast, PlanSummary summary)
     {

@@ -22,8 +22,8 @@ internal sealed record DeleteObject(ObjectId Id, bool EndsService) : ValkeyStep
             return description with
             {
                 IsMinor = false,
-                Risk = RiskClass.Availability,
-                ClientImpact = ClientImpact.NoneIf("they no longer use this name"),
+                Risk = RiskClass.Outage,
+                ClientImpact = "clients that still use this name cannot connect",
             };
         }
 

@@ -9,6 +9,7 @@ internal sealed record FinishRestore(int Index) : ValkeyStep
     public override StepDescription Describe(ValkeyLive liveBefore) =>
         DescribeHarmless(liveBefore, Index, $"replace the data: make {liveBefore.Names.GetMember(Index)} the primary (approved)") with
         {
+            Subject = liveBefore.Cluster.Name,
             Risk = RiskClass.Data,
             Undo = null,
             ClientImpact = "clients reconnect, and all writes since the backup are lost",

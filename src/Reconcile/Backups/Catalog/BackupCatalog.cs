@@ -9,8 +9,6 @@ public sealed class BackupCatalog(IEnumerable<StoredBackup> newestFirst)
     /// <summary>Exceeds the most that one cluster can retain, and limits the entries of its predecessors.</summary>
     private const int MaxEntries = 400;
 
-    private const int TinyRatio = 10;
-
     private static readonly TimeSpan ProtectionPeriod = TimeSpan.FromDays(14);
 
     public ValueList<StoredBackup> Backups { get; } =
@@ -20,6 +18,11 @@ public sealed class BackupCatalog(IEnumerable<StoredBackup> newestFirst)
 
     /// <summary>True while the newest backup still has far fewer keys than a protected one.</summary>
     public bool HaveKeysDropped => Protected.Any(backup => backup.HasFarMoreKeysThan(Backups[0]));
+
+    /// <summary>The file or the object that a manifest restores, or null. It is kept, because a restore can wait for days.</summary>
+    private string? RestoredName { get; init; }
+
+    public BackupCatalog Sparing(string? restoredName) => new(Backups) { RestoredName = restoredName };
 
     public BackupCatalog WithFiles(Func<StoredBackup, bool> isFileAvailable) =>
         new(Backups.Select(backup => isFileAvailable(backup) ? backup : backup with { File = null }));
@@ -65,7 +68,8 @@ public sealed class BackupCatalog(IEnumerable<StoredBackup> newestFirst)
         var periodicTimes = retention?.SelectRetainedTimestamps(uploadTimes.Append(now.UtcDateTime), recentCount: 0);
         foreach (var (index, backup) in Backups.Index())
         {
-            var isKept = index < keep - 1 || backup.ProtectedUntil is not null;
+            var isRestored = RestoredName is not null && (backup.File == RestoredName || backup.Object == RestoredName);
+            var isKept = index < keep - 1 || backup.ProtectedUntil is not null || isRestored;
             var isPeriodic = periodicTimes?.Contains(backup.TakenAt.UtcDateTime) == true;
             yield return backup with
             {
@@ -89,8 +93,8 @@ public sealed class BackupCatalog(IEnumerable<StoredBackup> newestFirst)
     }
 
     /// <summary>
-    /// Protects at most two backups, so that a queue that drains every day cannot fill the volume. They are the largest one, and the latest
-    /// one that is not tiny among the rest, because the few keys that follow a loss can drop again.
+    /// Protects at most three backups, so that a queue that drains every day cannot fill the volume. The two largest stay next to the
+    /// latest, because the few keys that follow a loss can drop again.
     /// </summary>
     private static IEnumerable<StoredBackup> UpdateProtection(List<StoredBackup> olderBackups, StoredBackup newBackup)
     {
@@ -100,10 +104,8 @@ public sealed class BackupCatalog(IEnumerable<StoredBackup> newestFirst)
         }
 
         var candidates = olderBackups.FindAll(backup => backup.ProtectedUntil > newBackup.TakenAt);
-        var largest = candidates.MaxBy(backup => backup.Keys ?? long.MaxValue);
-        var others = candidates.FindAll(backup => backup != largest);
-        var latest = others.Find(backup => !others.Exists(other => other.Keys > TinyRatio * backup.Keys));
-        return olderBackups.Select(backup => backup == latest || backup == largest ? backup : backup with { ProtectedUntil = null });
+        var chosen = candidates.OrderByDescending(backup => backup.Keys ?? long.MaxValue).Take(2).Concat(candidates.Take(1)).ToList();
+        return olderBackups.Select(backup => chosen.Contains(backup) ? backup : backup with { ProtectedUntil = null });
     }
 
     private static bool ShareFolder(string? path, string? otherPath) => Path.GetDirectoryName(path) == Path.GetDirectoryName(otherPath);

@@ -98,8 +98,9 @@ public sealed class ObservationTests : IAsyncLifetime
                 $"Secret/{Secret}",
                 "Secret/alertmanager-main-confirmed",
             ],
-            live.DeletableObjects.Select(candidate => candidate.Target)
+            live.DeletableObjects.Where(candidate => !candidate.IsForeign).Select(candidate => candidate.Target)
         );
+        Assert.Equal($"{Claim}-1", Assert.Single(live.DeletableObjects, candidate => candidate.IsForeign).Name);
         Assert.Equal((await ObserveAsync(_desired)).Live.Uid!, live.Uid);
     }
 

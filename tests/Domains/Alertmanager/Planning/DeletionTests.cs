@@ -54,6 +54,17 @@ public sealed class DeletionTests
     }
 
     [Fact]
+    public async Task Volume_that_a_user_has_created_is_kept_with_its_configuration()
+    {
+        var live = await RunningAsync(Set, Claim with { IsForeign = true }, Secret);
+
+        var plan = AlertmanagerForecast.ForecastPlan(Deleting("deleteVolumes: true"), live);
+
+        Assert.Equal(["delete the Alertmanager but keep its volumes"], plan.Change);
+        Assert.DoesNotContain(plan.Steps, step => step.Sentence.Contains("Secret"));
+    }
+
+    [Fact]
     public async Task Removing_the_tombstone_starts_the_server_even_in_report_mode()
     {
         var deleted = Follow(Deleting(), await RunningAsync(Set, Claim, Secret), []);
@@ -71,6 +82,8 @@ public sealed class DeletionTests
             AlertmanagerPlanner.Decide(desired, live).Decision.Blocker?.Rule;
 
         Assert.Equal("tombstone-of-another-uid", FindRule(Deleting(), live with { Uid = "other" }));
+        Assert.Equal("manifest-unread", FindRule(Deleting() with { IsStored = true }, live));
+        Assert.Equal("deletion-unsafe", FindRule(Deleting(), await RunningAsync(Set, Claim with { IsOwnedBySet = true }, Secret)));
         Assert.Equal("alertmanager-paused", FindRule(Deleting("paused: true"), live));
         Assert.Equal("deletion-unsafe", FindRule(Deleting(), await RunningAsync(Set with { OwnsClaims = true }, Claim, Secret)));
         Assert.Equal(

@@ -32,6 +32,16 @@ public sealed class ReportModeRestartTests
         Assert.Equal("report-only", AlertmanagerPlanner.Decide(_desired, live).Decision.Blocker?.Rule);
     }
 
+    [Fact]
+    public async Task Requested_restart_does_not_delete_the_only_copy_of_the_silences()
+    {
+        var desired = Desired("replicas: 1") with { RepositoryMode = DriftMode.Report };
+
+        var decision = AlertmanagerPlanner.Decide(desired, RequestRestart(await ReachedAsync(desired))).Decision;
+
+        Assert.Equal("report-only", decision.Blocker?.Rule);
+    }
+
     private AlertmanagerLive RequestRestart(AlertmanagerLive live)
     {
         var requests = new RestartRequests(() => RestartRequests.AddAndDropExpired(null, live.Cluster, RequestedAt), TimeProvider.System);

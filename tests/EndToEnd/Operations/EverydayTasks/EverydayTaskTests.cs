@@ -7,6 +7,13 @@ public sealed partial class EverydayTaskTests(ITestOutputHelper output)
 {
     private const string ManualEdit = """{"spec": {"template": {"spec": {"terminationGracePeriodSeconds": 77}}}}""";
 
+    private static readonly (string Kind, string Reason)[] KindsWithoutBackups =
+    [
+        ("prometheus", "samples are kept elsewhere with remote write or Thanos"),
+        ("prometheusagent", "an agent stores samples only until it has sent them"),
+        ("alertmanager", "its configuration is in Git, and its replicas share the silences"),
+    ];
+
     /// <summary>Each task starts and ends with the converged cluster of <see cref="SampleKind.WriteManifest"/>, except the last.</summary>
     private static readonly EverydayTask[] Tasks =
     [
@@ -22,6 +29,8 @@ public sealed partial class EverydayTaskTests(ITestOutputHelper output)
             KeepDriftInRestartAsync,
             ("valkey", "each restart applies the member's StatefulSet, because a running member gets a new template only then")
         ),
+        new("take a snapshot and list it", SnapshotAndListAsync, KindsWithoutBackups),
+        new("restore in place", RestoreAsync, KindsWithoutBackups),
         new("delete with a tombstone, and undo it", DeleteAndUndoAsync),
         new("delete with the volumes", DeleteWithVolumesAsync),
     ];
@@ -140,6 +149,32 @@ public sealed partial class EverydayTaskTests(ITestOutputHelper output)
         await run.WaitAsync("the revert", status => status.Phase == "Converged");
     }
 
+    private static async Task SnapshotAndListAsync(KindRun run)
+    {
+        if (run.Kind.Domain == "valkey")
+        {
+            // The restore of a file without keys would need a second approval.
+            const string Script = "REDISCLI_AUTH=$MEMBER_PASSWORD valkey-cli set key value";
+            await run.KubectlAsync("exec", "valkey-main-0-0", "--", "/bin/sh", "-c", Script);
+        }
+
+        await run.Backups.TakeAsync();
+
+        Assert.Matches("^[01]$", Assert.Single(await run.Backups.ListAsync()).Keys);
+    }
+
+    private static async Task RestoreAsync(KindRun run)
+    {
+        var line = (await run.Backups.ListAsync())[0].RestoreLines[0];
+        var blocker = (await run.CommitAsync(run.Kind.WriteManifest(line), "Blocked")).Blocked!;
+        Assert.Equal("needs-approval", blocker.Rule);
+
+        await run.CommitAsync(run.Kind.WriteManifest(line, $"gitops-operator.dev/approve: '{blocker.Remediation.Split('"')[1]}'"));
+
+        await run.CommitAsync(run.Kind.WriteManifest());
+        Assert.Equal(line, (await run.Backups.ListAsync())[0].RestoreLines[0]);
+    }
+
     private static async Task DeleteAndUndoAsync(KindRun run)
     {
         var claims = await run.ListAsync("pvc", "metadata.uid");
@@ -154,8 +189,6 @@ public sealed partial class EverydayTaskTests(ITestOutputHelper output)
         Assert.StartsWith("deleted", (await run.CommitAsync(WriteTombstone(run, uid))).Summary);
         Assert.Empty(await run.ListAsync("statefulsets,pods,poddisruptionbudgets"));
 
-        // A Valkey briefly reports the objects that it is recreating as drift.
-        run.Sandbox.MayHaveDrift |= run.Kind.Domain == "valkey";
         await run.CommitAsync(run.Kind.WriteManifest());
         Assert.Single(await run.ListPodUidsAsync());
         Assert.NotEmpty(claims);
@@ -169,7 +202,7 @@ public sealed partial class EverydayTaskTests(ITestOutputHelper output)
         var status = await run.CommitAsync(WriteTombstone(run, uid, "deleteVolumes: true"));
 
         Assert.Equal("deleted", status.Summary);
-        Assert.Empty(await run.ListAsync("statefulsets,pods,pvc"));
+        Assert.Empty((await run.ListAsync("statefulsets,pods,pvc")).Except(["main-snapshots"]));
     }
 
     private static string WriteTombstone(KindRun run, string uid, string fields = "") =>

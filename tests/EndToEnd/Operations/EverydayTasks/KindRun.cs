@@ -71,6 +71,8 @@ internal sealed class KindRun(SandboxRun sandbox, SampleKind kind) : IAsyncDispo
 
     public string Cluster => $"{kind.Domain}/shop/main";
 
+    public BackupCommands Backups => new(sandbox.Environment.Kubeconfig, Cluster, Token);
+
     /// <summary>The watched folder of the working copy.</summary>
     public string Folder => Path.Combine(sandbox.Clone.Folder, "clusters");
 

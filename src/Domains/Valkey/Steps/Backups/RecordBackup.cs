@@ -4,7 +4,8 @@ using GitOpsOperator.Reconcile.Steps;
 
 namespace GitOpsOperator.Domains.Valkey.Steps;
 
-internal sealed record RecordBackup(BackupHistory History) : BackupStep
+/// <param name="RestoredName">The file or the object that the manifest restores, which the pod has spared.</param>
+internal sealed record RecordBackup(BackupHistory History, string? RestoredName = null) : BackupStep
 {
     public override StepDescription Describe(ValkeyLive liveBefore)
     {
@@ -22,7 +23,11 @@ internal sealed record RecordBackup(BackupHistory History) : BackupStep
         var record = live.Record!;
         if (History is { Error: null, LastSuccess: { } backup })
         {
-            var catalog = record.ReadCatalog().OnClaim(backup.ClaimUid).Add(backup, record.CountKeptBackups(), record.Spec.Backup?.Retain);
+            var catalog = record
+                .ReadCatalog()
+                .OnClaim(backup.ClaimUid)
+                .Sparing(RestoredName)
+                .Add(backup, record.CountKeptBackups(), record.Spec.Backup?.Retain);
             record = record with { Catalog = catalog.Backups };
         }
 
