@@ -32,6 +32,23 @@ public sealed class VerdictAgreementTests
     }
 
     [Fact]
+    public void Comment_names_what_blocks_a_change_after_its_approval()
+    {
+        var review = ReviewInputs.All(1).First(candidate => candidate is { Clusters: [{ Plan.Stop.Approval: not null }], Blocker: null });
+        var approvedPlan = review.Clusters[0].Plan! with { Stop = new(new("quota"), "the quota is exceeded", "Raise it") };
+
+        var comment = ReviewMarkdown.Render(
+            review with
+            {
+                Clusters = [review.Clusters[0] with { PlanAfterApproval = approvedPlan }],
+            },
+            10_000
+        );
+
+        Assert.Contains("the quota is exceeded", comment.Split("**After approval**")[1], StringComparison.Ordinal);
+    }
+
+    [Fact]
     [Tier(Tier.Long)]
     public void Outputs_agree_for_every_pair_of_clusters()
     {

@@ -149,8 +149,8 @@ public sealed record ClusterReport
             }
 
             return Phase == ClusterPhase.Progressing
-                ? "The operator continues automatically. You only need to intervene if the current step reports "
-                    + "a missing object or a rejected request"
+                ? "The operator continues automatically. You only need to intervene if the current step waits for you, "
+                    + "or reports a missing object or a rejected request"
                 : null;
         }
     }

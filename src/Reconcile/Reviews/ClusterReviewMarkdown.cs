@@ -1,5 +1,6 @@
 using System.Text;
 using GitOpsOperator.Drift.Comparison;
+using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Steps;
 using static GitOpsOperator.Specs.MarkdownText;
@@ -246,8 +247,7 @@ internal static class ClusterReviewMarkdown
         if (plan.Stop is { } stop)
         {
             text.Append("\n**Blockers and assumptions**\n\n");
-            var (reasonLabel, remediationLabel) = PlanText.GetStopLabels(plan);
-            text.Append($"- **{reasonLabel}** [{stop.Rule}]: {Escape(stop.Reason)}. {remediationLabel}: {Escape(stop.Remediation)}.\n");
+            text.Append(FormatStop(plan, stop));
         }
         else if (!assumptions.IsEmpty)
         {
@@ -269,7 +269,18 @@ internal static class ClusterReviewMarkdown
 
         text.Append($"\n**After approval**\n\n{Escape(PlanText.FormatSummary(approvedPlan))}\n");
         WriteSteps(text, approvedPlan);
+        if (approvedPlan.Stop is { } stop)
+        {
+            text.Append('\n').Append(FormatStop(approvedPlan, stop));
+        }
+
         WritePermanentSteps(text, approvedPlan);
+    }
+
+    private static string FormatStop(PlanForecast plan, Blocker stop)
+    {
+        var (reasonLabel, remediationLabel) = PlanText.GetStopLabels(plan);
+        return $"- **{reasonLabel}** [{stop.Rule}]: {Escape(stop.Reason)}. {remediationLabel}: {Escape(stop.Remediation)}.\n";
     }
 
     private static void WritePermanentSteps(StringBuilder text, PlanForecast plan)

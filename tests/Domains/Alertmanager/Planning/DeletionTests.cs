@@ -82,7 +82,7 @@ public sealed class DeletionTests
             AlertmanagerPlanner.Decide(desired, live).Decision.Blocker?.Rule;
 
         Assert.Equal("tombstone-of-another-uid", FindRule(Deleting(), live with { Uid = "other" }));
-        Assert.Equal("manifest-unread", FindRule(Deleting() with { IsStored = true }, live));
+        Assert.Equal("document-unread", FindRule(Deleting() with { IsStored = true }, live));
         Assert.Equal("deletion-unsafe", FindRule(Deleting(), await RunningAsync(Set, Claim with { IsOwnedBySet = true }, Secret)));
         Assert.Equal("alertmanager-paused", FindRule(Deleting("paused: true"), live));
         Assert.Equal("deletion-unsafe", FindRule(Deleting(), await RunningAsync(Set with { OwnsClaims = true }, Claim, Secret)));
