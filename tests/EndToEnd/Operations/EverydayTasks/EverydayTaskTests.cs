@@ -155,7 +155,7 @@ public sealed partial class EverydayTaskTests(ITestOutputHelper output)
         {
             // The restore of a file without keys would need a second approval.
             const string Script = "REDISCLI_AUTH=$MEMBER_PASSWORD valkey-cli set key value";
-            await run.KubectlAsync("exec", "valkey-main-0-0", "--", "/bin/sh", "-c", Script);
+            await run.Sandbox.KubectlAsync(["-n", "shop", "exec", "valkey-main-0-0", "--", "/bin/sh", "-c", Script], KindRun.Token);
         }
 
         await run.Backups.TakeAsync();
@@ -166,8 +166,9 @@ public sealed partial class EverydayTaskTests(ITestOutputHelper output)
     private static async Task RestoreAsync(KindRun run)
     {
         var line = (await run.Backups.ListAsync())[0].RestoreLines[0];
-        var blocker = (await run.CommitAsync(run.Kind.WriteManifest(line), "Blocked")).Blocked!;
-        Assert.Equal("needs-approval", blocker.Rule);
+        await run.WriteAsync(run.Kind.WriteManifest(line));
+        await run.Sandbox.Clone.PushAsync("Restore the cluster", KindRun.Token);
+        var blocker = (await run.WaitAsync("the approval", status => status.Blocked?.Rule == "needs-approval")).Blocked!;
 
         await run.CommitAsync(run.Kind.WriteManifest(line, $"gitops-operator.dev/approve: '{blocker.Remediation.Split('"')[1]}'"));
 
