@@ -51,7 +51,7 @@ internal static class AdditionalArgsValidator
     /// <param name="parsedSpec">The spec with the API server's defaults.</param>
     public static void Check(Fields spec, SpecNode parsedSpec)
     {
-        (int Major, int Minor)? release = FindVersionIfKnown(parsedSpec) is { } version ? (version.Major, version.Minor) : null;
+        var release = FindVersionIfKnown(parsedSpec) is { } version ? new Version(version.Major, version.Minor, version.Patch) : null;
         ArgumentValidator.Check(spec.Findings, spec.Mapping["additionalArgs"], "spec.additionalArgs", parsedSpec, release);
     }
 

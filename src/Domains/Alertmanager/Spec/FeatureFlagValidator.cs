@@ -12,7 +12,6 @@ namespace GitOpsOperator.Domains.Alertmanager.Spec;
 internal static class FeatureFlagValidator
 {
     private const int FirstMinorWithFeatures = 27;
-    private const int NewestKnownMinor = 34;
     private const int NotRemoved = int.MaxValue;
 
     /// <summary>The known features, each with the first and last 0.x minor release that supports it.</summary>
@@ -39,27 +38,26 @@ internal static class FeatureFlagValidator
 
         // The flag is a comma-separated list, so one entry can contain several features.
         var features = parsedSpec["enableFeatures"].Texts.SelectMany(featureList => featureList.Split(',')).ToList();
-        WarnAboutUnknownFeature(spec, features, version);
+        WarnAboutUnknownFeatures(spec, features, version);
         RejectConflictingModes(spec, features);
     }
 
-    private static void WarnAboutUnknownFeature(Fields spec, List<string> features, AlertmanagerVersion version)
+    private static void WarnAboutUnknownFeatures(Fields spec, List<string> features, AlertmanagerVersion version)
     {
         var supportedFeatures = KnownFeatures
             .Where(feature => feature.First <= version.Minor && version.Minor <= feature.Last)
             .Select(feature => feature.Name);
 
-        // A newer release may have features that the table does not list.
-        var checkedFeatures =
-            version.Minor > NewestKnownMinor ? features.Intersect(KnownFeatures.Select(feature => feature.Name)) : features;
-        if (checkedFeatures.Except(supportedFeatures).FirstOrDefault() is { } unknownFeature)
+        var isNewerThanTable = AdditionalArgsValidator.Flags.IsNewerThanTable(new(version.Major, version.Minor, version.Patch));
+        foreach (var name in features.Except(supportedFeatures))
         {
-            var hint = NearestName.FormatHint(unknownFeature, [.. supportedFeatures]);
-            spec.Warn(
-                "enableFeatures",
-                $"unknown feature {DisplayText.Quote(unknownFeature)} would prevent Alertmanager {version} from starting ({hint})",
-                AlertmanagerValidationRules.RefusedByAlertmanager
-            );
+            var mayBeNew = isNewerThanTable && KnownFeatures.All(feature => feature.Name != name);
+            var problem = mayBeNew
+                ? $"cannot check the feature {DisplayText.Quote(name)}, because Alertmanager {version} is newer than the operator's list "
+                    + "of features. If this release does not have the feature, it fails to start"
+                : $"unknown feature {DisplayText.Quote(name)} would prevent Alertmanager {version} from starting";
+            var hint = NearestName.FormatHint(name, [.. supportedFeatures]);
+            spec.Warn("enableFeatures", $"{problem} ({hint})", AlertmanagerValidationRules.RefusedByAlertmanager);
         }
     }
 

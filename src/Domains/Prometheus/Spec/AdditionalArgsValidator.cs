@@ -135,14 +135,14 @@ internal static class AdditionalArgsValidator
         );
     }
 
-    private static (int Major, int Minor)? ParseRelease(SpecNode version) =>
-        PrometheusVersion.TryParse(version.Text, out var parsedVersion) ? (parsedVersion.Major, parsedVersion.Minor) : null;
+    private static Version? ParseRelease(SpecNode version) =>
+        PrometheusVersion.TryParse(version.Text, out var parsed) ? new(parsed.Major, parsed.Minor, parsed.Patch) : null;
 
     /// <summary>
     /// Returns the Thanos release of the sidecar. If the manifest sets neither a version nor an image, returns the newest known release.
     /// Returns null if the manifest sets a custom image without a version.
     /// </summary>
-    private static (int Major, int Minor)? FindSidecarRelease(SpecNode thanos)
+    private static Version? FindSidecarRelease(SpecNode thanos)
     {
         if (ParseRelease(thanos["version"]) is { } specifiedRelease)
         {
@@ -150,7 +150,7 @@ internal static class AdditionalArgsValidator
         }
 
         var hasCustomImage = HasText(thanos["image"]);
-        return hasCustomImage ? null : PrometheusFlags.Sidecar.NewestRelease;
+        return hasCustomImage ? null : PrometheusFlags.Sidecar.NewestVersion;
     }
 
     private static ManagedFlag CreateListFlag(params string[] path) =>
@@ -167,8 +167,8 @@ internal static class AdditionalArgsValidator
     /// </summary>
     private static bool CompactsAfterUpload(SpecNode spec)
     {
-        var sidecarRelease = ParseRelease(spec["thanos"]["version"]) ?? PrometheusFlags.Sidecar.NewestRelease;
-        var canThanosDelay = sidecarRelease.CompareTo(ThanosReleases.FirstWithDelayedCompaction) >= 0;
+        var sidecarRelease = ParseRelease(spec["thanos"]["version"]) ?? PrometheusFlags.Sidecar.NewestVersion;
+        var canThanosDelay = (sidecarRelease.Major, sidecarRelease.Minor).CompareTo(ThanosReleases.FirstWithDelayedCompaction) >= 0;
         var canPrometheusDelay = PrometheusVersion.TryParse(spec["version"].Text, out var version) && version.IsAtLeastRelease(3, 9);
         var isCompactionDisabled = spec["disableCompaction"].Boolean == true;
         return canPrometheusDelay && canThanosDelay && UploadsBlocks(spec) && !isCompactionDisabled;

@@ -112,7 +112,10 @@ public sealed class AlertmanagerManifestTests
     [InlineData("additionalArgs: [{name: log.silences, value: 'true'}]", "does not accept a value")]
     [InlineData("additionalArgs: [{name: cluster.probe-timeout=1s}]", "includes a value")]
     [InlineData("enableFeatures: [no-such-feature]", "unknown feature \"no-such-feature\"")]
-    [InlineData("version: v0.35.0\nenableFeatures: [classic-mode, of-tomorrow, auto-gomemlimit]", "feature \"auto-gomemlimit\"")]
+    [InlineData("version: v0.35.0\nenableFeatures: [classic-mode, auto-gomemlimit]", "unknown feature \"auto-gomemlimit\"")]
+    [InlineData("version: v0.34.2\nadditionalArgs: [{name: web.cors.origin, value: a}]", "cannot check the flag --web.cors.origin")]
+    [InlineData("version: v0.99.0\nadditionalArgs: [{name: of.tomorrow}]", "cannot check the flag --of.tomorrow")]
+    [InlineData("version: v0.34.2\nenableFeatures: [of-tomorrow]", "cannot check the feature \"of-tomorrow\"")]
     [InlineData("enableFeatures: [clasic-mode]", "did you mean \"classic-mode\"?")]
     public void Spec_that_probably_prevents_startup_is_a_warning(string spec, string reason)
     {
@@ -127,7 +130,7 @@ public sealed class AlertmanagerManifestTests
     [InlineData("clusterAdvertiseAddress: $(POD_IP):9094\nexternalUrl: ''")]
     [InlineData("clusterAdvertiseAddress: ':9094'\nexternalUrl: HTTPS://example.org:8443/a%20b c?d=%")]
     [InlineData("version: v0.32.3\nenableFeatures: [auto-gomaxprocs]")]
-    [InlineData("version: v0.99.0\nenableFeatures: [of-tomorrow]\nadditionalArgs: [{name: of.tomorrow}]")]
+    [InlineData("version: v0.99.0\nenableFeatures: [classic-mode]\nadditionalArgs: [{name: log.silences}]")]
     [InlineData("additionalArgs: [{name: cluster.peer, value: 'a:1'}, {name: cluster.peer, value: 'b:1'}]")]
     [InlineData("minReadySeconds: 5\nadditionalArgs: [{name: dispatch.start-delay, value: 1s}]")]
     public void Valid_spec_produces_no_findings(string spec) => Assert.Empty(GetFindings("main", spec));

@@ -69,6 +69,19 @@ public sealed partial class EtcdFlagTests
         }
     }
 
+    [Theory]
+    [InlineData("of-tomorrow: true", true)]
+    [InlineData("feature-gates: OfTomorrow=true", true)]
+    [InlineData("v2-deprecation: of-tomorrow", true)]
+    [InlineData("corrupt-check-time: soon", false)]
+    public void Patch_release_that_is_newer_than_the_table_may_have_new_names(string flags, bool mayBeNew)
+    {
+        var warnings = Errors("3.6.99", flags, FindingSeverity.Warning);
+
+        Assert.Equal(mayBeNew, Errors("3.6.99", flags).Length == 0);
+        Assert.Equal(mayBeNew, warnings.Any(warning => warning.Contains("cannot check", StringComparison.Ordinal)));
+    }
+
     [Fact]
     public void Each_pair_of_duplicate_flags_is_an_error()
     {

@@ -38,10 +38,21 @@ public sealed class AdditionalArgumentTests
     [InlineData("{name: log.level, value: debug}", "logLevel: info")]
     [InlineData("{name: web.enable-admin-api}", "enableAdminAPI: false")]
     [InlineData("{name: web.enable-otlp-receiver}", "version: v3.5.3")]
-    [InlineData("{name: brand.new, value: a}", "version: v3.99.0")]
+    [InlineData("{name: web.enable-otlp-receiver}", "version: v3.99.0")]
     [InlineData("{name: enable-feature, value: extra-scrape-metrics}", "enableFeatures: [native-histograms]")]
-    public void Valid_flags_and_flags_of_unknown_releases_produce_no_findings(string argument, string field) =>
-        Assert.Empty(Findings(field, argument));
+    public void Valid_flags_produce_no_findings(string argument, string field) => Assert.Empty(Findings(field, argument));
+
+    [Theory]
+    [InlineData("{name: brand.new, value: a}", "v3.14.1", "cannot check the flag --brand.new")]
+    [InlineData("{name: brand.new, value: a}", "v3.99.0", "cannot check the flag --brand.new")]
+    [InlineData("{name: storage.tsdb.retention, value: 1d}", "v3.99.0", "removed after 2.55")]
+    public void Release_that_is_newer_than_the_table_gets_only_a_warning(string argument, string version, string reason)
+    {
+        var finding = Assert.Single(Findings($"version: {version}", argument));
+
+        Assert.Equal(FindingSeverity.Warning, finding.Severity);
+        Assert.Contains(reason, finding.Message, StringComparison.Ordinal);
+    }
 
     [Fact]
     public void Unknown_flag_is_a_warning_if_the_release_is_unknown()

@@ -37,6 +37,9 @@ internal static partial class EtcdFlagValueValidator
             _ => FindChoiceOrTypeError(flagName, value),
         };
 
+    public static bool HasChoices(string flagName) =>
+        flagName is EtcdFeatureGates.Flag or V2Deprecation || AllowedValuesByFlag.ContainsKey(flagName);
+
     private static string? FindChoiceOrTypeError(string flagName, string value)
     {
         if (!AllowedValuesByFlag.TryGetValue(flagName, out var choices))

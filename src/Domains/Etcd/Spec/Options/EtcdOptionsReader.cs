@@ -188,6 +188,11 @@ internal static partial class EtcdOptionsReader
             : field.TrimStart('-').Replace('_', '-');
     }
 
+    /// <summary>etcd's patch releases can add flags, feature gates and choices, but they do not change a flag's type.</summary>
+    private static bool MayBeNew(string name, string value, EtcdVersion version) =>
+        !EtcdFlags.Supports(version, name)
+        || (EtcdFlagValueValidator.HasChoices(name) && EtcdFlagValueValidator.FindError(name, value, version) is not null);
+
     private static void ValidateFlagForVersion(Fields flagsSection, string name, YamlScalar value, EtcdVersion version)
     {
         if (EtcdReleases.Find(version) is not { } release)
@@ -196,18 +201,18 @@ internal static partial class EtcdOptionsReader
             return;
         }
 
-        if (EtcdFlags.FindUnsupportedFlagError(name, version, value.Text) is { } error)
+        if (version > release.Latest && MayBeNew(name, value.Text, version))
         {
-            // Report a warning instead of an error if the etcd patch version is newer than any that the operator knows, because that
-            // version may have added the flag.
-            var severity = version > release.Latest ? FindingSeverity.Warning : FindingSeverity.Error;
-            flagsSection.Findings.Add(
-                severity,
-                flagsSection.GetLocation(name),
-                flagsSection.GetPath(name),
-                error,
+            flagsSection.Warn(
+                name,
+                $"cannot check this flag or its value, because etcd {version} is newer than the operator's list of flags. etcd "
+                    + $"{release.Latest} would fail to start with it. Check the output of etcd --help",
                 EtcdValidationRules.EtcdFlag
             );
+        }
+        else if (EtcdFlags.FindUnsupportedFlagError(name, version, value.Text) is { } error)
+        {
+            flagsSection.AddError(name, error, EtcdValidationRules.EtcdFlag);
         }
         else if (EtcdFlagValueValidator.FindError(name, value.Text, version) is { } advice)
         {
