@@ -79,7 +79,7 @@ format: ## format the sources
 	dotnet tool restore --verbosity quiet
 	dotnet csharpier format src tests sandbox demo bench
 
-manifests: ## generate the plain manifests in deploy/ from the Helm chart
+manifests: ## apply the versions in deploy/images.txt, and generate the plain manifests in deploy/ from the Helm chart
 	scripts/render-manifests.sh
 
 image: ## build the container image with Docker, Podman or Buildah (for another architecture, set PLATFORM=linux/arm64 or linux/amd64)

@@ -1,17 +1,67 @@
 #!/usr/bin/env bash
-# Generates the plain manifests in deploy/ from the Helm chart, which is their only source.
-# Usage: render-manifests.sh [FOLDER]   (default: deploy)
+# Copies the versions in deploy/images.txt into the files that use them. Then generates the plain manifests in deploy/ from the Helm chart,
+# which is their only source.
+# Usage: render-manifests.sh [FOLDER]   With a FOLDER other than deploy, the script only checks the versions, and writes the manifests there.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 
 folder=${1:-deploy}
 chart=deploy/chart
 namespace=gitops-operator-system
-helm=${GITOPS_SANDBOX_BINARIES:-${PROJECT_CACHE:-.cache}/binaries}/tools/helm
-[ -x "$helm" ] || helm=$(command -v helm) || {
-  echo "render-manifests.sh: cannot find helm. Install it, or run make binaries" >&2
+
+fail() {
+  echo "render-manifests.sh: $*" >&2
   exit 1
 }
+
+helm=${GITOPS_SANDBOX_BINARIES:-${PROJECT_CACHE:-.cache}/binaries}/tools/helm
+[ -x "$helm" ] || helm=$(command -v helm) || fail "cannot find helm. Install it, or run make binaries"
+
+get_version() {
+  sed -nE "s/^$1 .*:v?([0-9]+\.[0-9]+\.[0-9]+)\$/\1/p" deploy/images.txt | grep . \
+    || fail "deploy/images.txt: missing or invalid entry $1. Add a line such as: $1 IMAGE:1.2.3"
+}
+
+# write_version NAME PREFIX FILE...: replaces each version that follows the pattern PREFIX. promtool-N replaces only major version N.
+write_version() {
+  local version major='[0-9]+' pattern file text
+  version=$(get_version "$1")
+  [[ $1 != promtool-* ]] || major=${1#promtool-}
+  pattern="($2)$major\.[0-9]+\.[0-9]+"
+  for file in "${@:3}"; do
+    grep -qE "$pattern" "$file" || fail "$file: cannot find the version of $1. Restore it, or remove the file from this script"
+    text=$(sed -E "s#$pattern#\1$version#g" "$file")
+    [ "$text" != "$(<"$file")" ] || continue
+    [ "$folder" = deploy ] || fail "$file: the version of $1 differs from deploy/images.txt. Edit that list, and run make manifests"
+    printf '%s\n' "$text" >"$file"
+  done
+}
+
+# check_download NAME PRODUCT: the GitHub Action downloads archives. Their versions cannot be written without their checksums.
+check_download() {
+  local version
+  version=$(get_version "$1")
+  [ "$(grep -A 2 "^$2 official [^ ]*preview" scripts/tools.lock | grep -cF "/v$version/")" = 2 ] \
+    || fail "scripts/tools.lock: the official entry of $2 in the group preview is not $version. See docs/downloads.md to change it"
+}
+
+field='^  version: v?'
+parsed='Version.Parse\("'
+ci_image=examples/ci/preview.Dockerfile
+write_version etcd "$field" examples/repo/clusters/orders.yaml examples/kustomize/base/etcd.yaml
+write_version valkey "$field" examples/valkey/carts.yaml
+write_version prometheus "$field" examples/{prometheus/clusters,kustomize/base}/prometheus.yaml examples/monitoring/prometheus-agent.yaml
+write_version prometheus "$parsed" src/Domains/Prometheus/Spec/PrometheusSupport.cs
+write_version alertmanager "$field" examples/{monitoring,kustomize/base}/alertmanager.yaml src/Domains/Alertmanager/Spec/template.yaml
+write_version prometheus-default "$parsed" src/Domains/Prometheus/Configuration/Selection/SelectedObjects.cs
+write_version alertmanager-default 'Default = Parse\("' src/Domains/Alertmanager/Spec/AlertmanagerVersion.cs
+write_version redis-exporter 'redis_exporter:v' src/Domains/Valkey/Spec/{ValkeyMetrics.cs,fields.txt} scripts/cluster/server-images.sh
+write_version thanos "DefaultVersion = Prometheus$parsed" src/Domains/Prometheus/Configuration/ThanosBlocks.cs
+write_version promtool-2 'prometheus:v|/promtool/' "$chart/templates/deployment.yaml" deploy/prometheus/promtool.yaml
+write_version promtool-3 'prometheus:v|/promtool/' "$chart/templates/deployment.yaml" deploy/prometheus/promtool.yaml "$ci_image"
+write_version amtool 'alertmanager:v|/amtool/' "$chart/templates/deployment.yaml" deploy/alertmanager/amtool.yaml "$ci_image"
+check_download promtool-3 prometheus
+check_download amtool alertmanager
 
 # Removes the fields that deploy/kustomization.yaml adds, and the annotation that Kustomize replaces with a hash in the ConfigMap's name.
 # Kustomize users can change the operator ID, so their admission policy must accept the revisions ConfigMap of any ID.

@@ -24,8 +24,8 @@ spec:
             - name: promtool
               mountPath: /promtool
         - name: promtool-3
-          image: quay.io/prometheus/prometheus:v3.17.0
-          command: [sh, -c, mkdir -p /promtool/3.17.0 && cp /bin/promtool /promtool/3.17.0/]
+          image: quay.io/prometheus/prometheus:v3.16.0
+          command: [sh, -c, mkdir -p /promtool/3.16.0 && cp /bin/promtool /promtool/3.16.0/]
           securityContext: *restricted
           resources: *little
           volumeMounts: *folder

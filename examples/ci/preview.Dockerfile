@@ -6,7 +6,7 @@ FROM docker.io/library/ubuntu:24.04
 RUN apt-get update \
  && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends ca-certificates curl git perl tzdata \
  && rm -rf /var/lib/apt/lists/*
-COPY --from=quay.io/prometheus/prometheus:v3.17.0 /bin/promtool /usr/local/bin/
+COPY --from=quay.io/prometheus/prometheus:v3.16.0 /bin/promtool /usr/local/bin/
 COPY --from=quay.io/prometheus/alertmanager:v0.33.1 /bin/amtool /usr/local/bin/
 COPY --from=operator /usr/bin/kustomize /usr/bin/helm /usr/local/bin/
 COPY --from=operator /app /app

@@ -6,6 +6,7 @@ metadata:
   name: nodes
   namespace: monitoring
 spec:
+  version: v3.13.5
   mode: DaemonSet
   serviceAccountName: prometheus
   podMonitorSelector: {}

@@ -84,7 +84,7 @@ done
 
 # Debian's release of the exporter also gets the operator's default tag. The official image has no shell either.
 for version in $(list_versions redis_exporter | tail -n 1); do
-  names=$(printf 'docker.io/oliver006/redis_exporter:v%s\n' "$version" 1.86.0 | sort -u | paste -sd ,)
+  names=$(printf 'docker.io/oliver006/%s\n' "redis_exporter:v$version" redis_exporter:v1.86.0 | sort -u | paste -sd ,)
   is_cached redis-exporter "$names" && continue
   create_root . "$binaries/redis_exporter/$version/redis_exporter"
   write_image "$names" "$root" "${archives[-1]}" '{"Entrypoint": ["/redis_exporter"], "User": "59000:59000"}'

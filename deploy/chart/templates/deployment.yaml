@@ -68,8 +68,8 @@ spec:
             - name: promtool
               mountPath: /promtool
         - name: promtool-3
-          image: {{ $.Values.toolRegistry }}/prometheus:v3.17.0{{ include "gitops-operator.toolDigest" (list $ "promtool-3") }}
-          command: [sh, -c, mkdir -p /promtool/3.17.0 && cp /bin/promtool /promtool/3.17.0/]
+          image: {{ $.Values.toolRegistry }}/prometheus:v3.16.0{{ include "gitops-operator.toolDigest" (list $ "promtool-3") }}
+          command: [sh, -c, mkdir -p /promtool/3.16.0 && cp /bin/promtool /promtool/3.16.0/]
           securityContext:
             {{- include "gitops-operator.securityContext" $ | nindent 12 }}
           resources: *little

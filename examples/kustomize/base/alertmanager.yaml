@@ -3,6 +3,7 @@ kind: Alertmanager
 metadata:
   name: main
 spec:
+  version: v0.33.1
   replicas: 3
   alertmanagerConfigSelector: {}
   # Meets the restricted Pod Security Standard. On OpenShift, remove runAsUser, runAsGroup and fsGroup.

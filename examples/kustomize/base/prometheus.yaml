@@ -3,6 +3,7 @@ kind: Prometheus
 metadata:
   name: main
 spec:
+  version: v3.13.5
   replicas: 2
   retention: 15d
   serviceAccountName: prometheus

@@ -5,6 +5,7 @@ metadata:
   name: main
   namespace: monitoring
 spec:
+  version: v3.13.5
   replicas: 2
   retention: 15d
   serviceAccountName: prometheus

@@ -39,7 +39,7 @@ public sealed class AdmissionPolicyTests
         kubectl patch statefulset orders-0 $as --type merge --patch '{"spec": {"template": {"spec": {"hostNetwork": true}}}}' 2>&1 || true
         """;
 
-    /// <summary>The script replaces the promtool versions in the Kustomize component with the versions that the sandbox provides.</summary>
+    /// <summary>The script replaces the versions of promtool and Prometheus with the versions that the sandbox provides.</summary>
     private const string Monitoring = """
         echo 'components: [prometheus, alertmanager, admission]' >>deploy/kustomization.yaml
         sed -i -E 's/2\.[0-9]+\.[0-9]+/RELEASE_2/g; s/([v/])3\.[0-9]+\.[0-9]+/\1RELEASE_3/g' deploy/prometheus/promtool.yaml
@@ -47,6 +47,7 @@ public sealed class AdmissionPolicyTests
         git init --quiet --bare --initial-branch=main git/clusters.git
         git clone --quiet git/clusters.git work 2>/dev/null
         cp -r examples/prometheus/clusters work/
+        sed -i 's/^  version: .*/  version: vRELEASE_3/' work/clusters/prometheus.yaml
         cat >work/clusters/alertmanager.yaml <<'YAML'
         apiVersion: monitoring.coreos.com/v1
         kind: Alertmanager

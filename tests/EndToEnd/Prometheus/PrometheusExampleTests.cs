@@ -1,3 +1,5 @@
+using System.Text.RegularExpressions;
+
 namespace GitOpsOperator.EndToEnd.Tests;
 
 /// <summary>Commits examples/prometheus with a downloaded version, and creates its prerequisites only afterward.</summary>
@@ -14,7 +16,7 @@ public sealed class PrometheusExampleTests
         await using var run = await PrometheusRun.StartAsync(cancellationToken);
         await run.CommitAsync(
             "prometheus.yaml",
-            manifests.Replace("  replicas:", $"  version: v{Binaries.Prometheus(Binaries.Newest)}\n  replicas:", StringComparison.Ordinal),
+            Regex.Replace(manifests, "  version: .*", $"  version: v{Binaries.Prometheus(Binaries.Newest)}"),
             cancellationToken
         );
         await run.UntilFileAsync(

@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using GitOpsOperator.Demo;
 
 namespace GitOpsOperator.EndToEnd.Tests.RealCluster;
@@ -58,10 +59,10 @@ internal static class ClusterManifests
     }
 
     public static async Task<string> PrometheusAsync() =>
-        (await InitAsync("prometheus/main", ClusterRun.MonitoringNamespace)).Replace(
-            "  replicas: 2\n",
-            $"  replicas: 2\n  version: v{Binaries.Prometheus(Binaries.Newest)}\n",
-            StringComparison.Ordinal
+        Regex.Replace(
+            await InitAsync("prometheus/main", ClusterRun.MonitoringNamespace),
+            "  version: .*",
+            $"  version: v{Binaries.Prometheus(Binaries.Newest)}"
         );
 
     /// <summary>Selects by cluster alone, so that the rule would also match snapshot and restore pods.</summary>

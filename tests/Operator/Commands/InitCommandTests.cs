@@ -1,5 +1,7 @@
+using System.Text.RegularExpressions;
 using GitOpsOperator.Cli;
 using GitOpsOperator.Reconcile.Commands;
+using GitOpsOperator.TestKit;
 
 namespace GitOpsOperator.Operator.Tests.Commands;
 
@@ -22,6 +24,41 @@ public sealed class InitCommandTests
             var (validated, findings) = await RunAsync("validate", folder.FullName);
             Assert.Equal(ExitCode.Success, validated);
             Assert.EndsWith(": 0 errors, 0 warnings\n", findings, StringComparison.Ordinal);
+        }
+        finally
+        {
+            folder.Delete(recursive: true);
+        }
+    }
+
+    [Theory]
+    [InlineData("etcd")]
+    [InlineData("valkey")]
+    [InlineData("prometheus")]
+    [InlineData("alertmanager")]
+    public async Task Generated_manifest_pins_the_version_in_the_image_list(string kind)
+    {
+        var image = File.ReadLines(Checkout.File("deploy", "images.txt")).Single(line => line.Split(' ')[0] == kind);
+
+        Assert.Matches($"\n  version: v?{image.Split(':')[1].TrimStart('v')}\n", (await RunAsync("init", $"{kind}/main")).Text);
+    }
+
+    [Theory]
+    [InlineData("", true)]
+    [InlineData("  image: registry.example/prometheus:custom\n", false)]
+    public async Task Prometheus_without_its_version_is_valid_but_gets_a_warning(string replacement, bool warns)
+    {
+        var (_, text) = await RunAsync("init", "prometheus/main");
+        var folder = Directory.CreateTempSubdirectory("init-");
+        try
+        {
+            var manifest = Regex.Replace(text, "  version: .*\n", replacement);
+            await File.WriteAllTextAsync(Path.Combine(folder.FullName, "main.yaml"), manifest, TestContext.Current.CancellationToken);
+
+            var (code, findings) = await RunAsync("validate", folder.FullName);
+
+            Assert.Equal(ExitCode.Success, code);
+            Assert.Equal(warns, Regex.IsMatch(findings, @"main.yaml:\d+:\d+: warning: spec.version: .* runs Prometheus 3\.5\.3, which"));
         }
         finally
         {

@@ -239,6 +239,27 @@ public sealed class ChangeOutcomeTests : IAsyncLifetime
         Assert.Equal(4, (await _checkout.Write("a.yml", $"groups: {Groups}").RunAsync()).Code);
     }
 
+    [Theory]
+    [InlineData("3.99.0", null, true)]
+    [InlineData(null, "3.99.0", true)]
+    [InlineData("2.42.0", null, false)]
+    [InlineData(null, "2.42.0", false)]
+    public async Task Unknown_function_is_left_to_a_server_that_is_newer_than_promtool(string? inGit, string? reported, bool isNewer)
+    {
+        _mock.Intercept = context =>
+            context.Request.Path == "/api/v1/status/buildinfo"
+                ? context.Response.WriteAsJsonAsync(new { data = new { version = reported } })
+                : null;
+        const string Server = "apiVersion: monitoring.coreos.com/v1\nkind: Prometheus\nmetadata: {name: main}\nspec:\n  version: v";
+        _checkout.Write("main.yaml", inGit is null ? "" : Server + inGit);
+        _checkout.Write("rules.yml", Rules.Replace("up == 0", "of_tomorrow(up) == 0"));
+
+        var (code, output, _) = await _checkout.RunAsync(inGit is null ? [] : ["--validate-only"]);
+
+        Assert.Matches(isNewer ? "not validated: .*unknown function" : "promtool validation failed: .*unknown function", output);
+        Assert.Equal(isNewer ? 1 : 4, code);
+    }
+
     [Fact]
     public async Task Validation_without_its_program_does_not_pass() =>
         Assert.Equal(2, (await _checkout.Write("a.yml", $"groups: {Groups}").RunAsync("--validate-only", "--promtool", "missing")).Code);

@@ -12,7 +12,7 @@ public readonly partial record struct AlertmanagerVersion(int Major, int Minor, 
     /// <summary>
     /// The version of a new Alertmanager whose manifest specifies no version. It matches the default of prometheus-operator 0.93.0.
     /// </summary>
-    public static readonly AlertmanagerVersion Default = new(0, 33, 1);
+    public static readonly AlertmanagerVersion Default = Parse("0.33.1");
 
     /// <param name="text">The version to parse. The patch number is optional, because prometheus-operator accepts <c>0.28</c>.</param>
     public static bool TryParse([NotNullWhen(true)] string? text, out AlertmanagerVersion version)
@@ -27,6 +27,9 @@ public readonly partial record struct AlertmanagerVersion(int Major, int Minor, 
         version = default;
         return false;
     }
+
+    private static AlertmanagerVersion Parse(string text) =>
+        TryParse(text, out var version) ? version : throw new FormatException($"Invalid Alertmanager version '{text}'");
 
     private static int ParseNumberOrZero(Group group) => group.Success ? int.Parse(group.ValueSpan, CultureInfo.InvariantCulture) : 0;
 

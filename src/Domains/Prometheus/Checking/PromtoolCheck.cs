@@ -254,7 +254,7 @@ public sealed class PromtoolCheck : IDisposable
         params IEnumerable<string> cacheKeyParts
     ) => (version, Digests.HashParts(arguments.Concat(cacheKeyParts)));
 
-    private static int CompareReleases(PrometheusVersion toolVersion, PrometheusVersion version) =>
+    internal static int CompareReleases(PrometheusVersion toolVersion, PrometheusVersion version) =>
         (toolVersion.Major, toolVersion.Minor).CompareTo((version.Major, version.Minor));
 
     private static ToolResult InterpretResult(PrometheusVersion version, PrometheusVersion toolVersion, bool isDone, string? error) =>

@@ -72,6 +72,15 @@ internal sealed class PrometheusCheck : IManifestCheck
     {
         var validationRule = PrometheusValidationRules.RefusedByPrometheus;
         var warnings = new List<Finding>();
+        if (PrometheusSupport.RunsUnsupportedDefault(server.Prometheus.Spec, SelectedObjects.DefaultVersion))
+        {
+            var message =
+                "missing version. An existing server keeps its release, and a new server runs "
+                + PrometheusSupport.DescribeUnsupported(SelectedObjects.DefaultVersion);
+            var rule = PrometheusValidationRules.PrometheusVersion;
+            warnings.Add(new(FindingSeverity.Warning, server.Location, "spec.version", message, rule.Id, server.Key));
+        }
+
         var resourcesByName = new Dictionary<string, ClusterManifest>();
         foreach (var resource in server.Objects.Where(resource => MonitorSelection.MaySelect(server.Prometheus, resource)))
         {

@@ -1,5 +1,6 @@
 using GitOpsOperator.Domains.Prometheus.Live;
 using GitOpsOperator.Domains.Prometheus.Rendering;
+using GitOpsOperator.Domains.Prometheus.Spec;
 using GitOpsOperator.Domains.Prometheus.Steps;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Plans;
@@ -34,7 +35,16 @@ public static class PrometheusForecast
             .. RestartAdvice.ListWarnings(desired, live, steps),
             .. ThanosAdvice.ListWarnings(desired, live),
             .. ShardingAdvice.ListZoneChangeWarnings(desired, live),
+            .. ListSupportWarnings(desired),
         ];
+
+    private static string[] ListSupportWarnings(PrometheusDesired desired)
+    {
+        var version = PrometheusRendering.GetVersion(desired);
+        return PrometheusSupport.RunsUnsupportedDefault(desired.Spec, version)
+            ? [$"the manifest has no version, so the server runs {PrometheusSupport.DescribeUnsupported(version)}"]
+            : [];
+    }
 
     public static PlanForecast AddDiffs(PlanForecast forecast, PrometheusLive live) =>
         live is { Confirmed: { } confirmed, Rendered.Files: { } files }

@@ -43,6 +43,20 @@ public sealed class PrometheusDefaultVersionTests
     }
 
     [Theory]
+    [InlineData("v3.12.0", NoVersion, true)]
+    [InlineData("v3.13.0", NoVersion, false)]
+    [InlineData("v3.12.0", "version: v3.12.0", false)]
+    public async Task Plan_warns_if_the_omitted_version_is_unsupported(string running, string field, bool warns)
+    {
+        var live = await RunningAsync(Desired($"version: {running}"));
+        var desired = Desired(field).AdjustTo(live);
+
+        var warnings = PrometheusForecast.ComputeForecast(desired, await live.SeenByAsync(desired), Hashes).Warnings;
+
+        Assert.Equal(warns, warnings.Any(warning => warning.Contains($"runs Prometheus {running[1..]}, which", StringComparison.Ordinal)));
+    }
+
+    [Theory]
     [InlineData("v3.5.9", false)]
     [InlineData("v3.17.0", false)]
     [InlineData("v3.17.0", true)]

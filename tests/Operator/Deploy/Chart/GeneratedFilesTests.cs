@@ -16,7 +16,7 @@ public sealed class GeneratedFilesTests
 
     [Fact]
     [Tier(Tier.Test)]
-    public async Task Plain_manifests_match_the_chart()
+    public async Task Plain_manifests_match_the_chart_and_versions_match_the_image_list()
     {
         var token = TestContext.Current.CancellationToken;
         await Helm.RunAsync(token, "version");

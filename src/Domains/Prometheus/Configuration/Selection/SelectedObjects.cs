@@ -5,9 +5,7 @@ namespace GitOpsOperator.Domains.Prometheus.Configuration;
 
 public static class SelectedObjects
 {
-    /// <summary>
-    /// The version for a new Prometheus whose manifest specifies no version. This is the newest version that the operator is tested with.
-    /// </summary>
+    /// <summary>The version for a new Prometheus whose manifest specifies no version.</summary>
     public static readonly PrometheusVersion DefaultVersion = PrometheusVersion.Parse("3.5.3");
 
     /// <summary>Caches one <c>MonitorObject</c> for each manifest. That object is the cache key for the monitor's rendered jobs.</summary>

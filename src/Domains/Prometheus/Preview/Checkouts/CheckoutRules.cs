@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Text;
 using GitOpsOperator.Domains.Prometheus.Checking;
 using GitOpsOperator.Domains.Prometheus.Configuration;
 using GitOpsOperator.Domains.Prometheus.Spec;
@@ -7,6 +8,7 @@ using GitOpsOperator.Monitoring.Checking;
 using GitOpsOperator.Monitoring.Preview;
 using GitOpsOperator.Preview;
 using GitOpsOperator.Reconcile.Commands;
+using GitOpsOperator.Specs.Kubernetes;
 
 namespace GitOpsOperator.Domains.Prometheus.Preview;
 
@@ -57,9 +59,10 @@ internal sealed class CheckoutRules(string imageFolder) : ICheckoutReader<RuleCh
         // Rules that can no longer be read are not removed.
         baseFiles.RemoveAll(file => IsEntirelySkipped(checkout.After, LocateStart(file).Path));
         var promtool = ConfigurationTool.FindProgram("promtool", parsed.GetValue(_promtoolOption), imageFolder);
+        var isServerNewer = new Lazy<Task<bool>>(() => IsServerNewerAsync(checkout, promtool!, cancellationToken));
         foreach (var file in proposedFiles.ExceptBy(baseFiles.Select(file => file.Text), file => file.Text))
         {
-            await ReportPromtoolErrorsAsync(file, promtool, cancellationToken);
+            await ReportPromtoolErrorsAsync(file, promtool, isServerNewer, cancellationToken);
         }
 
         IRuleReplayer replayer = _server is null
@@ -132,7 +135,12 @@ internal sealed class CheckoutRules(string imageFolder) : ICheckoutReader<RuleCh
         }
     }
 
-    private async Task ReportPromtoolErrorsAsync(RuleFileText file, string? promtool, CancellationToken cancellationToken)
+    private async Task ReportPromtoolErrorsAsync(
+        RuleFileText file,
+        string? promtool,
+        Lazy<Task<bool>> isServerNewer,
+        CancellationToken cancellationToken
+    )
     {
         if (promtool is null)
         {
@@ -143,7 +151,7 @@ internal sealed class CheckoutRules(string imageFolder) : ICheckoutReader<RuleCh
             return;
         }
 
-        switch (await RunPromtoolAsync(promtool, file.Text, cancellationToken))
+        switch (await RunPromtoolAsync(promtool, file.Text, isServerNewer, cancellationToken))
         {
             case ToolResult.Invalid invalid:
                 _report.Findings.Add(CreateError(file, invalid.Error));
@@ -154,7 +162,12 @@ internal sealed class CheckoutRules(string imageFolder) : ICheckoutReader<RuleCh
         }
     }
 
-    private static async Task<ToolResult> RunPromtoolAsync(string promtool, string ruleText, CancellationToken cancellationToken)
+    private static async Task<ToolResult> RunPromtoolAsync(
+        string promtool,
+        string ruleText,
+        Lazy<Task<bool>> isServerNewer,
+        CancellationToken cancellationToken
+    )
     {
         // The server may know newer fields than promtool, and may enable experimental functions.
         var (hasToolFinished, error) = await ConfigurationTool.ValidateAsync(
@@ -165,11 +178,47 @@ internal sealed class CheckoutRules(string imageFolder) : ICheckoutReader<RuleCh
             cancellationToken
         );
         var hasUnknownField = error?.Contains("not found in type", StringComparison.Ordinal) == true;
-        var versionOrder = hasUnknownField ? ToolIsOlder : ToolIsSameRelease;
+        var hasUnknownFunction = error?.Contains("unknown function", StringComparison.Ordinal) == true;
+        var mayBeNewerThanTool = hasUnknownField || (hasUnknownFunction && await isServerNewer.Value);
+        var versionOrder = mayBeNewerThanTool ? ToolIsOlder : ToolIsSameRelease;
         var needsFeature = error?.Contains("is not enabled", StringComparison.Ordinal) == true;
         var errorWithoutPosition = error is null ? null : PromtoolError.RemovePosition(error);
         var isConclusive = hasToolFinished && !needsFeature;
         return ToolResult.Interpret("promtool", versionOrder, isConclusive, errorWithoutPosition);
+    }
+
+    /// <summary>Returns false if the server's release is unknown, so that a misspelled function remains an error.</summary>
+    private async Task<bool> IsServerNewerAsync(CheckoutComparison checkout, string promtool, CancellationToken cancellationToken)
+    {
+        if (await StandaloneTool.FindAsync("promtool", promtool, imageFolder, cancellationToken) is not { } tool)
+        {
+            return false;
+        }
+
+        var toolVersion = PrometheusVersion.Parse(tool.Version);
+        return checkout
+            .After.Manifests.Manifests.OfType<PrometheusManifest>()
+            .Select(manifest => manifest.Prometheus.Spec["version"].Text)
+            .Append(await QueryServerVersionAsync(checkout.RequestTimeout, cancellationToken))
+            .Any(text => PrometheusVersion.TryParse(text, out var version) && PromtoolCheck.CompareReleases(toolVersion, version) < 0);
+    }
+
+    private async Task<string?> QueryServerVersionAsync(TimeSpan timeout, CancellationToken cancellationToken)
+    {
+        static string? ParseVersion(ReadOnlyMemory<byte> json) =>
+            SpecNode.Parse(Encoding.UTF8.GetString(json.Span))["data"]["version"].Text;
+
+        try
+        {
+            return _server is null
+                ? null
+                : (await _server.QueryAsync("api/v1/status/buildinfo", ParseVersion, timeout, cancellationToken))[0];
+        }
+        catch (QueryException)
+        {
+            // Proxies often hide this endpoint.
+            return null;
+        }
     }
 
     private static SourceLocation LocateStart(RuleFileText file) =>
