@@ -21,6 +21,9 @@ unusable() {
   command -v "$1" >/dev/null || { echo "not installed"; return 0; }
   local said
   said=$("$1" info 2>&1 >/dev/null) || { echo "installed, but does not work: $(tail -n 1 <<<"$said")"; return 0; }
+  # The legacy builder leaves BUILDPLATFORM empty, which the Dockerfile needs.
+  [ "$1" != docker ] || docker buildx version >/dev/null 2>&1 \
+    || { echo "installed, but lacks Buildx. Install the package docker-buildx or docker-buildx-plugin"; return 0; }
   return 1
 }
 
