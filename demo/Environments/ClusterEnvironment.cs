@@ -91,7 +91,7 @@ internal sealed partial class ClusterEnvironment : IAsyncDisposable
     }
 
     public Task<string> KubectlAsync(IReadOnlyList<string> arguments, CancellationToken cancellationToken) =>
-        ProgramRun.OutputAsync([_access.Kubectl, "--kubeconfig", _access.Kubeconfig, .. arguments], null, cancellationToken);
+        KubectlRun.OutputAsync([_access.Kubectl, "--kubeconfig", _access.Kubeconfig], arguments, cancellationToken);
 
     /// <param name="pod">The pod, as <c>namespace/name</c>.</param>
     public async Task KillAsync(string pod, CancellationToken cancellationToken)

@@ -359,7 +359,7 @@ internal sealed class SandboxEnvironment : IAsyncDisposable
 
     /// <summary>Runs kubectl as an administrator from outside the sandbox.</summary>
     public Task<string> KubectlAsync(IReadOnlyList<string> arguments, CancellationToken cancellationToken) =>
-        ProgramRun.OutputAsync([_kubectl, "--kubeconfig", Kubeconfig, .. arguments], null, cancellationToken);
+        KubectlRun.OutputAsync([_kubectl, "--kubeconfig", Kubeconfig], arguments, cancellationToken);
 
     /// <summary>Runs a command inside the sandbox's network.</summary>
     public Task<string> ExecuteAsync(IReadOnlyList<string> command, CancellationToken cancellationToken) =>

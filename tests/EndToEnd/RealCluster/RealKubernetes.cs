@@ -1,4 +1,5 @@
 using GitOpsOperator.Demo;
+using GitOpsOperator.Demo.Environments;
 
 namespace GitOpsOperator.EndToEnd.Tests.RealCluster;
 
@@ -25,7 +26,7 @@ internal static class RealKubernetes
         [Binaries.Kubectl, "--kubeconfig", Kubeconfig, .. arguments];
 
     public static Task<string> KubectlAsync(params IEnumerable<string> arguments) =>
-        ProgramRun.OutputAsync(KubectlCommand(arguments), null, Token);
+        KubectlRun.OutputAsync(KubectlCommand(), [.. arguments], Token);
 
     /// <summary>Runs kubectl and splits its output at whitespace.</summary>
     public static async Task<string[]> ListAsync(params IEnumerable<string> arguments) =>

@@ -127,7 +127,7 @@ internal sealed class ValkeyScenarios(ClusterRun run)
     {
         await OperatorChart.UninstallAsync();
         var pods = await ListMembersAsync(".metadata.uid");
-        await AssertSurvivesAsync(() => KubectlAsync("-n", Namespace, "delete", "pods", "-l", Members, WaitLimit));
+        await AssertSurvivesAsync(() => KubectlAsync("-n", Namespace, "delete", "pods", "-l", Members));
         Assert.Empty(pods.Intersect(await ListMembersAsync(".metadata.uid")));
     }
 
