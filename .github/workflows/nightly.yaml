@@ -1,4 +1,4 @@
-# Runs `make test-nightly` and `make test-published`, and tests the official etcd releases, daily and before a release.
+# Runs `make test-nightly` and `make test-published`, and tests the official images and etcd releases, daily and before a release.
 # Each action is pinned to the commit of the version in its comment.
 name: nightly
 on:
@@ -6,6 +6,9 @@ on:
     - cron: "17 2 * * *"
   workflow_dispatch:
   workflow_call:
+    secrets:
+      QUICK_START_TOKEN:
+        required: true
 permissions: {}
 env:
   TEST_REQUIRE_TOOLS: "1"
@@ -28,6 +31,8 @@ jobs:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
+          # The upgrade tests build earlier commits.
+          fetch-depth: 0
       - run: .ci/prepare-debian
       - uses: actions/setup-dotnet@a98b56852c35b8e3190ac28c8c2271da59106c68 # v6.0.0
         with:
@@ -131,3 +136,30 @@ jobs:
           mkdir "$GITOPS_ETCD_RELEASES"
           cp -r .cache/binaries/etcd/3.[67].* "$GITOPS_ETCD_RELEASES"
           run_without_skips EndToEnd/EtcdStoryTests
+
+  # The runner has Docker, kind and kubectl.
+  official-images:
+    strategy:
+      fail-fast: false
+      matrix:
+        command: [resolve, quick-start, cluster]
+    timeout-minutes: 120
+    runs-on: ubuntu-24.04
+    permissions:
+      contents: read
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          persist-credentials: false
+          # The cluster tests upgrade from an earlier commit.
+          fetch-depth: 0
+      - uses: actions/setup-dotnet@a98b56852c35b8e3190ac28c8c2271da59106c68 # v6.0.0
+        with:
+          global-json-file: global.json
+      - run: scripts/official-images.sh "$COMMAND"
+        env:
+          COMMAND: ${{ matrix.command }}
+          GITOPS_DOWNLOAD_SOURCE: official
+          TEST_REQUIRE_TOOLS: ""
+          QUICK_START_URL: ${{ vars.QUICK_START_URL }}
+          QUICK_START_TOKEN: ${{ matrix.command == 'quick-start' && secrets.QUICK_START_TOKEN || '' }}

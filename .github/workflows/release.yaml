@@ -15,6 +15,8 @@ jobs:
 
   nightly:
     uses: ./.github/workflows/nightly.yaml
+    secrets:
+      QUICK_START_TOKEN: ${{ secrets.QUICK_START_TOKEN }}
     permissions:
       contents: read
 

@@ -1,0 +1,71 @@
+#!/usr/bin/env bash
+# Tests the operator with the official images of the servers. Needs Docker with Buildx, kind and kubectl.
+#   official-images.sh resolve        checks that each image in deploy/images.txt exists
+#   official-images.sh quick-start    runs the commands of docs/quick-start.md
+#     QUICK_START_URL, QUICK_START_TOKEN  a disposable Git repository and its token. Its branches are overwritten.
+#   official-images.sh cluster        runs make test-cluster on a new kind cluster, and deletes that cluster
+set -euo pipefail
+cd "$(dirname "${BASH_SOURCE[0]}")/.."
+
+fail() {
+  echo "official-images.sh: $*" >&2
+  exit 1
+}
+
+resolve_images() {
+  local image missing=
+  while read -r image; do
+    docker buildx imagetools inspect "$image" >/dev/null || missing+=" $image"
+  done < <(awk '!/^#/ && NF { print $2 }' deploy/images.txt | sort -u)
+  [ -z "$missing" ] || fail "cannot find$missing. Correct deploy/images.txt"
+}
+
+# Prints the page's commands, and commands for the two files that the page asks the reader to save.
+print_quick_start() {
+  awk '
+    /^```/ { if (block == "yaml") print "MANIFEST"; block = substr($0, 4); if (block == "yaml") print "cat >" file " <<\"MANIFEST\""; next }
+    /^Save this manifest as/ { split($0, parts, "`"); file = parts[2] }
+    /^Save your access token/ { print "printf %s \"$QUICK_START_TOKEN\" >token" }
+    /^REPO_URL=/ { $0 = "REPO_URL=$QUICK_START_URL" }
+    block == "sh" || block == "yaml"
+  ' docs/quick-start.md
+}
+
+run_quick_start() {
+  [[ -n ${QUICK_START_URL:-} && -n ${QUICK_START_TOKEN:-} ]] \
+    || fail "missing QUICK_START_URL or QUICK_START_TOKEN: set them to a disposable Git repository and its token"
+  HOME=$(mktemp -d)
+  trap 'rm -rf "$HOME"' EXIT
+  git config --global user.name "Quick start"
+  git config --global user.email quick-start@example.com
+  # shellcheck disable=SC2016 # Git runs the helper, so that the token is never stored.
+  git config --global credential.helper '!f() { echo username=token; echo "password=$QUICK_START_TOKEN"; }; f'
+
+  # The status branch of an earlier run would make the operator ask for an approval before it creates the cluster again.
+  git init --quiet --initial-branch main "$HOME/empty"
+  git -C "$HOME/empty" commit --quiet --allow-empty --message "Start again"
+  git -C "$HOME/empty" push --quiet --force --prune "$QUICK_START_URL" 'refs/heads/*:refs/heads/*'
+  bash -euc "$(print_quick_start)"
+}
+
+run_cluster_tests() {
+  local version previous kubeconfig=out/kind.kubeconfig
+  version=$(sed -n 's/.*<Version>\(.*\)<.*/\1/p' Directory.Build.props)
+  previous=$(sed -n 's/^export TEST_CLUSTER_PREVIOUS_COMMIT=//p' scripts/test-cluster.sh)
+  make image sandbox-image
+  git archive "$previous" | docker build --tag "gitops-operator:$previous" -
+  mkdir -p out
+  printf '%s\n' 'kind: Cluster' 'apiVersion: kind.x-k8s.io/v1alpha4' \
+    'nodes: [{role: control-plane}, {role: worker}, {role: worker}, {role: worker}]' \
+    | kind create cluster --name gitops-test --config - --kubeconfig "$kubeconfig"
+  trap 'kind delete cluster --name gitops-test' EXIT
+  kind load docker-image --name gitops-test "gitops-operator:$version" "gitops-sandbox:$version" "gitops-operator:$previous"
+  make test-cluster KUBECONFIG="$kubeconfig" NODE_COMMAND=docker
+}
+
+case ${1:-} in
+  resolve) resolve_images ;;
+  quick-start) run_quick_start ;;
+  cluster) run_cluster_tests ;;
+  *) fail "invalid command '${1:-}': use resolve, quick-start or cluster" ;;
+esac
