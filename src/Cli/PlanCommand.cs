@@ -44,10 +44,7 @@ internal static class PlanCommand
         );
         var output = command.AddOutputOption("markdown", "json-list");
         var jsonFile = command.AddOption<string?>("--json-file", "File to which the result is also written as JSON");
-        var revision = command.AddOption<string?>(
-            "--revision",
-            "Branch or ref to plan as if it were merged, such as refs/heads/feature. The plan matches a pull request comment"
-        );
+        var revision = command.AddOption<string?>("--revision", "Branch or ref to plan as if it were merged, such as refs/heads/feature");
         var repository = command.AddOption<string?>("--repository", "Repository that --revision refers to");
         var documentsOnly = command.AddOption<bool>(
             "--documents-only",
