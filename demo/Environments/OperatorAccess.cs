@@ -35,10 +35,9 @@ internal static partial class OperatorAccess
         CancellationToken cancellationToken
     )
     {
-        await kubectl(
-            ["-n", Namespace, "apply", .. Manifests.SelectMany(manifest => new[] { "-f", Path.Combine(deploy, manifest) })],
-            cancellationToken
-        );
+        // An earlier release lacks the manifests of later features.
+        var files = Manifests.Select(manifest => Path.Combine(deploy, manifest)).Where(File.Exists);
+        await kubectl(["-n", Namespace, "apply", .. files.SelectMany(file => new[] { "-f", file })], cancellationToken);
 
         await WriteKubeconfigAsync(kubectl, Account, administrator, target, cancellationToken);
     }
