@@ -52,6 +52,9 @@ run_cluster_tests() {
   local version previous kubeconfig=out/kind.kubeconfig
   version=$(sed -n 's/.*<Version>\(.*\)<.*/\1/p' Directory.Build.props)
   previous=$(sed -n 's/^export TEST_CLUSTER_PREVIOUS_COMMIT=//p' scripts/test-cluster.sh)
+  # The tests choose their image tags from the downloaded releases, which must include the Prometheus that init pins.
+  export GITOPS_DOWNLOAD_SOURCE=official
+  scripts/binaries.sh official-images
   make image sandbox-image
   git archive "$previous" | docker build --tag "gitops-operator:$previous" -
   mkdir -p out

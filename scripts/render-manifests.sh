@@ -37,12 +37,12 @@ write_version() {
   done
 }
 
-# check_download NAME PRODUCT: the GitHub Action downloads archives. Their versions cannot be written without their checksums.
+# check_download NAME PRODUCT GROUP: the version of an archive cannot be written without its checksum.
 check_download() {
   local version
   version=$(get_version "$1")
-  [ "$(grep -A 2 "^$2 official [^ ]*preview" scripts/tools.lock | grep -cF "/v$version/")" = 2 ] \
-    || fail "scripts/tools.lock: the official entry of $2 in the group preview is not $version. See docs/downloads.md to change it"
+  [ "$(grep -A 2 "^$2 official [^ ]*$3" scripts/tools.lock | grep -cF "/v$version/")" = 2 ] \
+    || fail "scripts/tools.lock: the official entry of $2 in the group $3 is not $version. See docs/downloads.md to change it"
 }
 
 field='^  version: v?'
@@ -60,8 +60,9 @@ write_version thanos "DefaultVersion = Prometheus$parsed" src/Domains/Prometheus
 write_version promtool-2 'prometheus:v|/promtool/' "$chart/templates/deployment.yaml" deploy/prometheus/promtool.yaml
 write_version promtool-3 'prometheus:v|/promtool/' "$chart/templates/deployment.yaml" deploy/prometheus/promtool.yaml "$ci_image"
 write_version amtool 'alertmanager:v|/amtool/' "$chart/templates/deployment.yaml" deploy/alertmanager/amtool.yaml "$ci_image"
-check_download promtool-3 prometheus
-check_download amtool alertmanager
+check_download prometheus prometheus official-images
+check_download promtool-3 prometheus preview
+check_download amtool alertmanager preview
 
 # Removes the fields that deploy/kustomization.yaml adds, and the annotation that Kustomize replaces with a hash in the ConfigMap's name.
 # Kustomize users can change the operator ID, so their admission policy must accept the revisions ConfigMap of any ID.

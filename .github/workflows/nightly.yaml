@@ -159,7 +159,6 @@ jobs:
       - run: scripts/official-images.sh "$COMMAND"
         env:
           COMMAND: ${{ matrix.command }}
-          GITOPS_DOWNLOAD_SOURCE: official
           TEST_REQUIRE_TOOLS: ""
           QUICK_START_URL: ${{ vars.QUICK_START_URL }}
           QUICK_START_TOKEN: ${{ matrix.command == 'quick-start' && secrets.QUICK_START_TOKEN || '' }}

@@ -60,6 +60,7 @@ public sealed class ContainerScriptTests : IDisposable
     public async Task Failed_cluster_tests_fail_the_job_and_delete_the_cluster()
     {
         _checkout.WriteProgram("bin/git", "");
+        _checkout.WriteProgram("scripts/binaries.sh", "");
         _checkout.WriteProgram("bin/kind", "[ $1 != create ] || cat >/dev/null; echo kind \"$@\" >>calls");
         _checkout.WriteProgram("bin/make", "[ $1 != test-cluster ]");
 
