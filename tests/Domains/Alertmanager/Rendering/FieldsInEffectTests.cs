@@ -106,10 +106,10 @@ public sealed class FieldsInEffectTests
             return null;
         }
 
-        // A PVC template with only one field is incomplete. It causes a warning, but is still rendered.
+        // A PVC template with only one field is incomplete and has no fsGroup. It causes warnings, but is still rendered.
         var findings = state.Findings.RemoveAll(finding =>
             finding.Rule == ManifestRules.PrivilegeNotAllowed.Id
-            || (finding.Severity == FindingSeverity.Warning && finding.Field.StartsWith("spec.storage.", StringComparison.Ordinal))
+            || (finding.Severity == FindingSeverity.Warning && finding.Field.StartsWith("spec.storage", StringComparison.Ordinal))
         );
         if (!findings.IsEmpty)
         {
