@@ -254,7 +254,7 @@ internal sealed record World(
                     _ => 'u',
                 }
             );
-            key.Append(leader?.Index == m.Index ? 'L' : ' ');
+            key.Append(leader?.Index == m.Index ? 'L' : ' ').Append(IsListedAsWaitingButUpdated(m) ? "w" : "");
             if (MemberHealth.GetStatus(m) is { StorageVersion: { } data } status)
             {
                 key.Append((char)('0' + data.Minor)).Append(status.DowngradeTarget is null ? ' ' : 'D');
@@ -311,6 +311,14 @@ internal sealed record World(
         && Truth.Record?.Accepted == Desired.Source
         && Truth.Record.Intent is null
         && !IsRolling;
+
+    /// <summary>A separate step removes such a member from the record's list.</summary>
+    private bool IsListedAsWaitingButUpdated(MemberLive member) =>
+        Truth.Record is { Intent: null, Waiting: { } waiting }
+        && waiting.Indexes.Contains(member.Index)
+        && member is { StatefulSet: { Terminating: false } set, Pod: { Terminating: false } pod }
+        && !Differs(set.Image)
+        && !Differs(pod.Image);
 
     private bool Differs(string? image) => image is not null && ParseVersion(image) != Truth.Record?.Accepted?.Spec.Version;
 
