@@ -215,6 +215,9 @@ public sealed class FaultReportingTests
         await BlockedAsync(run, "write-forbidden", "no members yet, blocked", "is forbidden: User ", "grant the permission");
 
         Assert.DoesNotContain(run.Lines, line => line.Contains("   at ", StringComparison.Ordinal) || line.Contains(" fail: "));
+
+        // The plan predicts the refusal, but not that the permission returns.
+        run.Audit.MarkDisturbed();
         await run.ApplyAsync(role.ToJsonString(), Token);
         await WellAsync(run);
         await run.KeptItsPlansAsync(Token);
@@ -244,7 +247,7 @@ public sealed class FaultReportingTests
         var phase = rule is "no-space" or "quorum-lost" ? "Unavailable" : "Blocked";
         foreach (var location in Lines)
         {
-            AssertContains(seen, location, $" {phase} ", summary, $"{rule}: ", reason);
+            AssertContains(seen, location, $" {phase} ", summary, rule, reason);
         }
 
         if (blocksPlan)

@@ -38,7 +38,7 @@ public sealed class PrometheusAgentTakeoverTests
             plan.Output,
             StringComparison.Ordinal
         );
-        Assert.Contains($"{count} to restart", plan.Output, StringComparison.Ordinal);
+        Assert.Contains($"{count} replicas to restart", plan.Output, StringComparison.Ordinal);
         Assert.Equal(pods, await PodsAsync(run));
 
         using (var over = CancellationTokenSource.CreateLinkedTokenSource(Token))

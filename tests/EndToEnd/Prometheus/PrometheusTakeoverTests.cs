@@ -43,7 +43,7 @@ public sealed class PrometheusTakeoverTests
             cancellationToken
         );
         Assert.Contains("take over prometheus-main's pods and volumes", plan, StringComparison.Ordinal);
-        Assert.Contains("2 to restart", plan, StringComparison.Ordinal);
+        Assert.Contains("2 replicas to restart", plan, StringComparison.Ordinal);
         Assert.Equal(pods, await PodsAsync(run, cancellationToken));
 
         using var over = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);

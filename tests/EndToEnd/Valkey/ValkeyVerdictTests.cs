@@ -23,6 +23,7 @@ public sealed partial class ValkeyVerdictTests
             "config: {timeout: 600}",
             "storage: {size: 2Gi}",
             "networkPolicy: {clients: [{ipBlock: {cidr: 0.0.0.0/0}}]}",
+            "clientService: {additionalName: carts-redis}",
             "failover: {mode: Manual}",
             "backup: {schedule: '0 3 * * *'}",
             "mode: report",

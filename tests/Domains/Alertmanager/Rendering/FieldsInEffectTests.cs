@@ -24,6 +24,8 @@ public sealed class FieldsInEffectTests
 {
     /// <summary>The fields whose effect this test cannot observe, each with the reason.</summary>
     private static readonly ImmutableSortedDictionary<string, string> Elsewhere = ImmutableSortedDictionary.CreateRange<string, string>([
+        new("deleteVolumes", "the planner's"),
+        new("deletionPolicy", "the planner's"),
         new("forceEnableClusterMode", "it is always so"),
         new("paused", "the planner's"),
         new("storage.ephemeral.volumeClaimTemplate.metadata.creationTimestamp", "exports have it, without a value"),
@@ -109,7 +111,7 @@ public sealed class FieldsInEffectTests
         // A PVC template with only one field is incomplete and has no fsGroup. It causes warnings, but is still rendered.
         var findings = state.Findings.RemoveAll(finding =>
             finding.Rule == ManifestRules.PrivilegeNotAllowed.Id
-            || (finding.Severity == FindingSeverity.Warning && finding.Field.StartsWith("spec.storage", StringComparison.Ordinal))
+            || (finding.Severity == FindingSeverity.Warning && IsAboutRenderedStorage(finding.Field))
         );
         if (!findings.IsEmpty)
         {
@@ -139,6 +141,9 @@ public sealed class FieldsInEffectTests
             ]
         );
     }
+
+    private static bool IsAboutRenderedStorage(string field) =>
+        field.StartsWith("spec.storage", StringComparison.Ordinal) && field != "spec.storage.volumeClaimTemplate.status";
 
     private static JsonObject Document(string kind, string version, string spec) =>
         new()
