@@ -262,7 +262,9 @@ public sealed class FaultReportingTests
         AssertContains(seen, "kubectl describe", "Events: ", $" Warning {ConditionReason.FromRule(rule)} ");
         AssertContains(seen, "Events", $" Warning {ConditionReason.FromRule(rule)} ");
         AssertContains(seen, "status branch", "phase: Blocked since: 20", $"summary: {summary}");
-        AssertContains(seen, "commits", $"status(etcd/orders): {rule}: ");
+
+        // If an outage begins with the blocker, the commit's subject names the outage.
+        Assert.Matches($@"status\(etcd/orders\): ({rule}|{phase}): ", seen["commits"]);
         AssertContains(seen, "metrics", $"rule=\"{rule}\"}} 1", "phase=\"blocked\"} 1", "gitops_operator_cluster_phase_timestamp_seconds{");
         Assert.DoesNotMatch(@"\| (drift|domain|immutable) \|", seen["drift"]);
         Assert.DoesNotContain("[-]", seen["readyz"], StringComparison.Ordinal);
