@@ -212,7 +212,8 @@ internal static partial class EtcdOptionsReader
         }
         else if (EtcdFlags.FindUnsupportedFlagError(name, version, value.Text) is { } error)
         {
-            flagsSection.AddError(name, error, EtcdValidationRules.EtcdFlag);
+            var location = flagsSection.GetLocation(name);
+            flagsSection.Findings.Add(FindingSeverity.Error, location, flagsSection.GetPath(name), error, EtcdValidationRules.EtcdFlag);
         }
         else if (EtcdFlagValueValidator.FindError(name, value.Text, version) is { } advice)
         {
