@@ -61,6 +61,7 @@ public sealed class ExitRuleTests(ExitRuleTests.Situations situations, ITestOutp
         ("two entries", "wait etcd/unknown OPERATOR", 2, "etcd/unknown"),
         ("two entries", "wait etcd/unknown --revision HEAD OPERATOR", 2, "etcd/unknown: no manifest in commit"),
         ("two entries", "snapshot etcd/unknown --kubeconfig KUBECONFIG", 2, "etcd/unknown"),
+        ("two entries", "backups etcd/unknown --kubeconfig KUBECONFIG", 2, "etcd/unknown"),
         ("two entries", "init nothing/unknown", 2, "nothing"),
         ("two entries", "schema nothing", 2, "nothing"),
         ("two entries", "completion nothing", 2, "nothing"),

@@ -31,9 +31,9 @@ public sealed class PreviewPageTests
     [Fact]
     public async Task Manual_shows_the_current_comment()
     {
-        var running = Prometheus(Alerting) + Rules(Slow);
+        var running = Prometheus(Alerting, "version: v3.13.5") + Rules(Slow);
         var proposed =
-            Prometheus(Alerting)
+            Prometheus(Alerting, "version: v3.13.5")
             + Rules(
                 Slow.Replace("> 2", "> 1", StringComparison.Ordinal),
                 "alert: CheckoutErrors, expr: 'rate(checkout_erors_total[5m]) > 0', labels: {namespace: team-a}",

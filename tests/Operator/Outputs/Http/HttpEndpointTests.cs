@@ -129,6 +129,7 @@ public sealed partial class HttpEndpointTests
                         // The backup metrics exist only after a backup, which requires running members.
                         .Append("gitops_operator_cluster_backup_timestamp_seconds")
                         .Append("gitops_operator_cluster_backup_due_timestamp_seconds")
+                        .Append("gitops_operator_cluster_backup_keys_dropped")
                         // These metrics exist only for a Prometheus or Alertmanager.
                         .Append("gitops_operator_cluster_health_info")
                         .Append("gitops_operator_cluster_health_problems")
