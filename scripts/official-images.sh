@@ -13,10 +13,11 @@ fail() {
 }
 
 resolve_images() {
-  local image missing=
-  while read -r image; do
+  local images image missing=
+  images=$(awk '!/^#/ && NF { print $2 }' deploy/images.txt | sort -u | grep .) || fail "deploy/images.txt lists no image"
+  for image in $images; do
     docker buildx imagetools inspect "$image" >/dev/null || missing+=" $image"
-  done < <(awk '!/^#/ && NF { print $2 }' deploy/images.txt | sort -u)
+  done
   [ -z "$missing" ] || fail "cannot find$missing. Correct deploy/images.txt"
 }
 
@@ -45,7 +46,9 @@ run_quick_start() {
   git init --quiet --initial-branch main "$HOME/empty"
   git -C "$HOME/empty" commit --quiet --allow-empty --message "Start again"
   git -C "$HOME/empty" push --quiet --force --prune "$QUICK_START_URL" 'refs/heads/*:refs/heads/*'
-  bash -euc "$(print_quick_start)"
+  local commands
+  commands=$(print_quick_start | grep '') || fail "docs/quick-start.md has no commands"
+  bash -euc "$commands"
 }
 
 run_cluster_tests() {
