@@ -1,4 +1,5 @@
 using GitOpsOperator.Bench;
+using GitOpsOperator.Bench.Change;
 using GitOpsOperator.Bench.Fleet;
 using GitOpsOperator.Bench.Monitoring;
 using GitOpsOperator.Bench.Simulation;
