@@ -35,13 +35,6 @@ public sealed class PromtoolCheck : IDisposable
     private const int MaxCacheEntries = 20_000;
 
     private const int MaxValidParts = 100_000;
-    private const int MaxBatchFiles = 200;
-
-    /// <summary>
-    /// The maximum total length, in characters, of the rule files for one promtool process. A batch with only one file may exceed this
-    /// limit.
-    /// </summary>
-    private const int MaxBatchLength = 8 << 20;
 
     private readonly ConcurrentDictionary<(PrometheusVersion, string), ToolResult> _cache = [];
     private readonly ConcurrentDictionary<(PrometheusVersion, string), bool> _validParts = [];
@@ -99,8 +92,8 @@ public sealed class PromtoolCheck : IDisposable
     ) => ValidateWithCacheAsync(version, [text], () => text, BuildRuleCheckArguments(features), SingleResourceLimits, cancellationToken);
 
     /// <summary>
-    /// Validates many rule files in batches and caches the result for each valid file. Batching saves time, because starting promtool takes
-    /// longer than validating a typical file.
+    /// Validates many rule files in batches and caches the result for each valid file. A batch has the limits of a single file, so a file
+    /// that makes promtool hang is found quickly. If a valid batch exceeds those limits, its halves pass.
     /// </summary>
     public async Task CacheValidRulesInBatchesAsync(
         PrometheusVersion version,
@@ -116,61 +109,21 @@ public sealed class PromtoolCheck : IDisposable
 
         var arguments = BuildRuleCheckArguments(features);
         var uncachedTexts = texts.Distinct().Where(text => !_cache.ContainsKey(GetCacheKey(version, arguments, text))).ToArray();
-        foreach (var batch in SplitIntoBatches(uncachedTexts).Where(batch => batch.Length > 1))
-        {
-            await CacheValidFilesOfBatchAsync(version, toolVersion, batch, arguments, cancellationToken);
-        }
-    }
+        await RuleBatches.ValidateAsync(uncachedTexts, TryCacheAsync);
 
-    internal static IEnumerable<string[]> SplitIntoBatches(IEnumerable<string> texts)
-    {
-        var batch = new List<string>();
-        var length = 0L;
-        foreach (var text in texts)
+        async Task<bool> TryCacheAsync(string[] batch)
         {
-            var wouldBeTooLong = batch.Count > 0 && length + text.Length > MaxBatchLength;
-            if (batch.Count == MaxBatchFiles || wouldBeTooLong)
+            if (!await AreAllFilesValidAsync(toolVersion, batch, arguments, cancellationToken))
             {
-                yield return [.. batch];
-                batch.Clear();
-                length = 0;
+                return false;
             }
 
-            batch.Add(text);
-            length += text.Length;
-        }
-
-        if (batch.Count > 0)
-        {
-            yield return [.. batch];
-        }
-    }
-
-    /// <summary>
-    /// Validates a batch of rule files and bisects the batch if validation fails. Invalid files are later validated individually to obtain
-    /// their error messages. A batch has the same time and memory limits as a single file, so a file that makes promtool hang is found
-    /// quickly. If a valid batch exceeds those limits, its smaller parts pass after the split.
-    /// </summary>
-    private async Task CacheValidFilesOfBatchAsync(
-        PrometheusVersion version,
-        PrometheusVersion toolVersion,
-        string[] texts,
-        string[] arguments,
-        CancellationToken cancellationToken
-    )
-    {
-        if (await AreAllFilesValidAsync(toolVersion, texts, arguments, cancellationToken))
-        {
-            foreach (var text in texts)
+            foreach (var text in batch)
             {
                 CacheResult(GetCacheKey(version, arguments, text), InterpretResult(version, toolVersion, isDone: true, error: null));
             }
-        }
-        else if (texts.Length > 2)
-        {
-            var middle = texts.Length / 2;
-            await CacheValidFilesOfBatchAsync(version, toolVersion, texts[..middle], arguments, cancellationToken);
-            await CacheValidFilesOfBatchAsync(version, toolVersion, texts[middle..], arguments, cancellationToken);
+
+            return true;
         }
     }
 

@@ -16,7 +16,7 @@ public sealed class PromtoolBatchingTests
     {
         string[] texts = [.. Enumerable.Range(0, count).Select(index => new string((char)('a' + (index % 26)), length))];
 
-        var divided = PromtoolCheck.SplitIntoBatches(texts).ToList();
+        var divided = RuleBatches.Split(texts).ToList();
 
         Assert.Equal(parts, divided.Count);
         Assert.Equal(texts, divided.SelectMany(part => part));
