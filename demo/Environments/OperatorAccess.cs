@@ -10,6 +10,8 @@ internal static partial class OperatorAccess
     public const string Namespace = "gitops-operator-system";
     public const string Account = "gitops-operator";
 
+    private const string ValkeyDefinitions = "valkey/definitions.yaml";
+
     private static readonly string[] Manifests =
     [
         "namespace.yaml",
@@ -20,7 +22,7 @@ internal static partial class OperatorAccess
         "prometheus/definitions.yaml",
         "prometheus/rbac.yaml",
         "alertmanager/rbac.yaml",
-        "valkey/definitions.yaml",
+        ValkeyDefinitions,
         "valkey/rbac.yaml",
     ];
 
@@ -35,8 +37,10 @@ internal static partial class OperatorAccess
         CancellationToken cancellationToken
     )
     {
-        // An earlier release lacks the manifests of later features.
-        var files = Manifests.Select(manifest => Path.Combine(deploy, manifest)).Where(File.Exists);
+        // The upgrade tests also install a release that has no CRD for Valkey.
+        var files = Manifests
+            .Select(manifest => Path.Combine(deploy, manifest))
+            .Where(file => File.Exists(file) || !file.EndsWith(ValkeyDefinitions, StringComparison.Ordinal));
         await kubectl(["-n", Namespace, "apply", .. files.SelectMany(file => new[] { "-f", file })], cancellationToken);
 
         await WriteKubeconfigAsync(kubectl, Account, administrator, target, cancellationToken);
