@@ -45,16 +45,6 @@ public sealed class ManifestTests
     }
 
     [Theory]
-    [InlineData("9.1.9", FindingSeverity.Error)]
-    [InlineData("9.2.0", FindingSeverity.Warning)]
-    public void Unknown_setting_is_only_a_warning_if_the_release_is_newer_than_the_table(string version, FindingSeverity severity)
-    {
-        var findings = ValkeyTestStates.Read($"version: {version}", "config: {of-tomorrow: 1}").Findings;
-
-        Assert.Equal(severity, Assert.Single(findings, finding => finding.Field == "spec.config.of-tomorrow").Severity);
-    }
-
-    [Theory]
     [InlineData("size: 2", true)]
     [InlineData("failover: {mode: Manual}", true)]
     [InlineData("size: 3", false)]

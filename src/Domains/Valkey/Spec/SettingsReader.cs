@@ -6,17 +6,12 @@ namespace GitOpsOperator.Domains.Valkey.Spec;
 /// <summary>Reads <c>spec.config</c>. A member cannot start with an invalid setting, so each value is checked in advance.</summary>
 internal sealed class SettingsReader
 {
-    /// <summary>The first release that <c>settings.txt</c> does not cover.</summary>
-    private static readonly Version FirstUnknownRelease = new(9, 2, 0);
-
     private readonly Fields? _config;
-    private readonly Version? _version;
     private readonly Dictionary<string, string> _valueByName = [];
 
-    public SettingsReader(Fields? config, Version? version)
+    public SettingsReader(Fields? config)
     {
         _config = config;
-        _version = version;
         foreach (var (key, value) in config?.Mapping.Entries ?? [])
         {
             ReadSetting(config!, key.Text, value);
@@ -76,7 +71,6 @@ internal sealed class SettingsReader
     {
         if (SettingDefinition.Find(name) is not { } setting)
         {
-            WarnIfSettingMayBeNew(config, name);
             return;
         }
 
@@ -98,24 +92,6 @@ internal sealed class SettingsReader
         {
             config.Warn(name, warning, ValkeyFields.Config);
         }
-    }
-
-    /// <summary>The setting is not applied, because it could interfere with failovers, or prevent the members from starting.</summary>
-    private void WarnIfSettingMayBeNew(Fields config, string name)
-    {
-        if (_version < FirstUnknownRelease)
-        {
-            return;
-        }
-
-        var hint = NearestName.Find(name, [.. SettingDefinition.Compared.Keys]) is { } nearest ? $". Did you mean {nearest}?" : "";
-        config.Ignore([name]);
-        config.Warn(
-            name,
-            $"this unknown setting is not applied. The operator cannot check it, because Valkey {_version} is newer than the operator's "
-                + $"list of settings. Remove the setting, or upgrade the operator{hint}",
-            ValkeyFields.Config
-        );
     }
 
     private static string? FindReservedSettingError(SettingDefinition setting, string? value) =>

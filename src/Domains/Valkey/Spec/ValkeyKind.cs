@@ -53,10 +53,9 @@ internal sealed class ValkeyKind : ManifestKind
     {
         var storage = StorageReader.Read(spec);
         var resources = ResourcesReader.Read(spec);
-        var version = System.Version.TryParse(spec["version"].Text, out var parsedVersion) ? parsedVersion : null;
-        var config = new SettingsReader(spec.GetEntries("config"), version);
+        var config = new SettingsReader(spec.GetEntries("config"));
         var pods = PodSettingsReader.Read(spec, ValkeyFields.Table, ValkeyFields.PodTemplate);
-        if (spec.GetInteger("size") is not { } size || version is null || storage is null)
+        if (spec.GetInteger("size") is not { } size || !System.Version.TryParse(spec["version"].Text, out var version) || storage is null)
         {
             return null;
         }
