@@ -74,6 +74,7 @@ public sealed partial class EtcdFlagTests
     [InlineData("feature-gates: OfTomorrow=true", true)]
     [InlineData("v2-deprecation: of-tomorrow", true)]
     [InlineData("corrupt-check-time: soon", false)]
+    [InlineData("log-format: xml", false)]
     public void Patch_release_that_is_newer_than_the_table_may_have_new_names(string flags, bool mayBeNew)
     {
         var warnings = Errors("3.6.99", flags, FindingSeverity.Warning);

@@ -43,14 +43,15 @@ public sealed class AdditionalArgumentTests
     public void Valid_flags_produce_no_findings(string argument, string field) => Assert.Empty(Findings(field, argument));
 
     [Theory]
-    [InlineData("{name: brand.new, value: a}", "v3.14.1", "cannot check the flag --brand.new")]
-    [InlineData("{name: brand.new, value: a}", "v3.99.0", "cannot check the flag --brand.new")]
-    [InlineData("{name: storage.tsdb.retention, value: 1d}", "v3.99.0", "removed after 2.55")]
-    public void Release_that_is_newer_than_the_table_gets_only_a_warning(string argument, string version, string reason)
+    [InlineData("{name: brand.new, value: a}", "v3.14.1", "cannot check the flag --brand.new", FindingSeverity.Warning)]
+    [InlineData("{name: brand.new, value: a}", "v3.99.0", "cannot check the flag --brand.new", FindingSeverity.Warning)]
+    [InlineData("{name: storage.tsdb.retention, value: 1d}", "v3.99.0", "removed after 2.55", FindingSeverity.Error)]
+    [InlineData("{name: web.enable-otlp-receiver, value: 'true'}", "v3.99.0", "fail to start", FindingSeverity.Error)]
+    public void Newer_release_may_only_add_flags(string argument, string version, string reason, FindingSeverity severity)
     {
         var finding = Assert.Single(Findings($"version: {version}", argument));
 
-        Assert.Equal(FindingSeverity.Warning, finding.Severity);
+        Assert.Equal(severity, finding.Severity);
         Assert.Contains(reason, finding.Message, StringComparison.Ordinal);
     }
 

@@ -37,8 +37,8 @@ internal static partial class EtcdFlagValueValidator
             _ => FindChoiceOrTypeError(flagName, value),
         };
 
-    public static bool HasChoices(string flagName) =>
-        flagName is EtcdFeatureGates.Flag or V2Deprecation || AllowedValuesByFlag.ContainsKey(flagName);
+    /// <summary>Patch releases add flags, feature gates and deprecation stages. They do not change the values of other flags.</summary>
+    public static bool MayGainValues(string flagName) => flagName is EtcdFeatureGates.Flag or V2Deprecation;
 
     private static string? FindChoiceOrTypeError(string flagName, string value)
     {

@@ -188,11 +188,6 @@ internal static partial class EtcdOptionsReader
             : field.TrimStart('-').Replace('_', '-');
     }
 
-    /// <summary>etcd's patch releases can add flags, feature gates and choices, but they do not change a flag's type.</summary>
-    private static bool MayBeNew(string name, string value, EtcdVersion version) =>
-        !EtcdFlags.Supports(version, name)
-        || (EtcdFlagValueValidator.HasChoices(name) && EtcdFlagValueValidator.FindError(name, value, version) is not null);
-
     private static void ValidateFlagForVersion(Fields flagsSection, string name, YamlScalar value, EtcdVersion version)
     {
         if (EtcdReleases.Find(version) is not { } release)
@@ -201,21 +196,24 @@ internal static partial class EtcdOptionsReader
             return;
         }
 
-        if (version > release.Latest && MayBeNew(name, value.Text, version))
+        var error = EtcdFlags.FindUnsupportedFlagError(name, version, value.Text);
+        var advice = EtcdFlagValueValidator.FindError(name, value.Text, version);
+        var uncertainError = error ?? (EtcdFlagValueValidator.MayGainValues(name) ? advice : null);
+        if (version > release.Latest && uncertainError is not null)
         {
             flagsSection.Warn(
                 name,
                 $"cannot check this flag or its value, because etcd {version} is newer than the operator's list of flags. etcd "
-                    + $"{release.Latest} would fail to start with it. Check the output of etcd --help",
+                    + $"{release.Latest} would fail to start with it. {uncertainError}",
                 EtcdValidationRules.EtcdFlag
             );
         }
-        else if (EtcdFlags.FindUnsupportedFlagError(name, version, value.Text) is { } error)
+        else if (error is not null)
         {
             var location = flagsSection.GetLocation(name);
             flagsSection.Findings.Add(FindingSeverity.Error, location, flagsSection.GetPath(name), error, EtcdValidationRules.EtcdFlag);
         }
-        else if (EtcdFlagValueValidator.FindError(name, value.Text, version) is { } advice)
+        else if (advice is not null)
         {
             flagsSection.AddError(
                 name,
