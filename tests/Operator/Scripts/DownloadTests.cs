@@ -1,3 +1,4 @@
+using GitOpsOperator.TestKit;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.Extensions.FileProviders;
@@ -44,6 +45,20 @@ public sealed class DownloadTests : IAsyncLifetime
 
         Assert.Equal("etcd Version: 3.6.14", await _checkout.RunAsync(Etcd));
         Assert.Equal("etcdctl", await _checkout.RunAsync(Etcd + "ctl"));
+    }
+
+    /// <summary>The installation deletes each version whose server does not run.</summary>
+    [Fact]
+    [Tier(Tier.Test)]
+    public void Every_pinned_official_release_of_a_server_includes_the_server()
+    {
+        var entries = File.ReadLines(Checkout.File("scripts", "tools.lock"))
+            .Select(line => line.Split(' '))
+            .Where(fields => fields is [var product, "official", _, var folder, _] && folder == $"binaries/{product}/VERSION")
+            .ToList();
+
+        Assert.NotEmpty(entries);
+        Assert.All(entries, fields => Assert.Contains(fields[0], fields[4].Split(',').Select(file => file.Split('/', ':')[^1])));
     }
 
     [Theory]
