@@ -64,14 +64,6 @@ public sealed class Holds
         }
     }
 
-    private void Forget(Hold hold)
-    {
-        lock (_lock)
-        {
-            _waiting.Remove(hold);
-        }
-    }
-
     /// <summary>A hold for one write. Disposing the hold resumes the write.</summary>
     public sealed class Hold : IDisposable
     {
@@ -94,8 +86,23 @@ public sealed class Holds
 
         public void Dispose()
         {
-            _holds.Forget(this);
-            _released.TrySetResult();
+            lock (_holds._lock)
+            {
+                _holds._waiting.Remove(this);
+                _released.TrySetResult();
+            }
+        }
+
+        /// <summary>Lets the hold pause the next write, if the client of the matched write disconnected before it was paused.</summary>
+        internal void RestoreIfUnused()
+        {
+            lock (_holds._lock)
+            {
+                if (!_held.Task.IsCompleted && !_released.Task.IsCompleted)
+                {
+                    _holds._waiting.Insert(0, this);
+                }
+            }
         }
 
         /// <summary>Waits until the hold is released or the client disconnects.</summary>

@@ -63,12 +63,19 @@ internal static class HeldWrites
         var body = context.Response.Body;
         using var responseBody = new MemoryStream();
         context.Response.Body = responseBody;
-        await handle(context);
-        context.Response.Body = body;
-        if (await StandAsync(hold, context))
+        try
         {
-            responseBody.Position = 0;
-            await responseBody.CopyToAsync(body, context.RequestAborted);
+            await handle(context);
+            context.Response.Body = body;
+            if (await StandAsync(hold, context))
+            {
+                responseBody.Position = 0;
+                await responseBody.CopyToAsync(body, context.RequestAborted);
+            }
+        }
+        finally
+        {
+            hold.RestoreIfUnused();
         }
     }
 

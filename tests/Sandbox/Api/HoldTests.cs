@@ -1,6 +1,8 @@
 using GitOpsOperator.Sandbox.Api;
+using GitOpsOperator.Sandbox.Api.Http;
 using k8s;
 using k8s.Models;
+using Microsoft.AspNetCore.Http;
 using static GitOpsOperator.Sandbox.Tests.Api.Samples;
 
 namespace GitOpsOperator.Sandbox.Tests.Api;
@@ -42,6 +44,20 @@ public sealed class HoldTests : IAsyncLifetime
         hold.Dispose();
         Assert.Equal("new", (await writing.WaitAsync(Ct)).Data["k"]);
         Assert.Equal("new", await ReadAsync());
+    }
+
+    [Fact]
+    public async Task Write_of_a_killed_client_leaves_the_hold_for_the_next_write()
+    {
+        using var hold = _server.Holds.Next(HoldPoint.After, Held);
+        var aborted = new DefaultHttpContext { Request = { Method = "PUT", Path = $"/{Held}" }, RequestAborted = new(canceled: true) };
+        await HeldWrites.HandleAsync(_server.Holds, aborted, _ => Task.CompletedTask);
+
+        var writing = WriteAsync("new", Ct);
+
+        Assert.Same(hold.Held, await Task.WhenAny(hold.Held, writing));
+        hold.Dispose();
+        await writing;
     }
 
     [Fact]
