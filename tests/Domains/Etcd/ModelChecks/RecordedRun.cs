@@ -46,6 +46,12 @@ internal sealed class RecordedRun(IReadOnlyList<RecordedPass<EtcdFacts>> passes,
         foreach (var pass in passes)
         {
             var (decision, rule) = EtcdPlanner.Decide(pass.Facts.Desired, pass.Facts.Live, EtcdHashes.Rendered);
+            if (decision.Blocker?.Kind == ReconcileBlockers.Waiting)
+            {
+                // The engine reports a pending dry run as a wait.
+                decision = EtcdPlanner.Create(pass.Facts.Desired, EtcdHashes.Rendered).Next(pass.Facts.Live).Decision;
+            }
+
             var words = DecisionText.Format(decision, rule, step => step.Describe(pass.Facts.Live).Sentence);
             if (words != pass.Decision)
             {

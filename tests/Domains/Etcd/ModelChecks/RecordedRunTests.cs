@@ -6,6 +6,7 @@ using GitOpsOperator.Domains.Etcd.Steps;
 using GitOpsOperator.Domains.Etcd.Tests.Planning;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Recording;
+using GitOpsOperator.Reconcile.Restarts;
 using GitOpsOperator.Reconcile.Tests.ModelChecks;
 using Microsoft.Extensions.Logging.Abstractions;
 
@@ -45,6 +46,18 @@ public sealed class RecordedRunTests
 
         Assert.Equal(blocker, Assert.Single(read).Facts.Live.RefusedClientService?.Reason);
         Assert.Empty(new RecordedRun(read).Disagreements());
+    }
+
+    [Fact]
+    public void Wait_for_a_slow_dry_run_agrees_with_the_planner()
+    {
+        var live = EtcdTestStates.Nothing with { PodCheck = PodCheck.CreatePending("timeout") };
+        var desired = EtcdTestStates.Desired(3);
+        var choice = EtcdPlanner.Create(desired, EtcdHashes.Rendered).Next(live);
+        var wait = DecisionText.Format(choice.Decision, choice.Rule, step => step.Describe(live).Sentence);
+
+        Assert.Contains("waiting for a result", wait, StringComparison.Ordinal);
+        Assert.Empty(new RecordedRun([Decided(desired, live) with { Decision = wait }]).Disagreements());
     }
 
     public static TheoryData<string, string> Wrongs =>
