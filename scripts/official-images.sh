@@ -28,6 +28,7 @@ print_quick_start() {
     /^Save this manifest as/ { split($0, parts, "`"); file = parts[2] }
     /^Save your access token/ { print "printf %s \"$QUICK_START_TOKEN\" >token" }
     /^REPO_URL=/ { $0 = "REPO_URL=$QUICK_START_URL" }
+    /^gitops-operator plan / { $0 = "code=0; " $0 " || code=$?; [ $code = 1 ] # A plan with changes exits with 1." }
     block == "sh" || block == "yaml"
   ' docs/quick-start.md
 }
@@ -36,6 +37,7 @@ run_quick_start() {
   [[ -n ${QUICK_START_URL:-} && -n ${QUICK_START_TOKEN:-} ]] \
     || fail "missing QUICK_START_URL or QUICK_START_TOKEN: set them to a disposable Git repository and its token"
   HOME=$(mktemp -d)
+  export GIT_CONFIG_GLOBAL=$HOME/.gitconfig KUBECONFIG=$HOME/kubeconfig
   trap 'rm -rf "$HOME"' EXIT
   git config --global user.name "Quick start"
   git config --global user.email quick-start@example.com
@@ -59,12 +61,12 @@ run_cluster_tests() {
   export GITOPS_DOWNLOAD_SOURCE=official
   scripts/binaries.sh official-images
   make image sandbox-image
-  git archive "$previous" | docker build --tag "gitops-operator:$previous" -
-  mkdir -p out
+  scripts/extract-commit.sh "$previous" "out/$previous"
+  docker build --tag "gitops-operator:$previous" "out/$previous"
   printf '%s\n' 'kind: Cluster' 'apiVersion: kind.x-k8s.io/v1alpha4' \
     'nodes: [{role: control-plane}, {role: worker}, {role: worker}, {role: worker}]' \
     | kind create cluster --name gitops-test --config - --kubeconfig "$kubeconfig"
-  trap 'kind delete cluster --name gitops-test' EXIT
+  trap 'kind export logs --name gitops-test out/test-results/kind || true; kind delete cluster --name gitops-test' EXIT
   kind load docker-image --name gitops-test "gitops-operator:$version" "gitops-sandbox:$version" "gitops-operator:$previous"
   make test-cluster KUBECONFIG="$kubeconfig" NODE_COMMAND=docker
 }

@@ -65,4 +65,8 @@ for profile in "${profiles[@]}"; do
   # A failed test leaves its objects in the cluster for inspection, so the next profile could not start.
   run_tests "${logs[-1]}" "$tiers" EndToEnd -method "*.RealClusterTests.${profile^}_*" -showLiveOutput || break
 done
-report summary "${logs[@]}"
+
+# A profile is skipped if one of its servers is unavailable, which must not pass for a tested release.
+summary=$(report summary "${logs[@]}")
+echo "$summary"
+[[ $summary == *" 0 failed, 0 skipped" ]]

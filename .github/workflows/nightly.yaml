@@ -143,7 +143,9 @@ jobs:
       fail-fast: false
       matrix:
         command: [resolve, quick-start, cluster]
-    timeout-minutes: 120
+    # Two quick starts would overwrite each other's branches.
+    concurrency: official-images-${{ matrix.command == 'quick-start' && 'quick-start' || format('{0}-{1}', github.run_id, matrix.command) }}
+    timeout-minutes: 240
     runs-on: ubuntu-24.04
     permissions:
       contents: read
@@ -156,9 +158,16 @@ jobs:
       - uses: actions/setup-dotnet@a98b56852c35b8e3190ac28c8c2271da59106c68 # v6.0.0
         with:
           global-json-file: global.json
+      - if: matrix.command == 'cluster'
+        run: sudo apt-get update && sudo apt-get install --yes bubblewrap
       - run: scripts/official-images.sh "$COMMAND"
         env:
           COMMAND: ${{ matrix.command }}
           TEST_REQUIRE_TOOLS: ""
           QUICK_START_URL: ${{ vars.QUICK_START_URL }}
           QUICK_START_TOKEN: ${{ matrix.command == 'quick-start' && secrets.QUICK_START_TOKEN || '' }}
+      - if: (failure() || cancelled()) && matrix.command == 'cluster'
+        uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
+        with:
+          name: official-images-attempt-${{ github.run_attempt }}
+          path: out/test-results/

@@ -40,6 +40,7 @@ jobs:
       - id: pins
         run: |
           set -euo pipefail
+          shopt -s inherit_errexit
           version=$(sed -n 's/.*<Version>\(.*\)<.*/\1/p' Directory.Build.props)
           [ "v$version" = "$GITHUB_REF_NAME" ] || { echo "::error::Directory.Build.props has version $version, and the tag is $GITHUB_REF_NAME"; exit 1; }
           pinned() {

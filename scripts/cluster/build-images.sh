@@ -89,6 +89,5 @@ build_image "$checkout" "$2" sandbox --file sandbox/Dockerfile
 
 (($# == 4)) || exit 0
 rm -rf "$work/previous"
-mkdir "$work/previous"
-git -C "$checkout" archive "$4" | tar -x -C "$work/previous"
+"$checkout/scripts/extract-commit.sh" "$4" "$work/previous"
 build_image "$work/previous" "$3" previous

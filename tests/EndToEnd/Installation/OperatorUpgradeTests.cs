@@ -129,10 +129,10 @@ public sealed partial class OperatorUpgradeTests
     {
         const string Script = """
             [ ! -e "$3/built" ] || exit 0
-            mkdir -p "$3" && git -C "$1" archive "$2" | tar -x -C "$3" && "$3/scripts/build.sh" operator && touch "$3/built"
+            "$1/scripts/extract-commit.sh" "$2" "$3" && "$3/scripts/build.sh" operator && touch "$3/built"
             """;
         var folder = Checkout.File(".cache", "releases", commit);
-        await ProgramRun.OutputAsync(["bash", "-o", "pipefail", "-c", Script, "-", Checkout.Root, commit, folder], null, Token);
+        await ProgramRun.OutputAsync(["bash", "-c", Script, "-", Checkout.Root, commit, folder], null, Token);
         return folder;
     }
 

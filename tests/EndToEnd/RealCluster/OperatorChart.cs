@@ -26,18 +26,19 @@ internal sealed class OperatorChart(ClusterRun run)
             $@"nodeSelector.kubernetes\.io/hostname={run.Workers[0]}"
         );
 
-    /// <summary>Installs the previous release with that release's own chart.</summary>
+    /// <summary>Installs the previous release with that release's own chart. Its promtool image is unavailable.</summary>
     public async Task InstallPreviousAsync()
     {
         var archive = Path.Combine(run.Folder, "previous-chart.tgz");
         await ProgramRun.OutputAsync(["git", "archive", "-o", archive, $"{PreviousCommit}:deploy", "chart"], Checkout.Root, Token);
-        await InstallAsync(archive, PreviousImage);
+        await InstallAsync(archive, PreviousImage, "--set", "config.prometheus.enabled=false");
     }
 
     public static async Task UpgradeAsync()
     {
         var previous = await ListPodsAsync("{.items[*].metadata.name}");
-        await HelmAsync(["upgrade", Release, Chart, "-n", OperatorAccess.Namespace, "--reset-then-reuse-values", .. Select(OperatorImage)]);
+        string[] values = ["--reset-then-reuse-values", "--set", "config.prometheus.enabled=true", .. Select(OperatorImage)];
+        await HelmAsync(["upgrade", Release, Chart, "-n", OperatorAccess.Namespace, .. values]);
         await UntilRolledOutAsync();
         await KubectlAsync(["-n", OperatorAccess.Namespace, "wait", "--for=delete", "pod", .. previous, WaitLimit]);
     }

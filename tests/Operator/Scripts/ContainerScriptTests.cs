@@ -46,6 +46,7 @@ public sealed class ContainerScriptTests : IDisposable
     {
         _checkout.Write("docs/quick-start.md", await File.ReadAllTextAsync(Checkout.File("docs", "quick-start.md"), Token));
         _checkout.Write("deploy/config.yaml", "");
+        _checkout.WriteProgram("bin/gitops-operator", "[ $1 != plan ]");
         const string QuickStart = "QUICK_START_URL=$PWD/remote QUICK_START_TOKEN=secret scripts/official-images.sh quick-start";
         await _checkout.RunAsync($"git init -q --bare -b main remote && {QuickStart} && git -C remote branch gitops-status/default");
 
@@ -59,14 +60,17 @@ public sealed class ContainerScriptTests : IDisposable
     [Fact]
     public async Task Failed_cluster_tests_fail_the_job_and_delete_the_cluster()
     {
-        _checkout.WriteProgram("bin/git", "");
+        _checkout.WriteProgram("scripts/extract-commit.sh", "");
         _checkout.WriteProgram("scripts/binaries.sh", "");
         _checkout.WriteProgram("bin/kind", "[ $1 != create ] || cat >/dev/null; echo kind \"$@\" >>calls");
         _checkout.WriteProgram("bin/make", "[ $1 != test-cluster ]");
 
         await _checkout.RunAsync("scripts/official-images.sh cluster", expectedExitCode: 1);
 
-        Assert.Matches("kind load .* gitops-operator:1.2.3 .*\nkind delete cluster", await _checkout.RunAsync("cat calls"));
+        Assert.Matches(
+            "kind load .* gitops-operator:1.2.3 .*\nkind export logs .*\nkind delete cluster",
+            await _checkout.RunAsync("cat calls")
+        );
     }
 
     [Fact]
