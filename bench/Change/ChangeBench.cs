@@ -12,7 +12,7 @@ internal sealed record ChangeTimes(TimeSpan Grow, TimeSpan Poll, TimeSpan Snapsh
     public TimeSpan Upgrade => Poll + Snapshot + Restarts + Status;
 }
 
-/// <summary>Measures scaling a cluster from three to five members, followed by a rolling upgrade. The operator runs in the sandbox.</summary>
+/// <summary>Measures scaling a cluster in the sandbox from three to five members, followed by a rolling upgrade.</summary>
 internal static class ChangeBench
 {
     private const int Rounds = 3;
