@@ -142,8 +142,12 @@ internal static partial class PrometheusSteps
     }
 
     /// <summary>The health of a loaded rule is <c>unknown</c> until Prometheus has evaluated the rule.</summary>
+    /// <summary>Ignores recording rules, because the operator marks its rule files with one.</summary>
     private static JsonNode? FindEvaluatedRule(JsonNode data) =>
-        data["groups"]!.AsArray().SelectMany(group => group!["rules"]!.AsArray()).FirstOrDefault(rule => $"{rule!["health"]}" == "ok");
+        data["groups"]!
+            .AsArray()
+            .SelectMany(group => group!["rules"]!.AsArray())
+            .FirstOrDefault(rule => $"{rule!["type"]}" == "alerting" && $"{rule["health"]}" == "ok");
 
     /// <summary>Repeats an API request until <paramref name="find"/> returns a value from the response's data.</summary>
     private static async Task<JsonNode> PollAsync(
