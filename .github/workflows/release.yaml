@@ -161,10 +161,8 @@ jobs:
           password: ${{ github.token }}
       - name: Reject a version that was already released
         run: |
-          if docker buildx imagetools inspect "$IMAGE:$VERSION" >/dev/null 2>&1; then
-            echo "::error::$IMAGE:$VERSION already exists. Use a new version."
-            exit 1
-          fi
+          released=$(scripts/released-digest.sh "$IMAGE:$VERSION")
+          [ -z "$released" ] || { echo "::error::$IMAGE:$VERSION already exists. Use a new version."; exit 1; }
       - uses: sigstore/cosign-installer@6f9f17788090df1f26f669e9d70d6ae9567deba6 # v4.1.2
       - uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c # v8.0.1
         with:
@@ -226,8 +224,9 @@ jobs:
           DIGEST: ${{ steps.index.outputs.digest }}
         run: |
           set -euo pipefail
-          if there=$(docker buildx imagetools inspect "$IMAGE:$VERSION" --format '{{json .Manifest}}' 2>/dev/null | jq -er .digest); then
-            [ "$there" = "$DIGEST" ] || { echo "::error::$IMAGE:$VERSION already refers to $there. Use a new version."; exit 1; }
+          released=$(scripts/released-digest.sh "$IMAGE:$VERSION")
+          if [ -n "$released" ]; then
+            [ "$released" = "$DIGEST" ] || { echo "::error::$IMAGE:$VERSION already refers to $released. Use a new version."; exit 1; }
           else
             docker buildx imagetools create --tag "$IMAGE:$VERSION" "$IMAGE@$DIGEST"
           fi

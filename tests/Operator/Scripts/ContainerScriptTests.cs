@@ -41,6 +41,18 @@ public sealed class ContainerScriptTests : IDisposable
         Assert.Contains("cannot find example.com/a:typo example.com/c:typo.", output, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("echo manifest", 0, "^sha256:1$")]
+    [InlineData("echo ERROR: $4: not found >&2; false", 0, "^$")]
+    [InlineData("echo ERROR: 503 Service Unavailable >&2; false", 1, "cannot check whether example.com/a:1 exists: ERROR: 503")]
+    public async Task Version_is_unreleased_only_if_the_registry_says_so(string docker, int exitCode, string expectedOutput)
+    {
+        _checkout.WriteProgram("bin/docker", docker);
+        _checkout.WriteProgram("bin/jq", "grep -q manifest && echo sha256:1");
+
+        Assert.Matches(expectedOutput, await _checkout.RunAsync("scripts/released-digest.sh example.com/a:1", exitCode));
+    }
+
     [Fact]
     public async Task Quick_start_runs_the_commands_of_the_page_on_a_used_repository()
     {
