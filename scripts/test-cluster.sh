@@ -64,6 +64,7 @@ for profile in "${profiles[@]}"; do
   logs+=("$results/$profile.log")
   # A failed test leaves its objects in the cluster for inspection, so the next profile could not start.
   run_tests "${logs[-1]}" "$tiers" EndToEnd -method "*.RealClusterTests.${profile^}_*" -showLiveOutput || break
+  report summary "${logs[-1]}" >/dev/null || abort "No test matches the profile $profile."
 done
 
 # A profile is skipped if one of its servers is unavailable, which must not pass for a tested release.
