@@ -19,10 +19,10 @@ max_retried_jobs=5
 # Each selection of areas has its own sequence of seeds, so that a run of one area does not use up another area's sample.
 next_seed_file=$results/next-seed${AREA:+-$AREA}
 
-# Most long tests wait for servers, so a core can run several. Each job needs up to 2 GiB of memory.
+# Most long tests wait for servers, but two of them keep a core busy, and more cause timeouts. Each job needs up to 2 GiB of memory.
 count_workers() {
   [ "$suite" != storm ] || { echo 2; return; }
-  local gibibytes container_limit workers=$((3 * $(nproc)))
+  local gibibytes container_limit workers=$((2 * $(nproc)))
   gibibytes=$(awk '$1 == "MemTotal:" { print int($2 / 2 ^ 20) }' /proc/meminfo)
   container_limit=$(grep -sx '[0-9]*' /sys/fs/cgroup/memory.max) && gibibytes=$((container_limit >> 30))
   echo $((gibibytes >= 2 * workers ? workers : gibibytes / 2 + 1))

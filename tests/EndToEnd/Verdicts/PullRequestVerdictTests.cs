@@ -13,6 +13,9 @@ public sealed class PullRequestVerdictTests
     /// <summary>The servers of a finished case keep running, so a new sandbox limits the load.</summary>
     private const int CasesPerSandbox = 7;
 
+    /// <summary>The seeded cases need half an hour of CPU time. Each part has its own time limit, and can run in another job.</summary>
+    private const int PartCount = 7;
+
     private static readonly string[] QuickCases =
     [
         "etcd-memory-short",
@@ -22,24 +25,36 @@ public sealed class PullRequestVerdictTests
         "alertmanager-label-denied",
     ];
 
+    public static TheoryData<int> Parts => [.. Enumerable.Range(0, PartCount)];
+
     [GitHubFact]
     [Tier(Tier.Test)]
     public Task One_change_of_each_kind_ends_as_its_verdict_predicts() =>
         CheckAsync(new VerdictCases(TestSeed.Choose()).ListAll().FindAll(item => QuickCases.Contains(item.Name)));
 
+    [GitHubTheory]
+    [MemberData(nameof(Parts))]
+    public Task Seeded_changes_end_as_their_verdicts_predict(int part)
+    {
+        var cases = SelectCases();
+        Assert.NotEmpty(cases);
+        List<VerdictCase> share = [.. cases.Where((_, index) => index / CasesPerSandbox % PartCount == part)];
+        Assert.SkipWhen(share.Count == 0, "the earlier parts contain all selected cases");
+        return CheckAsync(share);
+    }
+
     /// <summary><c>TEST_CASES</c> replaces the sample with all cases whose names match that regular expression.</summary>
-    [GitHubFact]
-    public Task Seeded_changes_end_as_their_verdicts_predict()
+    private static List<VerdictCase> SelectCases()
     {
         var cases = new VerdictCases(TestSeed.Choose());
         if (Environment.GetEnvironmentVariable("TEST_CASES") is { Length: > 0 } pattern)
         {
-            return CheckAsync(cases.ListAll().FindAll(item => Regex.IsMatch(item.Name, pattern)));
+            return cases.ListAll().FindAll(item => Regex.IsMatch(item.Name, pattern));
         }
 
         var sample = cases.Sample(cases.ListAll().ExceptBy(QuickCases, item => item.Name));
         Assert.True(sample.Count >= 40, $"The sample has only {sample.Count} cases");
-        return CheckAsync(sample);
+        return sample;
     }
 
     private static async Task CheckAsync(List<VerdictCase> cases)
