@@ -141,8 +141,10 @@ internal static partial class PrometheusSteps
         context.Terminal.Diff(await context.Clone.DiffAsync(cancellationToken));
     }
 
-    /// <summary>The health of a loaded rule is <c>unknown</c> until Prometheus has evaluated the rule.</summary>
-    /// <summary>Ignores recording rules, because the operator marks its rule files with one.</summary>
+    /// <summary>
+    /// The health of a loaded rule is <c>unknown</c> until Prometheus has evaluated the rule. Recording rules are ignored, because the
+    /// operator marks its rule files with one.
+    /// </summary>
     private static JsonNode? FindEvaluatedRule(JsonNode data) =>
         data["groups"]!
             .AsArray()
