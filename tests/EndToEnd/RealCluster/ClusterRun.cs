@@ -29,14 +29,13 @@ internal sealed class ClusterRun : IAsyncDisposable
 
     private readonly GitHttpServer _git;
     private readonly PodRelay _relay;
-    private readonly DesiredStateClone _clone;
 
     /// <summary>The last content of each status file that the test has waited for. Failure messages show them.</summary>
     private readonly ConcurrentDictionary<string, string> _statusFiles = new();
 
     private ClusterRun(string folder, string[] workers, GitHttpServer git, DesiredStateClone clone)
     {
-        (Folder, Workers, _git, _clone) = (folder, workers, git, clone);
+        (Folder, Workers, _git, Clone) = (folder, workers, git, clone);
         _relay = GatewayPod.Relay(GatewayPod.GitPort, git.Address.Port, folder);
         Watchdog = new(() => null, () => string.Concat(_statusFiles.Values), DescribeAsync) { StallLimit = TimeSpan.FromMinutes(6) };
     }
@@ -45,7 +44,7 @@ internal sealed class ClusterRun : IAsyncDisposable
 
     public string Folder { get; }
 
-    public string CloneFolder => _clone.Folder;
+    public DesiredStateClone Clone { get; }
 
     /// <summary>The first worker runs the gateway and the database client, so a test must not drain or stop it.</summary>
     public string[] Workers { get; }
@@ -97,8 +96,8 @@ internal sealed class ClusterRun : IAsyncDisposable
     /// <summary>Commits a manifest, and returns the commit ID.</summary>
     public async Task<string> CommitAsync(string file, string yaml)
     {
-        await File.WriteAllTextAsync(Path.Combine(_clone.Folder, "clusters", file), yaml, Token);
-        return await _clone.PushAsync($"Update {file}", Token);
+        await File.WriteAllTextAsync(Path.Combine(Clone.Folder, "clusters", file), yaml, Token);
+        return await Clone.PushAsync($"Update {file}", Token);
     }
 
     /// <summary>Waits until a cluster's file on the status branch satisfies a condition.</summary>
@@ -109,7 +108,7 @@ internal sealed class ClusterRun : IAsyncDisposable
     public async Task<string> UntilFileAsync(string file, string expected, Func<string, bool> holds) =>
         await Watchdog.PollAsync(
             $"{expected} in {file}",
-            async token => _statusFiles[file] = await _clone.StatusAsync(file, token) ?? "",
+            async token => _statusFiles[file] = await Clone.StatusAsync(file, token) ?? "",
             text => text.Length > 0 && holds(text),
             Token
         );

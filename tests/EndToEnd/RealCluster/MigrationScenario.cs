@@ -188,7 +188,7 @@ internal sealed class MigrationScenario(ClusterRun run)
         var git = "git() { command git -c user.name=Test -c user.email=test@example.com -c push.default=current \"$@\"; }";
         var result = await run.Watchdog.GuardAsync(
             command,
-            token => ProgramRun.RunAsync(["bash", "-c", $"PATH='{path}':$PATH; {git}; {command}"], run.CloneFolder, token),
+            token => ProgramRun.RunAsync(["bash", "-c", $"PATH='{path}':$PATH; {git}; {command}"], run.Clone.Folder, token),
             Token
         );
         ClusterRun.Log(result.Output + result.Error);

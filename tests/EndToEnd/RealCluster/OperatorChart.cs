@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using GitOpsOperator.Demo;
 using GitOpsOperator.Demo.Environments;
 using static GitOpsOperator.EndToEnd.Tests.RealCluster.RealKubernetes;
@@ -34,13 +35,15 @@ internal sealed class OperatorChart(ClusterRun run)
         await InstallAsync(archive, PreviousImage, "--set", "config.prometheus.enabled=false");
     }
 
-    public static async Task UpgradeAsync()
+    public static Task UpgradeAsync() => UpgradeAsync(["--set", "config.prometheus.enabled=true", .. Select(OperatorImage)]);
+
+    /// <summary>Helm replaces a list as a whole, so the new values repeat the installed repository.</summary>
+    public static async Task EnableHelmAsync()
     {
-        var previous = await ListPodsAsync("{.items[*].metadata.name}");
-        string[] values = ["--reset-then-reuse-values", "--set", "config.prometheus.enabled=true", .. Select(OperatorImage)];
-        await HelmAsync(["upgrade", Release, Chart, "-n", OperatorAccess.Namespace, .. values]);
-        await UntilRolledOutAsync();
-        await KubectlAsync(["-n", OperatorAccess.Namespace, "wait", "--for=delete", "pod", .. previous, WaitLimit]);
+        var values = JsonNode.Parse(await HelmAsync("get", "values", Release, "-n", OperatorAccess.Namespace, "-o", "json"))!;
+        var repositories = values["config"]!["repositories"]!;
+        repositories[0]!["helm"] = new JsonObject();
+        await UpgradeAsync(["--set-json", $"config.repositories={repositories.ToJsonString()}"]);
     }
 
     public static async Task UninstallAsync()
@@ -55,18 +58,15 @@ internal sealed class OperatorChart(ClusterRun run)
     }
 
     /// <summary>Runs the built-in checks in an operator pod, and fails if a check fails.</summary>
-    public static Task<string> CheckAsync() =>
-        KubectlAsync(
-            "-n",
-            OperatorAccess.Namespace,
-            "exec",
-            $"deployment/{Release}",
-            "--",
-            "/app/gitops-operator",
-            "check",
-            "--config",
-            "/etc/gitops-operator/config.yaml"
-        );
+    public static Task<string> CheckAsync() => KubectlAsync(CreateExecArguments("check"));
+
+    /// <summary>Returns the kubectl arguments that run a command of the CLI in an operator pod, with that pod's configuration.</summary>
+    public static string[] CreateExecArguments(params string[] command) =>
+        [
+            .. (string[])["-n", OperatorAccess.Namespace, "exec", $"deployment/{Release}", "--", "/app/gitops-operator"],
+            .. command,
+            "--config=/etc/gitops-operator/config.yaml",
+        ];
 
     /// <param name="fields">A JSONPath template for the list of the operator's pods.</param>
     public static Task<string[]> ListPodsAsync(string fields) =>
@@ -77,6 +77,14 @@ internal sealed class OperatorChart(ClusterRun run)
     {
         var colon = image.LastIndexOf(':');
         return ["--set-string", $"image.repository={image[..colon]},image.tag={image[(colon + 1)..]}"];
+    }
+
+    private static async Task UpgradeAsync(string[] values)
+    {
+        var previous = await ListPodsAsync("{.items[*].metadata.name}");
+        await HelmAsync(["upgrade", Release, Chart, "-n", OperatorAccess.Namespace, "--reset-then-reuse-values", .. values]);
+        await UntilRolledOutAsync();
+        await KubectlAsync(["-n", OperatorAccess.Namespace, "wait", "--for=delete", "pod", .. previous, WaitLimit]);
     }
 
     private static Task<string> UntilRolledOutAsync() =>

@@ -93,6 +93,7 @@ public sealed class RealClusterTests
         if (followsChart)
         {
             await StepAsync("Upgrade the chart", migration.UpgradeChartAsync);
+            await StepAsync("Plan a Helm pull request", () => HelmPlanScenario.RunAsync(run));
         }
 
         await StepAsync("Change the configuration", migration.ChangeConfigurationAsync);
