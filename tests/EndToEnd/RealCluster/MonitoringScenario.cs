@@ -38,9 +38,11 @@ internal static class MonitoringScenario
 
         // The misspelled image has a registry on the node itself, so that the failing pull does not leave the cluster.
         var typo = image.Replace("quay.io/prometheus/prometheus", "localhost:5000/promethues", StringComparison.Ordinal);
-        await CommitSingleReplicaAsync(run, $"image: {typo}", status => IsBlockedBy(status, $"cannot pull image {typo}"));
+        await CommitSingleReplicaAsync(run, $"image: {typo}", status => Mentions(status.Blocked?.Reason, $"cannot pull image {typo}"));
+
+        // The operator waits for an autoscaler before it blocks, and shows the scheduler's message until then.
         const string TooLarge = "containers: [{name: prometheus, resources: {requests: {cpu: '500'}, limits: {cpu: '500'}}}]";
-        await CommitSingleReplicaAsync(run, TooLarge, status => IsBlockedBy(status, "Insufficient cpu"));
+        await CommitSingleReplicaAsync(run, TooLarge, status => Mentions(status.CurrentStep, "Insufficient cpu"));
         await CommitSingleReplicaAsync(run, "", IsConverged);
         Assert.Equal(serving, await ReadPodAsync());
 
@@ -49,8 +51,7 @@ internal static class MonitoringScenario
         Assert.DoesNotContain("pod/prometheus-main-check", await ListAsync("-n", Namespace, "get", "pods", "-o", "name"));
 
         static bool IsConverged(StatusFile status) => status.Phase == "Converged";
-        static bool IsBlockedBy(StatusFile status, string cause) =>
-            status.Blocked?.Reason.Contains(cause, StringComparison.Ordinal) == true;
+        static bool Mentions(string? message, string cause) => message?.Contains(cause, StringComparison.Ordinal) == true;
         static Task<string[]> ReadPodAsync() =>
             ListAsync("-n", Namespace, "get", "pod/prometheus-main-0", "-o", "jsonpath={.status.containerStatuses[*].containerID}");
     }
