@@ -9,7 +9,6 @@ public sealed class RedisReplacementTests
     private const string ReadyForCutover = "stop all writers";
 
     [Fact]
-    [Tier(Tier.Test)]
     public async Task Client_of_a_Redis_without_a_password_keeps_its_configuration()
     {
         await using var run = await StartWithRedisAsync();

@@ -27,8 +27,8 @@ public sealed class PullRequestVerdictTests
 
     public static TheoryData<int> Parts => [.. Enumerable.Range(0, PartCount)];
 
+    /// <summary>CI runs this test for each pull request. It would add a fifth to the time of <c>make test</c>.</summary>
     [GitHubFact]
-    [Tier(Tier.Test)]
     public Task One_change_of_each_kind_ends_as_its_verdict_predicts() =>
         CheckAsync(new VerdictCases(TestSeed.Choose()).ListAll().FindAll(item => QuickCases.Contains(item.Name)));
 
