@@ -112,7 +112,12 @@ public abstract class ServerDomain<TDesired, TLive, TContext>(
     /// <summary>Returns whether the manifest selects resources from Kubernetes, or null if the manifest does not configure this.</summary>
     protected virtual bool? SelectsFromCluster(TDesired desired) => null;
 
-    protected abstract Task<TLive> RenderAsync(TDesired desired, TLive live, CancellationToken cancellationToken);
+    protected abstract Task<TLive> RenderAsync(
+        TDesired desired,
+        TLive live,
+        IReferencedObjects references,
+        CancellationToken cancellationToken
+    );
 
     /// <summary>Adds the results of the health checks to an observation that already has its rendered files.</summary>
     protected abstract Task<TLive> ObserveHealthAsync(TDesired desired, TLive live, CancellationToken cancellationToken);
@@ -130,7 +135,11 @@ public abstract class ServerDomain<TDesired, TLive, TContext>(
     protected sealed override TDesired BuildDesired(ClusterManifest manifest, ManifestRevision manifestRevision, TDesired? previousDesired)
     {
         var effectiveManifest = previousDesired is null ? manifest : manifest.WithLastKnownGood(previousDesired.Source);
-        return CreateDesired(effectiveManifest, manifestRevision) with { Reviewed = manifestRevision.ReviewedPlan };
+        return CreateDesired(effectiveManifest, manifestRevision) with
+        {
+            Reviewed = manifestRevision.ReviewedPlan,
+            Proposed = manifestRevision.ProposedObjects,
+        };
     }
 
     protected sealed override async Task<TDesired> CompleteDesiredAsync(TDesired desired, CancellationToken cancellationToken)
@@ -163,17 +172,28 @@ public abstract class ServerDomain<TDesired, TLive, TContext>(
     protected sealed override async Task<TLive> ObserveAsync(TDesired desired, CancellationToken cancellationToken)
     {
         using var watch = WatchReferences(desired);
-        ChartOverlay.Current = desired.Source.Overlay as ChartOverlay;
         var live = await Observer.ObserveAsync(desired, cancellationToken);
         live = ServersLive.MarkDueRestarts(live, desired, Services.Restarts);
         await Selectable.WaitFreshAsync(SelectsFromCluster(desired), cancellationToken);
-        live = Output.Mask(await RenderAsync(desired, live, cancellationToken));
+        live = Output.Mask(await RenderWithProposedObjectsAsync(desired, live, cancellationToken));
         live = await ObserveHealthAsync(desired, live, cancellationToken);
         var context = Compare(desired, live);
         var stateDrift = CreateDriftDetection(context);
         var objectDrifts = await DriftDetector.DetectAsync(ListExpectedObjects(context), cancellationToken);
         live = live with { Drifts = stateDrift.Detect(objectDrifts) };
         return ServersLive.MarkDueRestarts(live, desired, Services.Restarts);
+    }
+
+    private async Task<TLive> RenderWithProposedObjectsAsync(TDesired desired, TLive live, CancellationToken cancellationToken)
+    {
+        if (desired.Proposed.DeclaredData.IsEmpty && desired.Source.Overlay is null)
+        {
+            return await RenderAsync(desired, live, Referenced, cancellationToken);
+        }
+
+        var references = new AssumedReferences(Referenced, desired.Source, desired.Proposed);
+        var rendered = await RenderAsync(desired, live, references, cancellationToken);
+        return rendered with { AssumedObjects = references.Used };
     }
 
     /// <summary>

@@ -119,8 +119,13 @@ public sealed class AlertmanagerDomain : ServerDomain<AlertmanagerDesired, Alert
     protected override async Task<AlertmanagerLive> RenderAsync(
         AlertmanagerDesired desired,
         AlertmanagerLive live,
+        IReferencedObjects references,
         CancellationToken cancellationToken
-    ) => live with { Rendered = await _assembly.RenderAsync(desired.WithLiveState(live).Manifest, live, cancellationToken) };
+    ) =>
+        live with
+        {
+            Rendered = await _assembly.WithReader(references).RenderAsync(desired.WithLiveState(live).Manifest, live, cancellationToken),
+        };
 
     protected override Task<AlertmanagerLive> ObserveHealthAsync(
         AlertmanagerDesired desired,

@@ -159,12 +159,16 @@ public sealed class PrometheusDomain : ServerDomain<PrometheusDesired, Prometheu
     protected override async Task<PrometheusLive> RenderAsync(
         PrometheusDesired desired,
         PrometheusLive live,
+        IReferencedObjects references,
         CancellationToken cancellationToken
     )
     {
         // After a scale-down, removed shards may be retained for their data. Such shards need a configuration without scrape jobs.
         var shardCount = live.Shards.Select(shard => shard.Index + 1).Append(desired.Shards).Max();
-        return live with { Rendered = await _assembly.RenderAsync(desired.Manifest, shardCount, live, cancellationToken) };
+        return live with
+        {
+            Rendered = await _assembly.WithReader(references).RenderAsync(desired.Manifest, shardCount, live, cancellationToken),
+        };
     }
 
     protected override Task<PrometheusLive> ObserveHealthAsync(

@@ -1,6 +1,7 @@
 using GitOpsOperator.Drift.Owners;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Members;
+using GitOpsOperator.Reconcile.References;
 using GitOpsOperator.Reconcile.Reviews;
 using GitOpsOperator.Specs.Kubernetes;
 using k8s;
@@ -31,6 +32,9 @@ public abstract record ServersDesired(ClusterKey Cluster, OwnerId Owner, string 
 
     /// <summary>The plan that a reviewer saw before the merge. Null if the change was not reviewed.</summary>
     public ReviewedPlan? Reviewed { get; init; }
+
+    /// <summary>The objects that another tool applies from the same change. Only a plan has any.</summary>
+    public ProposedObjects Proposed { get; init; } = ProposedObjects.None;
 
     /// <summary>
     /// The number of ConfigMaps and Secrets that the pods should mount. The numbers depend on the configuration files that already exist.

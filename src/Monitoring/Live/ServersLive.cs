@@ -1,4 +1,5 @@
 using GitOpsOperator.Drift.Comparison;
+using GitOpsOperator.Monitoring.References;
 using GitOpsOperator.Reconcile.Modules;
 using GitOpsOperator.Reconcile.Planning;
 using GitOpsOperator.Reconcile.References;
@@ -17,6 +18,9 @@ public abstract record ServersLive : LiveState
     public abstract ServerNames Names { get; }
 
     public abstract RenderingOutcome Outcome { get; }
+
+    /// <summary>The proposed objects that <see cref="Outcome"/> depends on.</summary>
+    public ImmutableArray<AssumedObject> AssumedObjects { get; init; } = [];
 
     /// <summary>The objects that use this cluster's names but have another owner, formatted as <c>Kind/name</c>.</summary>
     public ImmutableArray<string> ForeignObjects { get; init; } = [];

@@ -63,6 +63,8 @@ public sealed class ServerForecast<TLive>(ServerModel<TLive> model, TLive observ
             Noun = "replica",
             Trace = forecast.Trace,
             FollowsNodes = Desired.OnEachNode,
+            HasPrerequisites = !observedState.AssumedObjects.IsEmpty,
+            NotChecked = [.. ValidationAdvice.ListSkippedChecks(_context)],
             Skipped = _context.IsBeingDeleted ? [] : observedState.Outcome.SkippedResources,
             Warnings = _context.IsBeingDeleted ? [] : CollectWarnings(forecast, listWarnings, omittedRestartCount),
         };

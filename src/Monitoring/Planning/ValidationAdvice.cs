@@ -13,5 +13,18 @@ internal static class ValidationAdvice
             yield return $"{context.Messages.Name} {context.Pods.DesiredVersion} loads the configuration, "
                 + $"which {validation.Tool} has accepted without reading {context.Messages.UncheckedFiles}";
         }
+
+        foreach (var item in context.Live.AssumedObjects)
+        {
+            yield return $"another tool applies {item.Name} from the same change";
+        }
+    }
+
+    public static IEnumerable<string> ListSkippedChecks(ServerComparison context)
+    {
+        foreach (var item in context.Live.AssumedObjects.Where(item => item.HasPlaceholders))
+        {
+            yield return $"the values of {item.Name}: they are unknown until it is applied, so the plan uses placeholders";
+        }
     }
 }

@@ -1,17 +1,13 @@
 using System.Collections.Concurrent;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using GitOpsOperator.Reconcile.Modules;
-using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.References;
 
 namespace GitOpsOperator.Monitoring.References;
 
-/// <summary>
-/// Lets one plan read the Secrets and ConfigMaps that the same change adds or edits. The instance is stored in the plan's async context,
-/// because the reconcile loops share the readers and must see only live objects.
-/// </summary>
-public sealed class AssumedReferences(ClusterManifest manifest, ProposedObjects proposed)
+/// <summary>Reads Secrets and ConfigMaps for one observation as they will be after a change, and records those that differ.</summary>
+public sealed class AssumedReferences(IReferencedObjects liveObjects, ClusterManifest manifest, ProposedObjects proposed)
+    : IReferencedObjects
 {
     /// <summary>A value that is valid as a URL and as a password.</summary>
     public const string Placeholder = "https://placeholder.invalid/";
@@ -30,24 +26,28 @@ public sealed class AssumedReferences(ClusterManifest manifest, ProposedObjects 
           wechat_api_corp_id: {{Placeholder}}
         """;
 
-    private static readonly AsyncLocal<AssumedReferences?> Context = new();
     private static readonly Lazy<(string Certificate, string Key)> KeyPair = new(CreateKeyPair);
 
     /// <summary>The value is true if the plan used a placeholder for the object.</summary>
     private readonly ConcurrentDictionary<ReferencedObject, bool> _assumedObjects = [];
 
-    internal static AssumedReferences? Current => Context.Value;
+    /// <summary>The proposed objects that were read so far.</summary>
+    public ImmutableArray<AssumedObject> Used =>
+        [
+            .. _assumedObjects
+                .Select(entry => new AssumedObject($"{entry.Key}", entry.Value))
+                .OrderBy(item => item.Name, StringComparer.Ordinal),
+        ];
 
-    /// <summary>Computes a plan, and adds an assumption for each proposed object that it used.</summary>
-    public async Task<PlanAndDrift> PlanAsync(Func<Task<PlanAndDrift>> computePlan)
+    public async Task<IReadOnlyDictionary<string, string>?> ReadAsync(ReferencedObject reference, CancellationToken cancellationToken)
     {
-        Context.Value = this;
-        var (plan, drifts) = await computePlan();
-        return new(AddNotes(plan), drifts);
+        var liveData = await liveObjects.ReadAsync(reference, cancellationToken);
+        var chartEdit = (manifest.Overlay as ChartOverlay)?.Edits.GetValueOrDefault(reference);
+        return chartEdit is null ? Apply(reference, liveData) : chartEdit(liveData);
     }
 
     /// <summary>Returns the object's data after the change. An unknown value becomes the live value or a placeholder.</summary>
-    internal IReadOnlyDictionary<string, string>? Apply(ReferencedObject reference, IReadOnlyDictionary<string, string>? liveData)
+    private IReadOnlyDictionary<string, string>? Apply(ReferencedObject reference, IReadOnlyDictionary<string, string>? liveData)
     {
         if (!proposed.DeclaredData.TryGetValue(reference, out var declaredData))
         {
@@ -72,20 +72,6 @@ public sealed class AssumedReferences(ClusterManifest manifest, ProposedObjects 
         }
 
         return data;
-    }
-
-    private PlanForecast AddNotes(PlanForecast plan)
-    {
-        var objects = _assumedObjects.OrderBy(entry => $"{entry.Key}", StringComparer.Ordinal).ToList();
-        var uncheckedValues = objects
-            .Where(entry => entry.Value)
-            .Select(entry => $"the values of {entry.Key}: they are unknown until it is applied, so the plan uses placeholders");
-        return plan with
-        {
-            Assumptions = plan.Assumptions.AddRange(objects.Select(entry => $"another tool applies {entry.Key} from the same change")),
-            HasPrerequisites = plan.HasPrerequisites || objects.Count > 0,
-            NotChecked = plan.NotChecked.AddRange(uncheckedValues),
-        };
     }
 
     private IEnumerable<(string Key, string Value)> ListPlaceholders(string objectName)
@@ -126,3 +112,6 @@ public sealed class AssumedReferences(ClusterManifest manifest, ProposedObjects 
         return (certificate.ExportCertificatePem(), key.ExportPkcs8PrivateKeyPem());
     }
 }
+
+/// <summary>A Secret or ConfigMap that a plan reads from the change instead of from Kubernetes.</summary>
+public sealed record AssumedObject(string Name, bool HasPlaceholders);

@@ -7,14 +7,4 @@ internal delegate IReadOnlyDictionary<string, string>? DataEdit(IReadOnlyDiction
 
 /// <summary>The objects that a plan reads instead of the live ones, because a Helm release is about to change them.</summary>
 /// <param name="Selectable">All selectable resources after the change, or null if the server selects only from Git.</param>
-internal sealed record ChartOverlay(SelectableObjects? Selectable, IReadOnlyDictionary<ReferencedObject, DataEdit> Edits) : ManifestOverlay
-{
-    private static readonly AsyncLocal<ChartOverlay?> Context = new();
-
-    /// <summary>The overlay of the current observation. Reconcile loops share the readers with plans, but have none.</summary>
-    public static ChartOverlay? Current
-    {
-        get => Context.Value;
-        set => Context.Value = value;
-    }
-}
+internal sealed record ChartOverlay(SelectableObjects? Selectable, IReadOnlyDictionary<ReferencedObject, DataEdit> Edits) : ManifestOverlay;

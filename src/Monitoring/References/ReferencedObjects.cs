@@ -41,20 +41,6 @@ public sealed class ReferencedObjects(IKubernetes client, TimeProvider time) : I
 
     public async Task<IReadOnlyDictionary<string, string>?> ReadAsync(ReferencedObject reference, CancellationToken cancellationToken)
     {
-        var entries = await ReadCachedAsync(reference, cancellationToken);
-        if (ChartOverlay.Current?.Edits.GetValueOrDefault(reference) is { } edit)
-        {
-            return edit(entries);
-        }
-
-        return AssumedReferences.Current?.Apply(reference, entries) ?? entries;
-    }
-
-    private async Task<IReadOnlyDictionary<string, string>?> ReadCachedAsync(
-        ReferencedObject reference,
-        CancellationToken cancellationToken
-    )
-    {
         var key = (Impersonation.Account, reference);
         if (_cache.TryGetValue(key, out var cachedObject) && IsFresh(cachedObject.ReadAt))
         {
@@ -79,8 +65,7 @@ public sealed class ReferencedObjects(IKubernetes client, TimeProvider time) : I
     {
         try
         {
-            // This value is used to connect to running servers, so a plan must not assume it.
-            return (await ReadCachedAsync(reference, cancellationToken))?.GetValueOrDefault(key);
+            return (await ReadAsync(reference, cancellationToken))?.GetValueOrDefault(key);
         }
         catch (KubernetesCallException exception) when (exception.StatusCode == HttpStatusCode.Forbidden)
         {

@@ -1,4 +1,3 @@
-using GitOpsOperator.Monitoring.References;
 using GitOpsOperator.Reconcile.Modules;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.References;
@@ -82,11 +81,11 @@ internal sealed class ChangePlanner(
 
     private async Task<ClusterReview> AddPlanAsync(ClusterReview review, PlanRequest request, CancellationToken cancellationToken)
     {
-        var (plan, drifts) = await PlanClusterAsync(request.Manifest, request.Revision, cancellationToken);
+        var (plan, drifts) = await planCluster(request.Manifest, request.Revision, cancellationToken);
         PlanForecast? planAfterApproval = null;
         if (request.Source.IsProposal && plan.Stop?.Approval is { } approval)
         {
-            (planAfterApproval, _) = await PlanClusterAsync(WithApproval(request.Manifest, approval), request.Revision, cancellationToken);
+            (planAfterApproval, _) = await planCluster(WithApproval(request.Manifest, approval), request.Revision, cancellationToken);
         }
 
         // The differences that the change itself introduces are not drift.
@@ -124,9 +123,6 @@ internal sealed class ChangePlanner(
             Skipped = SkippedByChange.FindNewlySkippedResources(baseline.Changes, baselinePlan.Skipped, plan.Skipped),
         };
     }
-
-    private Task<PlanAndDrift> PlanClusterAsync(ClusterManifest manifest, ManifestRevision revision, CancellationToken cancellationToken) =>
-        new AssumedReferences(manifest, revision.ProposedObjects).PlanAsync(() => planCluster(manifest, revision, cancellationToken));
 
     private static ClusterManifest WithApproval(ClusterManifest manifest, string approval) =>
         manifest with

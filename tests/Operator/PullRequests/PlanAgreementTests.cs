@@ -93,6 +93,7 @@ public sealed class PlanAgreementTests
 
         world.Write("repository/orders.yaml", manifests + Manifest("Secret", "token", "stringData: {a: 'ENC[x]'}"));
         await AssertPlanAsync(world, ExitCode.Changes, "the values of Secret default/base", world.Repository);
+        await AssertPlanAsync(world, ExitCode.Changes, "another tool applies Secret default/token from the same change", world.Repository);
 
         world.Write("repository/orders.yaml", manifests + Manifest("Secret", "token", "stringData: {b: 'ENC[x]'}"));
         await AssertPlanAsync(world, ExitCode.Blocked, "is missing", world.Repository);

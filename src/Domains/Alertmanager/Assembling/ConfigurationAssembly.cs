@@ -22,7 +22,10 @@ internal sealed class ConfigurationAssembly(
     ISelectableObjects? cluster = null
 )
 {
-    private readonly IncompleteResources _incompleteResources = new(time);
+    private IncompleteResources Incomplete { get; init; } = new(time);
+
+    /// <summary>Returns an assembly that reads Secrets and ConfigMaps from the reader, and shares the grace periods of this one.</summary>
+    public ConfigurationAssembly WithReader(IReferencedObjects reader) => new(amtool, reader, time, cluster) { Incomplete = Incomplete };
 
     /// <param name="live">The observed state, or null if the cluster was not observed.</param>
     public async Task<RenderedConfiguration> RenderAsync(
@@ -155,7 +158,7 @@ internal sealed class ConfigurationAssembly(
     {
         var contents = new ReferencedContents(referencedObjects);
         var renderer = new AlertmanagerConfigRendering(manifest, version, contents);
-        var ledger = new AlertmanagerLedger(manifest, live?.Confirmed, _incompleteResources);
+        var ledger = new AlertmanagerLedger(manifest, live?.Confirmed, Incomplete);
         await ledger.SelectAndRenderConfigsAsync(cluster, renderer, contents, cancellationToken);
 
         async Task<BaseConfiguration> CheckServingFilesAndRenderBaseAsync()

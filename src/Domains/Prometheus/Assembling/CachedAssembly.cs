@@ -11,7 +11,9 @@ namespace GitOpsOperator.Domains.Prometheus.Assembling;
 /// <summary>Selects the monitors and rules and runs <see cref="FileAssembly"/>, unless no input has changed since the last pass.</summary>
 internal sealed class CachedAssembly(PromtoolCheck promtool, IReferencedObjects? referenced, ISelectableObjects? cluster, TimeProvider time)
 {
-    private readonly IncompleteResources _incompleteResources = new(time);
+    private IncompleteResources Incomplete { get; init; } = new(time);
+
+    public CachedAssembly WithReader(IReferencedObjects reader) => new(promtool, reader, cluster, time) { Incomplete = Incomplete };
 
     /// <param name="shards">The number of shards that need a configuration.</param>
     /// <param name="live">The observed state, or null if the cluster was not observed.</param>
@@ -30,7 +32,7 @@ internal sealed class CachedAssembly(PromtoolCheck promtool, IReferencedObjects?
         var objects = cluster is null ? null : new ObjectSnapshot(cluster.WatchesObjects, cluster.KnowsNamespaces, cluster.Current);
 
         // Whether a suspected resource is held back also depends on the state of the pods.
-        if (live is null || !live.Suspects.ByName.IsEmpty || _incompleteResources.HasIncompleteResource(manifest.Key))
+        if (live is null || !live.Suspects.ByName.IsEmpty || Incomplete.HasIncompleteResource(manifest.Key))
         {
             var uncachedResult = await SelectAndRenderAsync(manifest, objects, shards, live, fallback, cancellationToken);
             return uncachedResult.Rendered;
@@ -66,7 +68,7 @@ internal sealed class CachedAssembly(PromtoolCheck promtool, IReferencedObjects?
     )
     {
         var references = referenced is null ? null : new RecordedReferences(referenced);
-        var ledger = new PrometheusLedger(manifest.Key, live?.Confirmed, _incompleteResources);
+        var ledger = new PrometheusLedger(manifest.Key, live?.Confirmed, Incomplete);
         ledger.SelectResources(manifest, objects);
 
         var fileAssembly = new FileAssembly(promtool, references);

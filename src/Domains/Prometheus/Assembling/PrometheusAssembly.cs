@@ -24,7 +24,11 @@ public sealed class PrometheusAssembly(
     TimeProvider? time = null
 )
 {
-    private readonly CachedAssembly _cachedAssembly = new(promtool, referenced, cluster, time ?? TimeProvider.System);
+    private CachedAssembly Cached { get; init; } = new(promtool, referenced, cluster, time ?? TimeProvider.System);
+
+    /// <summary>Returns an assembly that reads Secrets and ConfigMaps from the reader, and shares the grace periods of this one.</summary>
+    public PrometheusAssembly WithReader(IReferencedObjects reader) =>
+        reader == referenced ? this : new(promtool, reader, cluster, time) { Cached = Cached.WithReader(reader) };
 
     public Task<RenderedFiles> RenderAsync(PrometheusManifest manifest, int shardCount, CancellationToken cancellationToken) =>
         RenderAsync(manifest, shardCount, live: null, cancellationToken);
@@ -38,7 +42,7 @@ public sealed class PrometheusAssembly(
         CancellationToken cancellationToken
     )
     {
-        var rendered = await _cachedAssembly.RenderAsync(manifest, shardCount, live, fallback: null, cancellationToken);
+        var rendered = await Cached.RenderAsync(manifest, shardCount, live, fallback: null, cancellationToken);
         if (live is null)
         {
             return rendered;
@@ -80,7 +84,7 @@ public sealed class PrometheusAssembly(
     )
     {
         var files = RunningSpec.DeriveForRunningPods(manifest.Prometheus.Spec, live) is { } spec
-            ? (await _cachedAssembly.RenderAsync(WithSpec(manifest, spec), shardCount, live, fallback: null, cancellationToken)).Files
+            ? (await Cached.RenderAsync(WithSpec(manifest, spec), shardCount, live, fallback: null, cancellationToken)).Files
             : desiredFiles;
         if (files is null)
         {
@@ -129,13 +133,7 @@ public sealed class PrometheusAssembly(
             MonitorSelection.Restrictions
         );
         var spec = RunningSpec.DeriveForRunningPods(fallbackSpec, live) ?? fallbackSpec;
-        var rendered = await _cachedAssembly.RenderAsync(
-            WithSpec(manifest, spec),
-            confirmed.Shards.Length,
-            live,
-            settings,
-            cancellationToken
-        );
+        var rendered = await Cached.RenderAsync(WithSpec(manifest, spec), confirmed.Shards.Length, live, settings, cancellationToken);
         var layout = PrometheusLayout.GetMounted(live);
         if (rendered.Files is not { } files || files.Jobs.Length > layout.JobSecrets)
         {
