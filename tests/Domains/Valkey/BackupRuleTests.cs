@@ -7,6 +7,7 @@ using GitOpsOperator.Domains.Valkey.Steps;
 using GitOpsOperator.Reconcile.Admission;
 using GitOpsOperator.Reconcile.Backups;
 using GitOpsOperator.Reconcile.Deciding;
+using GitOpsOperator.Reconcile.Steps;
 using k8s.Models;
 
 namespace GitOpsOperator.Domains.Valkey.Tests;
@@ -27,20 +28,33 @@ public sealed class BackupRuleTests
         Assert.Equal(source, Assert.IsType<StartBackup>(Decide(desired, Observe(desired))).Index);
     }
 
-    [Theory]
-    [InlineData("keep: 7, retain: {monthly: 12}", false)]
-    [InlineData("keep: 6, retain: {monthly: 12}", true)]
-    [InlineData("keep: 30", true)]
-    public void Plan_warns_if_a_change_deletes_backups(string retention, bool warns)
+    [Fact]
+    public void Lower_retention_waits_for_an_approval_while_backups_continue()
     {
-        var live = ValkeyTestStates.Converge(Desire("keep: 7, retain: {monthly: 6}"));
+        var (live, lower) = (WithBackups(Keep(7), 3), Keep(2));
 
-        var plan = ValkeyForecast.ComputePlan(Desire(retention), live);
+        var digest = ValkeyForecast.ComputePlan(lower, live).Stop?.Approval;
 
-        Assert.Equal(warns, plan.Warnings.Any(warning => warning.Contains("deletes older backups", StringComparison.Ordinal)));
+        Assert.NotNull(digest);
+        Assert.IsType<StartBackup>(Decide(lower, live));
+        Assert.Equal(7, ValkeyForecast.Simulate(lower, live).End.Record!.CountKeptBackups());
+        var later = live with { Record = live.Record! with { Catalog = WithBackups(Keep(7), 5).Record!.Catalog } };
+        var approvedPlan = ValkeyForecast.ComputePlan(lower.Approve(digest), later);
+        Assert.Null(approvedPlan.Stop);
+        Assert.Single(approvedPlan.Steps, step => step is { Risk: RiskClass.Data, Minor: false });
+    }
 
-        static ValkeyDesired Desire(string fields) =>
-            ValkeyTestStates.Desire($"backup: {{schedule: '0 3 * * *', s3: {{bucket: backups}}, {fields}}}");
+    [Theory]
+    [InlineData("backup: {schedule: '0 3 * * *', keep: 30}")]
+    [InlineData("backup: {schedule: '@weekly', keep: 4}")]
+    [InlineData("size: 3")]
+    public void Longer_or_removed_retention_and_its_revert_are_harmless(string field)
+    {
+        var forward = ValkeyForecast.Simulate(ValkeyTestStates.Desire(field), WithBackups(Keep(4), 4));
+        var revert = ValkeyForecast.Simulate(Keep(4), forward.End);
+
+        Assert.Null(forward.Stop ?? revert.Stop);
+        Assert.DoesNotContain(forward.Steps.Concat(revert.Steps), step => step.IsPermanent);
     }
 
     [Fact]
@@ -146,6 +160,19 @@ public sealed class BackupRuleTests
         File.Delete(path);
 
         Assert.True(isComplete ? error is null && content == "data" : error is IOException, $"{error} {content}");
+    }
+
+    private static ValkeyDesired Keep(int count) => ValkeyTestStates.Desire($"backup: {{schedule: '0 3 * * *', keep: {count}}}");
+
+    private static ValkeyLive WithBackups(ValkeyDesired desired, int count)
+    {
+        var live = Observe(desired);
+        var backups = Enumerable.Range(1, count).Select(age => new StoredBackup($"uid/{age}.rdb", null) { TakenAt = Now.AddDays(-age) });
+        return live with
+        {
+            Record = live.Record! with { Catalog = [.. backups] },
+            Backup = new(Now) { ClaimUid = "claim" },
+        };
     }
 
     private static ValkeyLive Observe(ValkeyDesired desired) => ValkeyTestStates.Converge(desired) with { Backup = new BackupLive(Now) };

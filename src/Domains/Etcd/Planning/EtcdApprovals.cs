@@ -50,6 +50,8 @@ internal sealed class EtcdApprovals(ClusterKey cluster)
     public string HashSnapshotVolumeReset(string claimUid) =>
         ComputeDigest([claimUid], ($"replace claim {Names.SnapshotClaim}", "snapshots"));
 
+    public string HashBackupLoss(string incarnation, DataEffect loss) => ComputeDigest([incarnation], (loss.Name, loss.Before));
+
     public string HashDataDiscard(string incarnation) => ComputeDigest([incarnation], ("begin anew", "quorum lost"));
 
     public string HashLostClusterReset(string uid) => ComputeDigest([uid], ("found a new cluster", "lost"));

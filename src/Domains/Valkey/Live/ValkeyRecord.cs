@@ -152,6 +152,14 @@ internal sealed record ValkeyRecord
         Spec.Backup?.Keep
         ?? Math.Max(BackupSettings.MinKept, ReadCatalog().Backups.Count(backup => backup is { File: not null, ProtectedUntil: null }));
 
+    /// <param name="backups">The observed PVC, or null to assume that it exists.</param>
+    public RetentionChange CompareRetention(ValkeySpec spec, BackupLive? backups) =>
+        new(
+            backups is null ? ReadCatalog() : ReadCatalog().OnClaim(backups.ClaimUid),
+            RetentionPolicy.From(Spec.Backup, CountKeptBackups()),
+            RetentionPolicy.From(spec.Backup, (this with { Spec = spec }).CountKeptBackups())
+        );
+
     /// <summary>Returns the backup that a member loads when it starts, or null.</summary>
     public RestoreSource? FindRestore(int memberIndex) =>
         Operation is Operation.Bootstrap || (IsRestoring && memberIndex == Size) ? Spec.Restore : null;

@@ -46,6 +46,7 @@ internal static class AcceptanceRules
             IsRestoring = desired.RequestsRestore(record),
             HeldMaxMemory = DataChecks.FindHeldMaxMemory(context, desired.Spec),
             Held = null,
+            Catalog = record.CompareRetention(desired.Spec, backups: null).MarkNewestBackup() ?? record.Catalog,
             Operation =
                 context.IsBootstrapping && desired.Spec.Import is { } importSource
                     ? new Operation.Bootstrap(importSource)
@@ -60,6 +61,7 @@ internal static class AcceptanceRules
             ?? RestoreRules.DecideAcceptanceBlock(context)
             ?? DecideImportSourceChangeApproval(context)
             ?? (affectsData ? DataChecks.DecideDataSafetyBlock(context, desired.Spec) : null)
+            ?? DecideBackupLossApproval(context)
             ?? DecideReviewHold(context)
             ?? new Act(new WriteRecord(acceptedRecord, "the manifest is accepted"));
     }
@@ -210,6 +212,11 @@ internal static class AcceptanceRules
         var loss = $"importing {newSource} erases the data that was copied from {oldSource}";
         return context.DecideApprovalBlock(new($"import {newSource}", $"{oldSource}", loss));
     }
+
+    private static Decision<ValkeyStep>? DecideBackupLossApproval(PlanningContext context) =>
+        context.Record.CompareRetention(context.Desired.Spec, context.Live.Backup).FindLoss() is { } loss
+            ? context.DecideApprovalBlock(loss)
+            : null;
 
     /// <summary>Compares with the PVCs, so that a user can withdraw an expansion that Kubernetes or the driver has rejected.</summary>
     private static bool CanChangeStorage(PlanningContext context)

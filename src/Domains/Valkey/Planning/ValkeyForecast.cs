@@ -1,7 +1,6 @@
 using GitOpsOperator.Domains.Valkey.Live;
 using GitOpsOperator.Domains.Valkey.Spec;
 using GitOpsOperator.Domains.Valkey.Steps;
-using GitOpsOperator.Reconcile.Backups;
 using GitOpsOperator.Reconcile.Certificates;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Members;
@@ -47,7 +46,6 @@ internal static class ValkeyForecast
                 .. ListWarnings(desired, initialLive, actions),
                 .. ImportRules.ListWarnings(desired, initialLive),
                 .. RestoreRules.ListWarnings(desired, initialLive),
-                .. BackupSettings.ListRetentionWarnings(existingSpec?.Backup, desired.Spec.Backup),
             ],
         };
     }

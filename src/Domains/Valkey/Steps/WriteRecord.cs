@@ -9,7 +9,8 @@ internal sealed record WriteRecord(ValkeyRecord Record, string Reason) : ValkeyS
     public bool IsEvidence { get; init; }
 
     public override StepDescription Describe(ValkeyLive liveBefore) =>
-        DescribeHarmless(liveBefore, memberIndex: null, $"update the operator's record: {Reason}", isMinor: true);
+        DescribeBackupLoss(liveBefore)
+        ?? DescribeHarmless(liveBefore, memberIndex: null, $"update the operator's record: {Reason}", isMinor: true);
 
     /// <summary>
     /// Returns true if the step accepts other pods or another size, which need their own maintenance window. A return to the primary's
@@ -29,6 +30,11 @@ internal sealed record WriteRecord(ValkeyRecord Record, string Reason) : ValkeyS
 
         return oldRecord.ChangesPods(Record.Spec) && liveBefore.Primary.Pod?.Hash != Record.ComputeTemplateHash();
     }
+
+    private StepDescription? DescribeBackupLoss(ValkeyLive live) =>
+        live.Record?.Uid == Record.Uid
+            ? live.Record.CompareRetention(Record.Spec, live.Backup).DescribeApprovedStep(live.Cluster.Name)
+            : null;
 
     public override ImmutableArray<Write> ListWrites(ValkeyLive live) => [new Write.Store(Record)];
 }

@@ -62,7 +62,7 @@ public sealed class BackupCatalog(IEnumerable<StoredBackup> newestFirst)
     }
 
     /// <summary>Returns one entry for each backup, without the locations that expire.</summary>
-    private IEnumerable<StoredBackup> ApplyRetention(int keep, SnapshotRetention? retention, DateTimeOffset now)
+    internal IEnumerable<StoredBackup> ApplyRetention(int keep, SnapshotRetention? retention, DateTimeOffset now)
     {
         var uploadTimes = Backups.Where(backup => backup.Object is not null).Select(backup => backup.TakenAt.UtcDateTime);
         var periodicTimes = retention?.SelectRetainedTimestamps(uploadTimes.Append(now.UtcDateTime), recentCount: 0);

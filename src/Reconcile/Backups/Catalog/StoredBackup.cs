@@ -41,6 +41,15 @@ public sealed record StoredBackup([property: JsonPropertyName("File")] string? F
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? PruningError { get; init; }
 
+    /// <summary>The policy at the time of the backup. It is set only if the policy has changed while this backup was the newest.</summary>
+    [JsonPropertyName("TakenUnder")]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public RetentionPolicy? TakenUnder { get; init; }
+
+    /// <summary>True if a plan has only simulated the backup.</summary>
+    [JsonIgnore]
+    public bool IsPlanned { get; init; }
+
     public static string FormatTime(DateTimeOffset time) =>
         time.UtcDateTime.ToString("yyyy-MM-dd HH:mm 'UTC'", CultureInfo.InvariantCulture);
 

@@ -37,24 +37,6 @@ public sealed record BackupSettings(
     public static string ComputeDigest(BackupSettings? settings, string scope = "") =>
         ContentDigest.Compute([scope, JsonSerializer.Serialize(settings)]);
 
-    /// <summary>Returns a plan's warning if the new settings delete backups that the previous ones kept.</summary>
-    public static IEnumerable<string> ListRetentionWarnings(BackupSettings? previous, BackupSettings? desired) =>
-        previous is not null && desired?.KeepsFewerSnapshotsThan(previous) == true
-            ? ["the lower retention deletes older backups within minutes, and a revert does not restore them"]
-            : [];
-
-    private bool KeepsFewerSnapshotsThan(BackupSettings previous)
-    {
-        var oldRetention = previous.Retain ?? SnapshotRetention.None;
-        var newRetention = Retain ?? SnapshotRetention.None;
-        var hasShorterRetention =
-            newRetention.Daily < oldRetention.Daily
-            || newRetention.Weekly < oldRetention.Weekly
-            || newRetention.Monthly < oldRetention.Monthly;
-        var keepsFewerInStore = Store is not null && hasShorterRetention;
-        return Keep < previous.Keep || keepsFewerInStore;
-    }
-
     /// <summary>Summarizes the settings for a plan.</summary>
     public string Describe()
     {

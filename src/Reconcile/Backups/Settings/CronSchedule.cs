@@ -35,6 +35,17 @@ public sealed record CronSchedule
     /// <summary>Returns the next occurrence after the given time. Returns null if the schedule never fires, as with February 30.</summary>
     public DateTimeOffset? GetNextOccurrence(DateTimeOffset after) => _times.GetNextOccurrence(after, _zone);
 
+    /// <summary>Returns how often this schedule fires, on average, for each occurrence of the other one, but at least 1.</summary>
+    internal int CountRunsPerRunOf(CronSchedule? other) =>
+        (int)Math.Max(1, Math.Round(other?.MeasureSampleSpan() / MeasureSampleSpan() ?? 1));
+
+    private TimeSpan? MeasureSampleSpan()
+    {
+        const int SampleCount = 60;
+        var first = GetNextOccurrence(DateTimeOffset.UnixEpoch);
+        return Enumerable.Range(0, SampleCount).Aggregate(first, (time, _) => time is null ? null : GetNextOccurrence(time.Value)) - first;
+    }
+
     public bool Equals(CronSchedule? other) => other is not null && (Cron, TimeZone) == (other.Cron, other.TimeZone);
 
     public override int GetHashCode() => HashCode.Combine(Cron, TimeZone);

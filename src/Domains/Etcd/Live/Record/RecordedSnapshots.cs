@@ -72,6 +72,16 @@ public sealed record KeptSnapshot([property: JsonPropertyName("File")] string Fi
         );
     }
 
+    /// <summary>Returns null if no manifest is accepted, or if the spec has the same backup settings.</summary>
+    public static RetentionChange? CompareRetention(EtcdLive live, EtcdSpec? spec) =>
+        live.Record is { Accepted.Spec: var acceptedSpec, Deleted: null } record && spec is not null && spec.Backup != acceptedSpec.Backup
+            ? new(
+                ReadCatalog(record).OnClaim(live.SnapshotClaim?.Uid),
+                RetentionPolicy.From(acceptedSpec.Backup, acceptedSpec.KeptSnapshots),
+                RetentionPolicy.From(spec.Backup, spec.KeptSnapshots)
+            )
+            : null;
+
     /// <summary>
     /// Returns the file name for the next snapshot. The names are reused in rotation, so a new snapshot overwrites the oldest file that is
     /// not protected. Old files cannot be deleted instead, because etcd images contain no tool for deleting files.

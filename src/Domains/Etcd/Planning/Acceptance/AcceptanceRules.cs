@@ -270,6 +270,7 @@ internal static class AcceptanceRules
         {
             Accepted = context.Desired.Source,
             Held = null,
+            Catalog = KeptSnapshot.CompareRetention(context.Live, context.Desired.Spec)?.MarkNewestBackup() ?? context.Record.Catalog,
 
             // During a removal, leave the count of failed joins at one, so that the volume of the member that failed to join is deleted
             // too.

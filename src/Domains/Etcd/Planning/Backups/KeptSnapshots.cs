@@ -162,10 +162,19 @@ internal static class KeptSnapshots
         };
         var existingSnapshots = KeptSnapshot.ListAll(context.Record).Where(snapshot => snapshot.IsStoredOn(context.Live.SnapshotClaim));
         var spec = context.Accepted.Spec;
+        var isPlanned = verifiedPod.Uid == EtcdStep.TakeSnapshot.PlannedPodUid;
         var catalog = KeptSnapshot
             .ReadCatalog(context.Record)
             .OnClaim(newSnapshot.Claim)
-            .Add(newSnapshot.ToStoredBackup() with { PruningError = verifiedPod.PruningError }, spec.KeptSnapshots, spec.Backup?.Retain);
+            .Add(
+                newSnapshot.ToStoredBackup() with
+                {
+                    PruningError = verifiedPod.PruningError,
+                    IsPlanned = isPlanned,
+                },
+                spec.KeptSnapshots,
+                spec.Backup?.Retain
+            );
         return context.Record with
         {
             Snapshot = newSnapshot,
@@ -200,6 +209,21 @@ internal static class KeptSnapshots
     {
         KeptSnapshot[] remainingSnapshots = [.. snapshots.Where(snapshot => snapshot.File != excludedFile)];
         return remainingSnapshots.Length == 0 ? null : new([.. remainingSnapshots]);
+    }
+
+    /// <summary>Returns null if the manifest in Git deletes no snapshot earlier than the accepted one, or approves the loss.</summary>
+    public static Blocker? FindRetentionBlocker(EtcdPlanningContext context)
+    {
+        if (KeptSnapshot.CompareRetention(context.Live, context.Desired.Spec)?.FindLoss() is not { } loss)
+        {
+            return null;
+        }
+
+        var digest = context.Digests.HashBackupLoss(context.Record.Incarnation, loss);
+        Remedy fix = $"To approve the change, {DescribeApproval(context, digest)}";
+        return context.IsApproved(digest)
+            ? null
+            : new(ReconcileBlockers.NeedsApproval, $"this change cannot be undone: {loss.Loss}", fix) { Approval = digest };
     }
 
     public static Act? DecideClaimReplacement(EtcdPlanningContext context) =>

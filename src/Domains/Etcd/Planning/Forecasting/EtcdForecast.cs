@@ -65,7 +65,6 @@ public static class EtcdForecast
             [
                 .. steps.Where(step => step is { Minor: true, Risk: RiskClass.Outage }).Select(step => step.ClientImpact),
                 .. ListSnapshotOverwriteWarnings(start, forecast.Actions),
-                .. BackupSettings.ListRetentionWarnings(start.Record?.Accepted?.Spec.Backup, desired.Spec.Backup),
                 .. ListPlacementWarnings(start, forecast),
                 .. ListRunningOverlapWarnings(desired, start, forecast.End),
             ],

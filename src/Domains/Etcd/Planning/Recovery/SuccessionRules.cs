@@ -91,6 +91,9 @@ internal static class SuccessionRules
         var isVersionChecked = !successor.OnlyWithoutQuorum || KeptSnapshots.FindRecordedSnapshot(context, restore) is not null;
         var spec = isVersionChecked ? newestSpec : AcceptanceRules.GetDesiredSpecWithVersion(context, previousSpec.Version);
 
+        // A restore does not wait for the approval of a shorter backup history, and does not imply it.
+        spec = KeptSnapshots.FindRetentionBlocker(context) is null ? spec : spec with { Backup = context.Accepted.Spec.Backup };
+
         // If spec.restore now names a different snapshot, finish the current restore first. The other snapshot needs its own approval.
         return restore.IsSameDataAs(newestSpec.Restore) ? spec : spec with { Restore = previousSpec.Restore };
     }

@@ -25,7 +25,8 @@ internal static class VersionChangeRules
             ?? DecideDirectTlsSwitchRefusal(context, GetClientTlsMode(previousSpec), GetClientTlsMode(desiredSpec))
             ?? AuthenticationRules.DecideLockoutRefusal(context, previousSpec, desiredSpec)
             ?? ToCommitRefusal(FindUnmanagedFeatureBlocker(context, previousSpec, desiredSpec))
-            ?? DecidePodRefusal(context, previousSpec, desiredSpec);
+            ?? DecidePodRefusal(context, previousSpec, desiredSpec)
+            ?? ToCommitRefusal(KeptSnapshots.FindRetentionBlocker(context));
     }
 
     private static Refused? DecideVersionRefusal(EtcdPlanningContext context, EtcdVersion previous, EtcdVersion desired) =>

@@ -22,18 +22,19 @@ public abstract partial record EtcdStep
             {
                 RecordPurpose.Restore => DescribeRestore(liveBefore, Record.Successor!.From!),
                 RecordPurpose.Hibernation => DescribeHibernation(liveBefore),
-                _ => new()
-                {
-                    Symbol = StepSymbol.Change,
-                    Subject = DescribeSubject(liveBefore),
-                    Sentence = $"update the operator's record: {Reason}",
-                    ClientImpact = "",
-                    Risk = RiskClass.None,
-                    Undo = "reapply the previous Kubernetes objects",
-                    IsMinor = true,
-                    IsDisruptive = Purpose != RecordPurpose.Bookkeeping,
-                    Warning = SnapshotFailure.FindNewFailureWarning(liveBefore.Record, Record),
-                },
+                _ => KeptSnapshot.CompareRetention(liveBefore, Record.Accepted?.Spec)?.DescribeApprovedStep(liveBefore.Cluster.Name)
+                    ?? new()
+                    {
+                        Symbol = StepSymbol.Change,
+                        Subject = DescribeSubject(liveBefore),
+                        Sentence = $"update the operator's record: {Reason}",
+                        ClientImpact = "",
+                        Risk = RiskClass.None,
+                        Undo = "reapply the previous Kubernetes objects",
+                        IsMinor = true,
+                        IsDisruptive = Purpose != RecordPurpose.Bookkeeping,
+                        Warning = SnapshotFailure.FindNewFailureWarning(liveBefore.Record, Record),
+                    },
             };
 
         private string DescribeSubject(EtcdLive liveBefore) =>

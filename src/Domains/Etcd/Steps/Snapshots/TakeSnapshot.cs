@@ -15,6 +15,8 @@ public abstract partial record EtcdStep
     /// <param name="Version">The etcd version of that member.</param>
     public sealed record TakeSnapshot(string File, string Location, int Index, EtcdVersion Version, string Image) : EtcdStep
     {
+        internal const string PlannedPodUid = "pod-snapshot";
+
         /// <summary>
         /// The image of the target etcd version. The snapshot pod tests this image on a copy of the snapshot before any member runs the
         /// image. If null, the pod tests the member's current image instead.
@@ -77,7 +79,7 @@ public abstract partial record EtcdStep
         internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model) =>
             live with
             {
-                Snapshot = new("pod-snapshot", File, SnapshotState.InProgress, Terminating: false) { Location = Location },
+                Snapshot = new(PlannedPodUid, File, SnapshotState.InProgress, Terminating: false) { Location = Location },
                 SnapshotClaim = live.SnapshotClaim ?? new("claim-snapshots", Terminating: false),
             };
     }
