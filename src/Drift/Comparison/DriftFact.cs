@@ -68,9 +68,11 @@ public sealed record DriftFact(
     /// <summary>The lines to commit in order to keep the edit, or null if they are unknown.</summary>
     public ValueList<ManifestLine>? LinesToKeep { get; init; }
 
-    public DriftFact MarkAsAdopted() =>
+    /// <param name="newValue">The value in the pending manifest, or null if it equals the live value.</param>
+    public DriftFact MarkAsAdopted(string? newValue = null) =>
         this with
         {
+            Git = newValue ?? Live,
             Class = DriftClass.Intent,
             IsAdopted = true,
             IsAddition = false,

@@ -91,7 +91,9 @@ public static class ObjectDrift
         var liveJson = ToJson(live);
         var adoptedEdits = proposed is null ? null : new AdoptedEdits(ToJson(proposed), liveJson, owners);
         DriftFact MarkIfAdopted(DriftFact fact, FieldDifference edit) =>
-            fact.Class == DriftClass.Drift && adoptedEdits?.Includes(edit) == true ? fact.MarkAsAdopted() : fact;
+            fact.Class == DriftClass.Drift && adoptedEdits?.Includes(edit) == true
+                ? fact.MarkAsAdopted(adoptedEdits.FindNewValue(edit))
+                : fact;
 
         var differences = ListDifferences(rendered, live, gitJson, liveJson)
             .Select(classified => isManifestUnchanged ? classified with { Fact = MarkIfOlderRendering(classified.Fact) } : classified)

@@ -17,6 +17,7 @@ public sealed class DriftLedger(DriftOptions options, TimeProvider time)
     private readonly Dictionary<EntryKey, long> _resolvedAtByKey = [];
     private readonly RevertAttempts _attempts = new(options, time);
     private volatile EntryList _entries = new([]);
+    private string? _commit;
 
     /// <summary>The entries to report, which are the current differences and the recently resolved differences.</summary>
     public ImmutableArray<DriftEntry> Entries => _entries.Value;
@@ -25,8 +26,16 @@ public sealed class DriftLedger(DriftOptions options, TimeProvider time)
     /// Records the differences from a new observation and returns them. If the operator postpones reverting a difference, that difference
     /// is returned with <c>Reverts</c> set to false.
     /// </summary>
-    public ImmutableArray<DriftFact> RecordObservation(ImmutableArray<DriftFact> facts)
+    /// <param name="commit">The last commit that changed the manifest.</param>
+    public ImmutableArray<DriftFact> RecordObservation(ImmutableArray<DriftFact> facts, string? commit = null)
     {
+        if (commit != _commit)
+        {
+            // The commit may have adopted an edit, so the earlier entries may show a value that Git no longer has.
+            (_commit, _entries) = (commit, new([]));
+            _resolvedAtByKey.Clear();
+        }
+
         var now = time.GetUtcNow();
         var observedKeys = facts.Select(EntryKey.From).ToHashSet();
         var unverifiedEntries = ListUnverifiedEntries(facts, observedKeys);

@@ -30,6 +30,18 @@ public sealed class DriftLedgerTests
         Assert.Equal(first.AsEnumerable(), ledger.Entries);
     }
 
+    [Fact]
+    public void Committed_edit_is_not_listed_with_the_previous_value_from_Git()
+    {
+        var ledger = new DriftLedger(new(), new Clock());
+        ledger.RecordObservation([Replicas], "before");
+
+        ledger.RecordObservation([], "adopts the edit");
+
+        Assert.Empty(ledger.Entries);
+        Assert.Equal(Replicas.Live, Replicas.MarkAsAdopted().Git);
+    }
+
     [Theory]
     [InlineData(DriftFact.AllTargets, "", true)]
     [InlineData("StatefulSet/orders-0", "", true)]

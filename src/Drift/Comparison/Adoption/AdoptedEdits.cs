@@ -15,6 +15,12 @@ internal sealed class AdoptedEdits(JsonObject proposed, JsonObject live, FieldOw
     public bool Includes(FieldDifference edit) =>
         _remainingDifferences.Where(remaining => Overlap(edit.Path, remaining.Path)).All(remaining => IsExtendedBy(edit, remaining.Git));
 
+    public string? FindNewValue(FieldDifference edit) =>
+        _remainingDifferences
+            .Where(remaining => Overlap(edit.Path, remaining.Path))
+            .Select(remaining => ValueDisplay.Format(remaining.Git, remaining.Live))
+            .FirstOrDefault();
+
     private static bool Overlap(FieldPath first, FieldPath second) =>
         first.Segments.Zip(second.Segments).All(pair => pair.First.Name == pair.Second.Name);
 

@@ -134,7 +134,7 @@ internal sealed class PassRunner<TDesired, TLive, TStep>
         var observation = await _domain.ObserveAsync(desired, cancellationToken);
         _services.Connections?.EnsurePortForwardingWorks(_cluster.Namespace);
         var restricted = _domain.WithRestrictions(desired, observation with { Policy = target.Policy });
-        var observed = restricted with { Drifts = _drifts.RecordObservation(restricted.Drifts) };
+        var observed = restricted with { Drifts = _drifts.RecordObservation(restricted.Drifts, desired.Commit) };
         var planner = _domain.CreatePlanner(desired, observed);
 
         async Task<Pass<TDesired, TLive, TStep>> DecideAsync(bool needsCheck)
