@@ -27,7 +27,7 @@ public sealed class InactiveClusterTests
 
     [GitHubTheory]
     [InlineData("", 3, Suspend, "Suspended: ", "Done: 1 cluster suspended")]
-    [InlineData(Suspend, 5, Suspend, "Suspended: ", "Incomplete: 1 cluster suspended")]
+    [InlineData(Suspend, 5, Suspend, "Suspended: ", "Waiting: 1 cluster on hold")]
     [InlineData(Suspend, 5, "", "Safe: ", "Done: 1 cluster updated")]
     [InlineData("", 3, Hibernate, "Outage: ", "Done: 1 cluster updated")]
     [InlineData(Hibernate, 5, Hibernate, "Suspended: ", "Incomplete: 1 cluster suspended")]

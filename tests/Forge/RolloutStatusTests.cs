@@ -124,6 +124,105 @@ public sealed class RolloutStatusTests : IAsyncDisposable
         Assert.Equal(state, State(commit));
     }
 
+    [GitHubTheory]
+    [InlineData(ClusterPhase.Blocked)]
+    [InlineData(ClusterPhase.Refused)]
+    public async Task Change_waits_for_the_quota_of_its_own_pull_request(ClusterPhase phase)
+    {
+        const string Quota = "{apiVersion: v1, kind: ResourceQuota, metadata: {name: team, namespace: default}, spec: {hard: {pods: 9}}}";
+        await StartAsync();
+        var head = _repository.Propose(7, files: [(File, Document(5)), ("clusters/quota.yaml", Quota)]);
+        var merge = _repository.Clusters.AppliedRevision = await _repository.MergeAsync(7);
+
+        await ReportAsync(head, phase, new(ReconcileBlockers.WriteForbidden, "exceeded quota team", "Raise it"));
+        await WaitAsync(minutes: 11);
+        Assert.Equal("Waiting: etcd/orders: exceeded quota team", Description(merge));
+        Assert.Empty(_repository.StandIn.OwnComments(7));
+
+        await WaitAsync(minutes: 4);
+        Assert.Equal("failure", State(merge));
+    }
+
+    [GitHubTheory]
+    [InlineData(ClusterPhase.Blocked)]
+    [InlineData(ClusterPhase.Progressing)]
+    public async Task Change_waits_for_its_volume(ClusterPhase phase)
+    {
+        await StartAsync();
+        var commit = await PushAsync(Document(5));
+
+        await ReportAsync(commit, phase, phase == ClusterPhase.Blocked ? Failure : null, new("data-3", false, false));
+        await WaitAsync(minutes: 11);
+        Assert.Equal("Waiting: etcd/orders: PVC data-3 is not bound to a volume yet", Description(commit));
+
+        await WaitAsync(minutes: 4);
+        Assert.Equal("failure", State(commit));
+    }
+
+    [GitHubFact]
+    public async Task Healthy_long_task_fails_only_after_hours()
+    {
+        await StartAsync();
+        var commit = await PushAsync(Document(5));
+
+        await ReportAsync(commit, ClusterPhase.Progressing, wait: new(null, HasFailingPod: false, IsLongTask: true));
+        await WaitAsync(minutes: 60);
+        Assert.Equal("pending", State(commit));
+
+        await WaitAsync(minutes: 60);
+        Assert.Equal("failure", State(commit));
+    }
+
+    [GitHubTheory]
+    [InlineData(false, "success")]
+    [InlineData(true, "error")]
+    public async Task Overtaken_commit_is_done_unless_the_later_commit_may_be_its_fix(bool hadFailingPod, string state)
+    {
+        await StartAsync();
+        var growth = await PushAsync(Document(5));
+        await ReportAsync(growth, ClusterPhase.Progressing, wait: new(null, hadFailingPod, IsLongTask: false));
+        await ReportAsync(growth, ClusterPhase.Progressing);
+        var memory = await PushAsync(Document(5).Replace("512Mi", "1Gi", StringComparison.Ordinal));
+
+        await ReportAsync(memory, ClusterPhase.Converged);
+
+        Assert.Equal((state, "success"), (State(growth), State(memory)));
+    }
+
+    [GitHubTheory]
+    [InlineData(true, "success")]
+    [InlineData(false, "pending")]
+    public async Task Hold_of_a_later_commit_does_not_fail_the_earlier_commit(bool hasCompleted, string state)
+    {
+        await StartAsync();
+        var growth = await PushAsync(Document(5));
+        var memory = await PushAsync(Document(5).Replace("512Mi", "1Gi", StringComparison.Ordinal));
+
+        var hold = new Blocker(ReconcileBlockers.WorseThanReviewed, "Cause", "Fix");
+        await ReportAsync(memory, ClusterPhase.Blocked, hold, completedRevision: hasCompleted ? growth : null);
+        await WaitAsync(minutes: 5);
+
+        Assert.Equal((state, "failure"), (State(growth), State(memory)));
+    }
+
+    [GitHubFact]
+    public async Task Manual_edit_that_is_committed_during_a_suspension_is_done_after_resuming()
+    {
+        static string WithEdit(string more) => Document(3, more: more).Replace("512Mi", "1Gi", StringComparison.Ordinal);
+        await StartAsync();
+        var suspension = await PushAsync(Document(3, more: "  suspend: true"));
+        await ReportAsync(suspension, ClusterPhase.Suspended);
+        var edit = await PushAsync(WithEdit("  suspend: true"));
+
+        await ReportAsync(edit, ClusterPhase.Suspended);
+        await WaitAsync(minutes: 60);
+        Assert.Equal("Waiting: etcd/orders: the cluster is suspended", Description(edit));
+
+        var resumption = await PushAsync(WithEdit(""));
+        await ReportAsync(resumption, ClusterPhase.Converged);
+        Assert.All([suspension, edit, resumption], commit => Assert.Equal("success", State(commit)));
+    }
+
     [GitHubFact]
     public async Task Fix_of_another_field_gets_its_own_time_and_leaves_the_first_commit_failed()
     {
@@ -222,12 +321,20 @@ public sealed class RolloutStatusTests : IAsyncDisposable
         return commit;
     }
 
-    private Task ReportAsync(string revision, ClusterPhase phase, Blocker? blocker = null)
+    private Task ReportAsync(
+        string revision,
+        ClusterPhase phase,
+        Blocker? blocker = null,
+        WaitFacts wait = default,
+        string? completedRevision = null
+    )
     {
         _repository.Clusters.Reports[EtcdTestStates.Orders] = ClusterReport.CreateUnobserved(EtcdTestStates.Orders, revision) with
         {
             Phase = phase,
             Blocker = blocker,
+            Wait = wait,
+            CompletedRevision = completedRevision,
             Since = _time.GetUtcNow(),
             BlockedSince = _time.GetUtcNow(),
             StepSince = _time.GetUtcNow(),
@@ -240,6 +347,8 @@ public sealed class RolloutStatusTests : IAsyncDisposable
         _time.Advance(TimeSpan.FromMinutes(minutes));
         return _repository.PassAsync();
     }
+
+    private string Description(string commit) => _repository.Forge.Statuses.Last(status => status.Commit == commit).Description;
 
     private string? State(string commit) => _repository.StandIn.CreatedStatuses.LastOrDefault(status => status.Commit == commit).State;
 }

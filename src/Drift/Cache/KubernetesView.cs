@@ -125,6 +125,12 @@ public sealed class KubernetesView
         }
     }
 
+    public IEnumerable<V1Pod> ListPods(string @namespace, string clusterName, string application) =>
+        Pods
+            .Objects.ListByPrefix(@namespace, "")
+            .Select(entry => entry.Value)
+            .Where(pod => FindClusterName(pod) == clusterName && pod.GetLabel(ObjectLabels.Application) == application);
+
     public Task WaitSyncedAsync(CancellationToken cancellationToken) => _kinds.WaitSyncedAsync(cancellationToken);
 
     public ChangeSignal GetChangeSignal(string @namespace, string clusterName) =>

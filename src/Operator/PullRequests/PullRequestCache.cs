@@ -75,7 +75,7 @@ internal sealed class PullRequestCache
     /// <inheritdoc cref="Progress.ChartClusters"/>
     public List<ClusterKey>? ChartClusters { get; set; }
 
-    public DateTimeOffset? MergeSeenAt { get; set; }
+    public MergeHistory? MergeHistory { get; set; }
 
     public bool HasMergedManifests { get; set; }
 

@@ -46,7 +46,8 @@ internal static class ClusterOutcomes
             return (ClusterOutcome.Healthy, healthySince);
         }
 
-        if (report is { Phase: ClusterPhase.Blocked or ClusterPhase.Refused, Blocker: { } blocker } && IsFailureBlocker(blocker))
+        var isStopped = report is { Phase: ClusterPhase.Refused } or { Phase: ClusterPhase.Blocked, Wait.UnboundClaim: null };
+        if (isStopped && report?.Blocker is { } blocker && IsFailureBlocker(blocker))
         {
             return (ClusterOutcome.Failed, report.BlockedSince);
         }

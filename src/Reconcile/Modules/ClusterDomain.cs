@@ -8,6 +8,7 @@ using GitOpsOperator.Reconcile.Planning;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Reporting;
 using GitOpsOperator.Reconcile.Steps;
+using k8s.Models;
 using Microsoft.Extensions.Logging;
 
 namespace GitOpsOperator.Reconcile.Modules;
@@ -248,6 +249,8 @@ public abstract class ClusterDomain<TDesired, TLive, TStep>(DomainServices servi
 
     /// <exception cref="UnreadableObjectException">One of the cluster's objects cannot be deserialized.</exception>
     internal void EnsureReadable(ClusterKey cluster) => View.EnsureReadable(cluster.Namespace, cluster.Name, Application);
+
+    internal IEnumerable<V1Pod> ListPods(ClusterKey cluster) => View.ListPods(cluster.Namespace, cluster.Name, Application);
 
     private ClusterOrigins Origins => field ??= new(Services, View, Domain, Application);
 

@@ -121,6 +121,12 @@ public sealed record ClusterReport
 
     public DateTimeOffset? StepSince { get; init; }
 
+    /// <summary>Not serialized, and empty if the cluster has converged.</summary>
+    public WaitFacts Wait { get; init; }
+
+    /// <summary>The commit whose manifest is fully applied while a newer one is on hold. Not serialized, and null if unknown.</summary>
+    public string? CompletedRevision { get; init; }
+
     /// <summary>The steps that will follow, as currently planned.</summary>
     public ImmutableArray<string> Remaining { get; init; } = [];
 
@@ -291,6 +297,18 @@ public sealed record ClusterReport
             Summary = UnobservedSummary,
             Conditions = [new("Ready", Status: null, "NotSeen", "The operator has not been able to observe the cluster yet")],
         };
+
+    /// <summary>Names an unbound PVC in the current step or blocker, because the status of its pod shows no cause.</summary>
+    internal ClusterReport WithWait(WaitFacts wait)
+    {
+        var note = wait.VolumeMessage is { } message ? $" ({message})" : "";
+        return this with
+        {
+            Wait = wait,
+            CurrentStep = CurrentStep is null ? null : CurrentStep + note,
+            Blocker = Blocker is null ? null : Blocker with { Reason = Blocker.Reason + note },
+        };
+    }
 
     public ClusterReport WithFailure(Exception error)
     {

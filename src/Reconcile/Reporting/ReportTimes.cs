@@ -53,7 +53,9 @@ public static class ReportTimes
             return report with { BlockedSince = null };
         }
 
-        if (previousReport?.Blocker is null || previousReport.Blocker.Rule != blocker.Rule)
+        // A pod needs time to start after its volume is bound.
+        var isVolumeNewlyBound = previousReport?.Wait.UnboundClaim is not null && report.Wait.UnboundClaim is null;
+        if (previousReport?.Blocker is null || previousReport.Blocker.Rule != blocker.Rule || isVolumeNewlyBound)
         {
             return report with { BlockedSince = now };
         }

@@ -73,6 +73,9 @@ public sealed record ClusterProgress(
     /// <summary>Why a finished cluster does not prove that the commit works, as a phrase that follows "but". Otherwise null.</summary>
     public string? Caveat { get; init; }
 
+    /// <summary>The cause of a wait for the commit status. Null if the wait has no time limit and its reason may keep changing.</summary>
+    public string? WaitCause { get; init; }
+
     public bool IsIncomplete =>
         Caveat is not null || Stage is ProgressStage.Superseded or ProgressStage.OfAnotherShard or ProgressStage.FollowsChart;
 }

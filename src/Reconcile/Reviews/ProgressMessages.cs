@@ -42,7 +42,9 @@ public static class ProgressMessages
 
     /// <summary>The reason for a delay can change in every poll, and GitHub allows only 1,000 statuses for each commit.</summary>
     private static string DescribeCause(ClusterProgress cluster) =>
-        (cluster.Stage == ProgressStage.Failed ? cluster.Blocker?.Reason : cluster.Blocker?.Rule) ?? cluster.Step ?? cluster.Summary;
+        (cluster.Stage == ProgressStage.Failed ? cluster.Blocker?.Reason : cluster.WaitCause ?? cluster.Blocker?.Rule)
+        ?? cluster.Step
+        ?? cluster.Summary;
 
     private static string GetTitle(MergeProgress progress) =>
         progress.Outcome switch

@@ -136,12 +136,12 @@ internal sealed class MergedPulls(
             return;
         }
 
-        cache.MergeSeenAt ??= time.GetUtcNow();
+        cache.MergeHistory ??= new(time.GetUtcNow());
         var reviewedChartClusters = cache
             .Review?.Clusters.Where(cluster => cluster.ChartManifest is not null)
             .Select(cluster => cluster.Cluster);
         cache.ChartClusters ??= reviewedChartClusters?.ToList() ?? charts?.ListPendingFollowers(cache.Proposal!) ?? [];
-        var progress = new Progress(mirror, proposals, clusters, cache.Review, cache.MergeSeenAt.Value, time.GetUtcNow())
+        var progress = new Progress(mirror, proposals, clusters, cache.Review, cache.MergeHistory, time.GetUtcNow())
         {
             ChartClusters = cache.ChartClusters,
         }.Evaluate(mergeCommit, cache.FullProposal ?? cache.Proposal!);

@@ -2,6 +2,7 @@ using GitOpsOperator.Operator.ChangeControl;
 using GitOpsOperator.Operator.Rollouts;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Plans;
+using GitOpsOperator.Reconcile.Pods;
 using GitOpsOperator.Reconcile.Reporting;
 using GitOpsOperator.Reconcile.Reviews;
 using GitOpsOperator.Sync.Git.Mirror;
@@ -10,21 +11,24 @@ namespace GitOpsOperator.Operator.PullRequests;
 
 /// <summary>Determines the rollout progress of a merged pull request from the cluster reports.</summary>
 /// <param name="review">The review from before the merge, or null if it is not available.</param>
-/// <param name="seenAt">When the commit was first evaluated. A fix must not inherit the age of the problem that it fixes.</param>
 internal sealed class Progress(
     GitMirror mirror,
     Proposals proposals,
     ILiveClusters clusters,
     Review? review,
-    DateTimeOffset seenAt,
+    MergeHistory history,
     DateTimeOffset now
 )
 {
     /// <summary>Many blockers clear within this time, for example after an election or when another tool creates a Secret.</summary>
     private static readonly TimeSpan BlockerPatience = TimeSpan.FromMinutes(1);
 
-    /// <summary>The same as a Deployment's default progress deadline.</summary>
-    private static readonly TimeSpan StepPatience = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan HealthPatience = TimeSpan.FromMinutes(10);
+
+    private static readonly TimeSpan LongTaskPatience = TimeSpan.FromHours(2);
+
+    /// <summary>True if the commit also changes an object that another tool applies, such as a quota in the clusters' namespace.</summary>
+    private bool _awaitsObjects;
 
     /// <summary>The clusters that change only when another tool installs a Helm release of the merge.</summary>
     public required IReadOnlyList<ClusterKey> ChartClusters { get; init; }
@@ -45,17 +49,17 @@ internal sealed class Progress(
             };
         }
 
+        var namespaces = proposal.Changes.Select(change => change.Cluster.Namespace).ToHashSet();
+        _awaitsObjects = proposal.Prerequisites.Any(item => item.Namespace is null or "" || namespaces.Contains(item.Namespace));
         var manifests = proposals.ReadManifests(revision);
         var files = proposal.Changes.Select(change => manifests.GetValueOrDefault(change.Cluster)?.Files).OfType<ManifestFiles>();
         var lastCommitsByFiles = mirror.FindLastChanges(revision, files);
         var clusterProgress = proposal.Changes.Select(change =>
-            EvaluateCluster(change, revision, manifests.GetValueOrDefault(change.Cluster), lastCommitsByFiles)
+            EvaluateCluster(change, mergeCommit, revision, manifests.GetValueOrDefault(change.Cluster), lastCommitsByFiles)
         );
 
         // The merge of an approval is not done while the chart that needs the approval may still be pending.
-        var trackedProgress = clusterProgress
-            .Select(HoldUntilHealthy)
-            .Where(item => item.Stage != ProgressStage.Done || !ChartClusters.Contains(item.Cluster));
+        var trackedProgress = clusterProgress.Where(item => item.Stage != ProgressStage.Done || !ChartClusters.Contains(item.Cluster));
         return new(mergeCommit, [.. trackedProgress.UnionBy(chartProgress, item => item.Cluster)])
         {
             Errors = proposals.FindRemainingErrors(proposal, revision),
@@ -73,9 +77,9 @@ internal sealed class Progress(
         }
 
         var conditions = report.Checks.Where(outcome => !outcome.Check.IsAdvisory).Select(outcome => outcome.Condition).ToList();
-        if (conditions.Find(condition => condition.Status == false && condition.Since >= seenAt) is { } failure)
+        if (conditions.Find(condition => condition.Status == false && condition.Since >= history.SeenAt) is { } failure)
         {
-            return progress with { Stage = GetBlockedStage(failure.Since), Step = failure.Message };
+            return progress with { Stage = DecideFailure(failure.Since, BlockerPatience), Step = failure.Message };
         }
 
         // An older failure or a check that cannot run is not the commit's fault, but prevents a success.
@@ -85,7 +89,7 @@ internal sealed class Progress(
             return progress;
         }
 
-        return HasLasted(report.Since, StepPatience)
+        return HasLasted(report.Since, HealthPatience)
             ? progress with
             {
                 Caveat = "not confirmed as healthy",
@@ -102,6 +106,7 @@ internal sealed class Progress(
     /// <param name="lastCommitsByFiles">The last commit that changed each manifest.</param>
     private ClusterProgress EvaluateCluster(
         ProposedChange change,
+        string mergeCommit,
         string revision,
         ClusterManifest? latestManifest,
         ImmutableDictionary<ManifestFiles, string> lastCommitsByFiles
@@ -127,23 +132,62 @@ internal sealed class Progress(
             return new(change.Cluster, ProgressStage.OfAnotherShard);
         }
 
-        var progress = EvaluateOwnCluster(change with { Fields = effectiveFields }, latestManifest, lastCommitsByFiles);
-        return progress with { Caveat = progress.Caveat ?? FindCaveat(change, progress.Stage, latestManifest) };
-    }
-
-    private static string? FindCaveat(ProposedChange change, ProgressStage stage, ClusterManifest? latestManifest)
-    {
-        if (latestManifest is not null && latestManifest.DiffersFrom(change.Manifest!))
+        var ownProgress = EvaluateOwnCluster(change with { Fields = effectiveFields }, latestManifest, lastCommitsByFiles);
+        var progress = HoldUntilResumed(HoldUntilHealthy(ownProgress), effectiveFields, latestManifest ?? manifest);
+        var latestFields = latestManifest?.WithLastKnownGood(manifest).Fields ?? manifest.Fields;
+        if (ChangesSettings(FieldChange.Compare(manifest.Fields, latestFields)))
         {
-            // The later commit may be a fix, without which this commit must not be promoted.
-            return "changed again by a later commit";
+            var isFullyInEffect = !ChangesSettings(change.Fields.Except(effectiveFields));
+            return EvaluateOvertaken(progress, mergeCommit, manifest.Files, isFullyInEffect);
         }
 
-        var changesSettings = change.Fields.Any(field =>
-            ClusterManifest.IsDesiredField(field.Path) && !ClusterManifest.IsSuspendField(field.Path)
-        );
-        return stage == ProgressStage.Suspended && changesSettings ? "not updated" : null;
+        RecordProblems(progress);
+        return progress;
     }
+
+    private void RecordProblems(ClusterProgress progress)
+    {
+        var hasFailingPod = clusters.FindReport(progress.Cluster) is { Wait.HasFailingPod: true };
+        if (hasFailingPod || progress.Stage is ProgressStage.Stopped or ProgressStage.Failed)
+        {
+            history.RanWell[progress.Cluster] = false;
+        }
+        else if (progress is { Stage: ProgressStage.Underway, Blocker: null })
+        {
+            history.RanWell.TryAdd(progress.Cluster, true);
+        }
+    }
+
+    /// <param name="progress">The progress of the later commit that has changed the cluster again.</param>
+    private ClusterProgress EvaluateOvertaken(ClusterProgress progress, string mergeCommit, ManifestFiles files, bool isFullyInEffect)
+    {
+        if (progress.Blocker?.Kind == ReconcileBlockers.WorseThanReviewed && progress.Stage != ProgressStage.Underway)
+        {
+            var ownRevision = mirror.FindLastChanges(mergeCommit, [files]).GetValueOrDefault(files, mergeCommit);
+            var hasCompleted = clusters.FindReport(progress.Cluster)?.CompletedRevision == ownRevision;
+            var waiting = progress with { Stage = ProgressStage.Stopped, WaitCause = "a later commit is on hold" };
+            return hasCompleted ? new(progress.Cluster, ProgressStage.Done, progress.Summary) : waiting;
+        }
+
+        // After a problem, the later commit may be a fix, without which this commit must not be promoted.
+        var mayNeedLaterCommit = !isFullyInEffect || !history.RanWell.GetValueOrDefault(progress.Cluster);
+        return progress with { Caveat = progress.Caveat ?? (mayNeedLaterCommit ? "changed again by a later commit" : null) };
+    }
+
+    /// <summary>A manual edit is committed during a suspension, which usually ends soon. A cluster can hibernate for months.</summary>
+    private static ClusterProgress HoldUntilResumed(ClusterProgress progress, ImmutableArray<FieldChange> changes, ClusterManifest manifest)
+    {
+        if (progress.Stage != ProgressStage.Suspended || !ChangesSettings(changes))
+        {
+            return progress;
+        }
+
+        var waiting = progress with { Stage = ProgressStage.Stopped, Step = "the cluster is suspended" };
+        return manifest.IsSuspended ? waiting : progress with { Caveat = "not updated" };
+    }
+
+    private static bool ChangesSettings(IEnumerable<FieldChange> changes) =>
+        changes.Any(field => ClusterManifest.IsDesiredField(field.Path) && !ClusterManifest.IsSuspendField(field.Path));
 
     private ClusterProgress EvaluateOwnCluster(
         ProposedChange change,
@@ -220,9 +264,24 @@ internal sealed class Progress(
     }
 
     private ProgressStage GetBlockedStage(DateTimeOffset? since) =>
-        HasLasted(since, BlockerPatience) ? ProgressStage.Failed : ProgressStage.Stopped;
+        DecideFailure(since, _awaitsObjects ? PodLimits.Provisioning : BlockerPatience);
 
-    private bool HasLasted(DateTimeOffset? since, TimeSpan duration) => now - since >= duration && now - seenAt >= duration;
+    private ProgressStage DecideFailure(DateTimeOffset? since, TimeSpan patience, ProgressStage stageUntilThen = ProgressStage.Stopped) =>
+        HasLasted(since, patience) ? ProgressStage.Failed : stageUntilThen;
+
+    private ProgressStage GetUnfinishedStage(ClusterReport report)
+    {
+        var stepPatience = report.Wait.IsLongTask ? LongTaskPatience : PodLimits.Provisioning;
+        return report switch
+        {
+            { Phase: ClusterPhase.Refused } when !_awaitsObjects => ProgressStage.Failed,
+            { Wait.UnboundClaim: not null } => DecideFailure(report.StepSince ?? report.BlockedSince, PodLimits.Provisioning),
+            { Phase: ClusterPhase.Progressing } => DecideFailure(report.StepSince, stepPatience, ProgressStage.Underway),
+            _ => GetBlockedStage(report.BlockedSince),
+        };
+    }
+
+    private bool HasLasted(DateTimeOffset? since, TimeSpan duration) => now - since >= duration && now - history.SeenAt >= duration;
 
     private ClusterProgress EvaluateReport(ProposedChange change, ClusterReport report)
     {
@@ -273,12 +332,7 @@ internal sealed class Progress(
     private ClusterProgress EvaluateUnfinishedCluster(ProposedChange change, ClusterReport report, string? stopReason)
     {
         var clusterReview = review?.Clusters.FirstOrDefault(cluster => cluster.Cluster == change.Cluster);
-        var stage = report.Phase switch
-        {
-            ClusterPhase.Progressing => HasLasted(report.StepSince, StepPatience) ? ProgressStage.Failed : ProgressStage.Underway,
-            ClusterPhase.Refused => ProgressStage.Failed,
-            _ => GetBlockedStage(report.BlockedSince),
-        };
+        var stage = GetUnfinishedStage(report);
         var isPredicted = clusterReview?.Plan is { StopsAtExistingBlocker: true, Stop: { } stop } && stop.Kind == report.Blocker?.Kind;
         var mayStop = isPredicted || clusterReview?.Plan is { HasPrerequisites: true };
         var isUnexpected = stage != ProgressStage.Underway && !mayStop && clusterReview is not null && clusterReview.Verdict.AllowsMerge();
@@ -290,6 +344,9 @@ internal sealed class Progress(
             report.Remaining,
             report.Blocker,
             WorseThanReviewed: isUnexpected || report.Blocker?.Kind == ReconcileBlockers.WorseThanReviewed
-        );
+        )
+        {
+            WaitCause = report.Wait.VolumeMessage ?? report.Blocker?.Reason,
+        };
     }
 }

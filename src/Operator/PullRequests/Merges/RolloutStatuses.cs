@@ -120,7 +120,7 @@ internal sealed class RolloutStatuses(
 
         // A commit that changes only a release gets no status.
         cache.ChartClusters ??= proposal.Changes.IsEmpty ? [] : charts.ListPendingFollowers(proposal);
-        var progress = cache.Progress = new Progress(mirror, proposals, clusters, review: null, cache.SeenAt, time.GetUtcNow())
+        var progress = cache.Progress = new Progress(mirror, proposals, clusters, review: null, cache.History, time.GetUtcNow())
         {
             ChartClusters = cache.ChartClusters,
         }.Evaluate(commit.Id, proposal);
@@ -180,11 +180,11 @@ internal sealed class RolloutStatuses(
             new(settings.Repository, $"{action} of commit {PlanText.ShortenCommit(commit.Id)}", time, logger);
         return _cachesByCommit[commit.Id] =
             _cachesByCommit.GetValueOrDefault(commit.Id)
-            ?? new(CreateRequest("set the status"), CreateRequest("comment on the failure"), time.GetUtcNow());
+            ?? new(CreateRequest("set the status"), CreateRequest("comment on the failure"), new(time.GetUtcNow()));
     }
 
     /// <summary>The status and the comment have separate backoffs, because a token may permit only one of them.</summary>
-    private sealed record CommitCache(OptionalRequest StatusRequest, OptionalRequest CommentRequest, DateTimeOffset SeenAt)
+    private sealed record CommitCache(OptionalRequest StatusRequest, OptionalRequest CommentRequest, MergeHistory History)
     {
         public Proposal? Proposal { get; set; }
 

@@ -42,6 +42,7 @@ internal sealed class PassReporter<TDesired, TLive, TStep>(
             _remainingSteps.ClearPlan();
         }
 
+        report = report.IsAtRest ? report : report.WithWait(ReadWaitFacts(pass));
         TrackStepTimeAndDisruption(pass, report);
         var holdReason = FindHoldReason(pass);
         status.RecordRefusal(holdReason);
@@ -129,6 +130,14 @@ internal sealed class PassReporter<TDesired, TLive, TStep>(
             Conditions = report.Conditions.Add(new("Planned", Status: false, reason, message)),
         };
     }
+
+    private WaitFacts ReadWaitFacts(Pass<TDesired, TLive, TStep> pass) =>
+        WaitFacts.Read(
+            domain.ListPods(cluster),
+            claimName => domain.View.Claims.Find(cluster.Namespace, claimName),
+            (pass.Decision as Decision<TStep>.Progress)?.Kind,
+            domain.Services.Time.GetUtcNow().UtcDateTime
+        );
 
     private ImmutableArray<DriftEntry> ListDrifts(Pass<TDesired, TLive, TStep> pass)
     {
