@@ -136,17 +136,11 @@ public sealed class FailureTests : IAsyncDisposable
     }
 
     [Fact]
-    public void Reviewed_change_is_held_if_its_plan_throws()
+    public void Reviewed_change_is_not_held_if_its_plan_throws()
     {
-        // No computable plan is worse than this plan.
-        var reviewed = new ReviewedPlan("pull request 7", Completes: false, ToleratedFailureCount: null, LosesData: true, 99, 99, 99, 99);
+        var reviewed = new ReviewedPlan("pull request 7", Completes: true, ToleratedFailureCount: 1, LosesData: false, 0, 0, 0, 0);
 
-        Assert.EndsWith(
-            "internal error (InvalidOperationException)",
-            PlanReview.DescribeRegressions(reviewed, () => throw new InvalidOperationException("a secret value")),
-            StringComparison.Ordinal
-        );
-        Assert.NotNull(PlanReview.DescribeRegressions(reviewed, PlanGuard.CreateUnknownPlan(new NumberDesired("3", "c0ffee"), "a bug")));
+        Assert.Null(ReviewHold.Decide(reviewed, () => throw new InvalidOperationException("a bug")));
     }
 
     [Fact]

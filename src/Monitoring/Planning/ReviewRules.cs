@@ -19,13 +19,13 @@ internal static class ReviewRules
         }
 
         var heldChange = FindHeldChangeOfDesiredManifest(context);
-        var reviewedPlan = heldChange?.Reviewed ?? context.Desired.Reviewed;
+        var reviewedPlan = context.Desired.Reviewed ?? heldChange?.Reviewed;
         if (ReviewHold.Decide(reviewedPlan, computePlan) is not { } hold)
         {
             return null;
         }
 
-        var isHoldRecorded = heldChange?.Commit is not null;
+        var isHoldRecorded = heldChange?.Commit is not null && heldChange.Reviewed == hold.Reviewed;
         if (isHoldRecorded)
         {
             return new Blocked(hold.Blocker);

@@ -35,7 +35,7 @@ public static class ReconcileBlockers
     /// <summary>The change is now riskier, or would stop earlier, than the plan that was reviewed in the pull request.</summary>
     /// <remarks>
     /// Wait for the cluster to recover, and the change resumes automatically. To proceed sooner, read the operator's comment on the pull
-    /// request, then commit another change to the manifest, such as a new annotation.
+    /// request, then merge another change to the manifest, such as a new annotation.
     /// </remarks>
     public static readonly BlockerRule WorseThanReviewed = new("worse-than-reviewed");
 
@@ -136,7 +136,7 @@ public static class ReconcileBlockers
 
     /// <summary>
     /// An internal error prevented the operator from computing a plan. The operator still repairs the cluster and applies changes, but it
-    /// cannot list the remaining steps. A reviewed change is put on hold if its plan cannot be compared with the reviewed plan.
+    /// cannot list the remaining steps. It also cannot compare a change with its reviewed plan.
     /// </summary>
     /// <remarks>Report the error from the operator's log as a bug.</remarks>
     public static readonly BlockerRule PlanFailed = new("plan-failed");

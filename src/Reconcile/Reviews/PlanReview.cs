@@ -29,54 +29,18 @@ public static class PlanReview
         };
 
     /// <summary>
-    /// Computes the current plan and compares it with the reviewed plan. A plan that cannot be computed counts as worse. The change is
-    /// therefore held, and the planner can still decide on repairs.
-    /// </summary>
-    public static string? DescribeRegressions(ReviewedPlan reviewedPlan, Func<PlanForecast> computePlan)
-    {
-        try
-        {
-            return DescribeRegressions(reviewedPlan, computePlan());
-        }
-        catch (Exception error) when (error is not OperationCanceledException)
-        {
-            // This text reaches the status branch and pull requests, so it omits the exception's message, which may be sensitive.
-            return $"the current plan is unknown because of an internal error ({error.GetType().Name})";
-        }
-    }
-
-    /// <summary>
     /// Returns the reason why the current plan is worse than the reviewed plan, or null if the current plan is not worse. The text has no
     /// trailing period.
     /// </summary>
     public static string? DescribeRegressions(ReviewedPlan reviewedPlan, PlanForecast plan)
     {
-        var uncappedPlan = Summarize(plan, reviewedPlan.ReviewedIn);
-        var currentPlan = plan.FollowsNodes ? CapPerNodeCountsAtReviewedPlan(uncappedPlan, reviewedPlan) : uncappedPlan;
-
+        var currentPlan = Summarize(plan, reviewedPlan.ReviewedIn);
         string[] regressions =
         [
             .. ListOutcomeRegressions(reviewedPlan, currentPlan, plan),
-            .. ListCountRegressions(reviewedPlan, currentPlan),
+            .. ListUnreviewedSteps(reviewedPlan, currentPlan),
         ];
         return regressions.Length == 0 ? null : string.Join("; ", regressions);
-    }
-
-    /// <summary>
-    /// If a node was added after the review, the plan restarts one more pod in the same way as the other pods. That extra restart does not
-    /// need a new review.
-    /// </summary>
-    private static ReviewedPlan CapPerNodeCountsAtReviewedPlan(ReviewedPlan currentPlan, ReviewedPlan reviewedPlan)
-    {
-        var hadIrreversibleSteps = reviewedPlan.IrreversibleStepCount != 0;
-        var irreversibleCount = hadIrreversibleSteps
-            ? Math.Min(currentPlan.IrreversibleStepCount, reviewedPlan.IrreversibleStepCount)
-            : currentPlan.IrreversibleStepCount;
-        return currentPlan with
-        {
-            RestartCount = Math.Min(currentPlan.RestartCount, reviewedPlan.RestartCount),
-            IrreversibleStepCount = irreversibleCount,
-        };
     }
 
     private static IEnumerable<string> ListOutcomeRegressions(
@@ -89,11 +53,6 @@ public static class PlanReview
         {
             var stopReason = currentForecast.Stop?.Reason ?? "no further step is possible";
             yield return $"the change would stop before completion: {stopReason}";
-        }
-
-        if (currentForecast.Verdict == PlanVerdict.Unknown)
-        {
-            yield return "the current plan is unknown";
         }
 
         if (!reviewedPlan.LosesData && currentPlan.LosesData)
@@ -113,31 +72,24 @@ public static class PlanReview
         }
     }
 
-    private static IEnumerable<string> ListCountRegressions(ReviewedPlan reviewedPlan, ReviewedPlan currentPlan)
+    /// <summary>
+    /// Lists the kinds of step that the reviewed plan did not have. More steps of a reviewed kind are no riskier, because they run one at a
+    /// time. Their number follows the number of members or nodes, which can grow after the review.
+    /// </summary>
+    private static IEnumerable<string> ListUnreviewedSteps(ReviewedPlan reviewedPlan, ReviewedPlan currentPlan)
     {
-        if (currentPlan.RemovalCount > reviewedPlan.RemovalCount)
-        {
-            yield return $"{Plural.Format(currentPlan.RemovalCount, "removal")} instead of {reviewedPlan.RemovalCount}";
-        }
-
         // Reviews by earlier releases counted most replacements as removals.
-        var isFromEarlierRelease = reviewedPlan.HasOutage is null;
-        var uncountedReplacements = isFromEarlierRelease ? Math.Max(0, reviewedPlan.RemovalCount - currentPlan.RemovalCount) : 0;
-        if (currentPlan.ReplacementCount > reviewedPlan.ReplacementCount + uncountedReplacements)
-        {
-            yield return $"{Plural.Format(currentPlan.ReplacementCount, "replacement")} instead of {reviewedPlan.ReplacementCount}";
-        }
-
-        if (currentPlan.RestartCount > reviewedPlan.RestartCount)
-        {
-            yield return $"{Plural.Format(currentPlan.RestartCount, "restart")} instead of {reviewedPlan.RestartCount}";
-        }
-
-        if (currentPlan.IrreversibleStepCount > reviewedPlan.IrreversibleStepCount)
-        {
-            yield return $"{Plural.Format(currentPlan.IrreversibleStepCount, "irreversible step")} "
-                + $"instead of {reviewedPlan.IrreversibleStepCount}";
-        }
+        var uncountedReplacements = reviewedPlan.HasOutage is null ? reviewedPlan.RemovalCount : 0;
+        (string Noun, int Reviewed, int Current)[] counts =
+        [
+            ("removal", reviewedPlan.RemovalCount, currentPlan.RemovalCount),
+            ("replacement", reviewedPlan.ReplacementCount + uncountedReplacements, currentPlan.ReplacementCount),
+            ("restart", reviewedPlan.RestartCount, currentPlan.RestartCount),
+            ("irreversible step", reviewedPlan.IrreversibleStepCount, currentPlan.IrreversibleStepCount),
+        ];
+        return counts
+            .Where(count => count is { Reviewed: 0, Current: > 0 })
+            .Select(count => $"{Plural.Format(count.Current, count.Noun)} instead of 0");
     }
 
     private static bool ReachesDesiredState(PlanForecast plan) =>

@@ -15,10 +15,10 @@ public sealed record ReviewHold(ReviewedPlan Reviewed, string Regressions)
             ReconcileBlockers.WorseThanReviewed,
             $"the change is on hold, because the current plan is riskier than the plan reviewed in {Reviewed.ReviewedIn}: {Regressions}",
             "The operator resumes automatically when these additional risks no longer apply. To proceed sooner, "
-                + "commit another change to the manifest. The earlier review does not apply to the new commit"
+                + "merge a pull request that adds any annotation to the manifest. Its review replaces the earlier one"
         );
 
-    /// <summary>Returns null if the change was not reviewed or its current plan is no riskier.</summary>
+    /// <summary>Returns null if the change was not reviewed, or its current plan is no riskier or cannot be computed.</summary>
     public static ReviewHold? Decide(ReviewedPlan? reviewedPlan, Func<PlanForecast> computePlan)
     {
         if (reviewedPlan is null)
@@ -26,7 +26,15 @@ public sealed record ReviewHold(ReviewedPlan Reviewed, string Regressions)
             return null;
         }
 
-        var regressions = PlanReview.DescribeRegressions(reviewedPlan, computePlan);
-        return regressions is null ? null : new(reviewedPlan, regressions);
+        try
+        {
+            return PlanReview.DescribeRegressions(reviewedPlan, computePlan()) is { } regressions ? new(reviewedPlan, regressions) : null;
+        }
+        catch (Exception error) when (error is not OperationCanceledException)
+        {
+            // No pull request could release such a hold, because its plan would fail too. The pass runs the same simulation to list the
+            // remaining steps, and reports the error as plan-failed.
+            return null;
+        }
     }
 }

@@ -27,6 +27,18 @@ public sealed class RolloutForecastTests
     }
 
     [Fact]
+    public async Task Pull_request_with_the_approval_of_a_stopped_rollout_is_not_blocked()
+    {
+        _fleet.Set("spec.suspend", "true", 0).Commit().Pass();
+        var approval = _fleet.Push("new").Holds[Key(1)].Blocker.Approval!;
+
+        _fleet.Approvals = approval;
+
+        Assert.Null((await _fleet.ReviewAsync()).BlockedReason);
+        Assert.Contains(Key(1), _fleet.Commit().Pass().StartingClusters);
+    }
+
+    [Fact]
     public async Task Revert_of_only_the_failed_canary_is_not_blocked()
     {
         _fleet.Push("new");

@@ -159,8 +159,14 @@ internal sealed class TestFleet
         var changes =
             from file in _files.Index()
             let document = _revisions[_head][GetKey(file.Index)].Manifest
-            where document.Fields != file.Item
-            select new ProposedChange(document.Key, "", ManifestChangeKind.Changed, [], document with { Fields = file.Item });
+            let annotations = document.Annotations.SetItem(ClusterManifest.ApprovalAnnotation, Approvals)
+            where document.Fields != file.Item || annotations != document.Annotations
+            let edited = document with
+            {
+                Fields = file.Item,
+                Annotations = annotations,
+            }
+            select new ProposedChange(document.Key, "", ManifestChangeKind.Changed, [], edited);
         var proposal = new Proposal(_head, "head", _files.Length, [.. changes], [], 0, null)
         {
             InvalidClusters = [.. Invalid.Select(GetKey)],

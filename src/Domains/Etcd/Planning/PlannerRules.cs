@@ -76,7 +76,7 @@ internal static class PlannerRules
         new("tombstone", DeletionRules.DecideForTombstone, StopsCluster),
         new(Successor, PendingRestoreRules.DecideRestoreOrMaintenance, Restores),
         // Accept a newer manifest before any rule uses the accepted manifest, so that a new commit can always correct a bad one.
-        new("accept-desired", AcceptanceRules.DecideManifestAcceptance),
+        new("accept-desired", AcceptanceRules.DecideManifestAcceptance, YieldsToRepairs),
         new("two-histories", HistoryRules.DecideForSplitHistory),
         new("discard-history", HistoryRules.DecideHistoryDiscard),
         new("unknown-members", SafetyRules.DecideForUnknownMembers),

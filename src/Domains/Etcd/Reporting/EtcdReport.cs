@@ -27,6 +27,7 @@ public static class EtcdReport
             Uid = live.Record?.Incarnation ?? live.DeletedRecord?.Incarnation ?? desired.KnownUid,
             NextMember = nextIndex is { } index ? context.GetName(index) : null,
             Revision = desired.Source.Commit,
+            CompletedRevision = ReviewRules.FindCompletedCommit(context, decision),
             Path = desired.Source.Path,
             Desired = DescribeDesiredState(desired),
             Spec = EtcdSpecFields.Write(desired.Spec),

@@ -244,14 +244,14 @@ internal static class AcceptanceRules
     private static Decision<ValkeyStep>? DecideReviewHold(PlanningContext context)
     {
         var heldCommit = context.Record.Held?.Commit == context.Desired.Commit ? context.Record.Held : null;
-        var reviewedPlan = heldCommit?.Reviewed ?? context.Desired.ManifestRevision.ReviewedPlan;
+        var reviewedPlan = context.Desired.ManifestRevision.ReviewedPlan ?? heldCommit?.Reviewed;
         var hold = context.ComputePlan is null ? null : ReviewHold.Decide(reviewedPlan, context.ComputePlan);
         if (hold is null)
         {
             return null;
         }
 
-        return heldCommit is null
+        return heldCommit?.Reviewed != hold.Reviewed
             ? new Act(new WriteRecord(context.Record with { Held = new(context.Desired.Commit, hold.Reviewed) }, "the change is on hold"))
             : new Blocked(hold.Blocker);
     }

@@ -27,7 +27,10 @@ internal static class ValkeyPlanner
             new("resume", RoleRules.DecideInterruptedOperation),
             new("fail-over", context => FailoverRules.Decide(context) as Decision<ValkeyStep>.Act),
             new("roles", RoleRules.DecideRoleRepair),
-            new("accept", context => AcceptanceRules.Decide(context) as Decision<ValkeyStep>.Act),
+            new(
+                "accept",
+                context => AcceptanceRules.Decide(context) is Decision<ValkeyStep>.Act act && context.MayRun(act.Step) ? act : null
+            ),
             new("relieve-primary", RoleRules.DecideHandoverFromUnreadyPrimary),
             new(
                 "objects",

@@ -49,6 +49,23 @@ public sealed class HealthCanaryTests
         AssertRestarts(0, Desired(Change, HealthApproval.ComputeDigest(Changed.Source)), live);
     }
 
+    [Fact]
+    public async Task Plans_of_a_revert_a_fix_and_an_approval_complete_so_that_their_pull_requests_can_be_merged()
+    {
+        var live = await HalfWayAsync(Passing(HealthCheck.Scrapes), Failing(HealthCheck.Scrapes));
+        PrometheusDesired[] exits =
+        [
+            Desired(),
+            Desired("serviceAccountName: third"),
+            Desired(Change, HealthApproval.ComputeDigest(Changed.Source)),
+        ];
+
+        foreach (var exit in exits)
+        {
+            Assert.Null(PrometheusForecast.ComputeForecast(exit, await live.SeenByAsync(exit)).Stop);
+        }
+    }
+
     [Theory]
     [InlineData(true, true)]
     [InlineData(true, false)]

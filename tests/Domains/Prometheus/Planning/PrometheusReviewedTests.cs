@@ -31,7 +31,7 @@ public sealed class PrometheusReviewedTests
     public async Task Change_worse_than_reviewed_is_held_until_it_matches_the_reviewed_plan_again()
     {
         var live = await (await RunningAsync(Desired())).SeenByAsync(Desired);
-        var reviewed = ReviewedOn(live) with { Reviewed = ReviewedOn(live).Reviewed! with { RestartCount = 1 } };
+        var reviewed = ReviewedOn(live) with { Reviewed = ReviewedOn(live).Reviewed! with { RestartCount = 0 } };
 
         var hold = Assert.IsType<ServerStep.HoldBack>(
             Assert.IsType<Decision<ServerStep>.Act>(PrometheusPlanner.DecideNext(reviewed, live)).Step
@@ -45,7 +45,7 @@ public sealed class PrometheusReviewedTests
         {
             var blocked = Assert.IsType<Decision<ServerStep>.Blocked>(PrometheusPlanner.DecideNext(candidate, live));
             Assert.Equal(ReconcileBlockers.WorseThanReviewed.Id, blocked.Cause.Rule);
-            Assert.Contains("2 restarts instead of 1", blocked.Cause.Reason, StringComparison.Ordinal);
+            Assert.Contains("2 restarts instead of 0", blocked.Cause.Reason, StringComparison.Ordinal);
             Assert.Contains(Where, blocked.Cause.Reason, StringComparison.Ordinal);
         }
 
@@ -67,7 +67,7 @@ public sealed class PrometheusReviewedTests
         var (live, _) = Walk(
             selecting with
             {
-                Reviewed = new(Where, true, null, false, 0, 0, 0, RestartCount: 1),
+                Reviewed = new(Where, true, null, false, 0, 0, 0, RestartCount: 0),
             },
             await (await RunningAsync(Desired())).SeenByAsync(selecting)
         );
@@ -79,6 +79,31 @@ public sealed class PrometheusReviewedTests
         var again = withoutMonitor with { Commit = "c0ffee06" };
         var (end, _) = Walk(again, live);
         Assert.IsType<Decision<ServerStep>.Converged>(PrometheusPlanner.DecideNext(again, end));
+    }
+
+    [Fact]
+    public async Task Newer_review_replaces_the_review_of_a_hold()
+    {
+        var live = await (await RunningAsync(Desired())).SeenByAsync(Desired);
+        var newer = ReviewedOn(live);
+        var (held, _) = Walk(newer with { Reviewed = newer.Reviewed! with { RestartCount = 0 } }, live);
+        Assert.NotNull(held.HeldChange);
+
+        var (end, _) = Walk(newer, held);
+
+        Assert.IsType<Decision<ServerStep>.Converged>(PrometheusPlanner.DecideNext(newer, end));
+    }
+
+    [Fact]
+    public async Task Change_that_was_reviewed_before_a_scale_up_completed_is_not_held()
+    {
+        var (grown, changed) = (Desired("replicas: 3"), Desired("replicas: 3\nlogLevel: debug"));
+        var plan = PrometheusForecast.ComputeForecast(changed, await (await RunningAsync(Desired())).SeenByAsync(changed));
+        var reviewed = changed with { Reviewed = PlanReview.Summarize(plan, Where) };
+
+        var (_, steps) = Walk(reviewed, await (await RunningAsync(grown)).SeenByAsync(changed));
+
+        Assert.Equal((2, 3), (plan.Summary.Restart, steps.Count(step => step is PrometheusStep.RestartReplica)));
     }
 
     [Fact]

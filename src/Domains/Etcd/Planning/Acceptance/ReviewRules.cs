@@ -27,8 +27,8 @@ internal static class ReviewRules
     }
 
     /// <summary>
-    /// Returns the plan that reviewers saw for the pending change. Returns null if the change was not reviewed or the spec in Git equals
-    /// the accepted spec.
+    /// Returns the newest plan that reviewers saw for the pending change. Returns null if the change was not reviewed or the spec in Git
+    /// equals the accepted spec.
     /// </summary>
     private static ReviewedPlan? FindReviewedPlan(EtcdPlanningContext context)
     {
@@ -38,20 +38,21 @@ internal static class ReviewRules
             return null;
         }
 
-        return record.Held is { } heldChange && IsStillPostponed(heldChange, context.Desired)
-            ? heldChange.Reviewed
-            : context.Desired.Reviewed;
+        var storedPlan = record.Held is { } heldChange && IsStillPostponed(heldChange, context.Desired) ? heldChange.Reviewed : null;
+        return context.Desired.Reviewed ?? storedPlan;
     }
 
-    /// <summary>
-    /// Returns whether Git still contains the postponed change. Returns false if a user has committed the same spec again without a review,
-    /// because such a commit is a deliberate override.
-    /// </summary>
+    /// <summary>A new commit releases the hold even if the spec is unchanged.</summary>
     private static bool IsStillPostponed(HeldChange heldChange, EtcdDesired desired) =>
-        heldChange.Spec == desired.Spec && (desired.Reviewed is not null || HasSameCommit(heldChange, desired));
+        heldChange.Spec == desired.Spec && (heldChange.Commit is null || heldChange.Commit == desired.Source.Commit);
 
-    private static bool HasSameCommit(HeldChange heldChange, EtcdDesired desired) =>
-        heldChange.Commit is null || heldChange.Commit == desired.Source.Commit;
+    /// <summary>Returns the accepted commit if only a newer manifest is unfinished. The rule for the hold follows all rollouts.</summary>
+    public static string? FindCompletedCommit(EtcdPlanningContext context, Decision<EtcdStep> decision) =>
+        decision.Blocker?.Kind == ReconcileBlockers.WorseThanReviewed
+        && context.Record.Accepted is { BlobId.Length: > 0 } fullyAccepted
+        && VolumeRules.DecideExpansionWait(context) is null
+            ? fullyAccepted.Commit
+            : null;
 
     /// <summary>
     /// Stores the postponed change in the cluster record before any other step runs, so that the change is still postponed after an
@@ -59,16 +60,11 @@ internal static class ReviewRules
     /// </summary>
     public static Decision<EtcdStep>? DecidePostponement(EtcdPlanningContext context, ReviewHold hold)
     {
-        if (context.Record.Held is { } heldChange && heldChange.Spec == context.Desired.Spec && HasSameCommit(heldChange, context.Desired))
-        {
-            return null;
-        }
-
         var commit = context.Desired.Source.Commit;
+        var record = context.Record with { Held = new(context.Desired.Spec, hold.Reviewed) { Commit = commit } };
         var reason =
             $"postponing commit {PlanText.ShortenCommit(commit)} because its current plan is riskier than the reviewed plan: "
             + hold.Regressions;
-        var record = context.Record with { Held = new(context.Desired.Spec, hold.Reviewed) { Commit = commit } };
-        return DecideRecordWrite(context, record, reason);
+        return record.Held == context.Record.Held ? null : DecideRecordWrite(context, record, reason);
     }
 }

@@ -3,6 +3,7 @@ using GitOpsOperator.Domains.Etcd.Planning;
 using GitOpsOperator.Domains.Etcd.Reporting;
 using GitOpsOperator.Domains.Etcd.Steps;
 using GitOpsOperator.Reconcile.Deciding;
+using GitOpsOperator.Reconcile.Planning;
 using GitOpsOperator.Reconcile.Reviews;
 using GitOpsOperator.Specs;
 
@@ -125,13 +126,56 @@ public sealed class ReviewedChangeTests
     {
         var desired = EtcdTestStates.Desired(3, version: "3.5.30");
         var held = Held(EtcdTestStates.Running(3), desired);
-        held = held with { Record = held.Record! with { Held = held.Record.Held! with { Commit = desired.Source.Commit } } };
         Assert.IsType<Decision<EtcdStep>.Blocked>(EtcdTestStates.Next(desired, held));
 
         var again = desired with { Source = desired.Source with { Commit = "another" } };
 
         var write = Assert.IsType<EtcdStep.WriteRecord>(Act(again, held));
         Assert.Equal((desired.Spec, null), (write.Record.Accepted!.Spec, write.Record.Held));
+    }
+
+    [Fact]
+    public void Change_that_is_reviewed_and_merged_at_any_point_of_a_scale_up_completes()
+    {
+        var growth = EtcdTestStates.Desired(5);
+        var change = growth.Changed(spec => spec with { ImageRepository = "registry.example/etcd" });
+        var plan = EtcdForecast.ComputePlan(growth, EtcdTestStates.Running(3), EtcdTestStates.Hashes);
+        EtcdLive[] states = [.. plan.Trace.Select(step => (EtcdLive)step.Before), EtcdTestStates.Running(5)];
+
+        foreach (var (index, atReview) in states.Index())
+        {
+            var reviewed = Reviewed(change, atReview);
+            foreach (var atMerge in states.Skip(index))
+            {
+                var decision = EtcdTestStates.Next(reviewed, EtcdTestStates.AtRest(reviewed, atMerge));
+                Assert.True(decision is Decision<EtcdStep>.Converged, $"reviewed at step {index}: {decision.Blocker?.Reason}");
+            }
+        }
+    }
+
+    [Fact]
+    public void Newer_review_is_stored_if_the_change_is_riskier_than_it_too()
+    {
+        var desired = EtcdTestStates.Desired(3, version: "3.5.30");
+        var held = Held(EtcdTestStates.Running(3), desired);
+        var newer = held.Record!.Held!.Reviewed with { ReviewedIn = "pull request 8" };
+
+        var write = Assert.IsType<EtcdStep.WriteRecord>(Act(desired with { Reviewed = newer }, held));
+
+        Assert.Equal((held.Record.Accepted, newer), (write.Record.Accepted, write.Record.Held!.Reviewed));
+    }
+
+    [Fact]
+    public void Refused_record_of_a_hold_does_not_block_a_repair()
+    {
+        var desired = Reviewed(EtcdTestStates.Desired(5), EtcdTestStates.Running(3));
+        var live = EtcdTestStates.Running(3).With(1, member => member.Wiped());
+        var write = Assert.IsType<EtcdStep.WriteRecord>(Act(desired, live));
+        var refusal = Refusal.ForStep(write, live, new(ReconcileBlockers.WriteRefused, "denied", "Allow it"));
+
+        var choice = EtcdPlanner.Create(desired, EtcdTestStates.Hashes).Next(live with { Refusals = [refusal] });
+
+        Assert.Equal("replace-wiped", choice.Rule);
     }
 
     [Fact]
@@ -184,7 +228,7 @@ public sealed class ReviewedChangeTests
     private static EtcdLive Held(EtcdLive live, EtcdDesired desired)
     {
         var reviewed = PlanReview.Summarize(EtcdForecast.ComputePlan(EtcdTestStates.Desired(3), live, EtcdTestStates.Hashes), Where);
-        return live with { Record = live.Record! with { Held = new(desired.Spec, reviewed) } };
+        return live with { Record = live.Record! with { Held = new(desired.Spec, reviewed) { Commit = desired.Source.Commit } } };
     }
 
     private static EtcdStep Act(EtcdDesired desired, EtcdLive live) =>
