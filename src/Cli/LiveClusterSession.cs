@@ -110,6 +110,7 @@ internal sealed class LiveClusterSession : IAsyncDisposable
         return new()
         {
             Baselines = new([]),
+            Links = ClusterLink.ListEssential([.. revision.Manifests.Select(item => item.Manifest)], after: []),
             Statuses = services.GetRequiredService<RepositoryManifests>().Statuses,
             Objects = new(ProposedObjects.None.With(revision.Prerequisites)),
             Windows = new(services.GetRequiredService<MaintenanceWindows>()),

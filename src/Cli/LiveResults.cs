@@ -6,6 +6,7 @@ using GitOpsOperator.Operator.Outputs.Answers;
 using GitOpsOperator.Operator.Planning;
 using GitOpsOperator.Preview;
 using GitOpsOperator.Reconcile.Commands;
+using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Modules;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Reporting;
@@ -62,15 +63,19 @@ internal sealed class LiveResults(LiveClusterSession session, CommandResult resu
     private async Task AddPlansAsync(List<PlanRequest> requests, IEnumerable<ClusterReport> reports, CancellationToken cancellationToken)
     {
         var reportsByCluster = reports.DistinctBy(report => report.Cluster).ToDictionary(report => report.Cluster);
-        var planner = new ChangePlanner(
-            (manifest, revision, token) => session.DomainsByName[manifest.Key.Domain].PlanAsync(manifest, revision, token),
-            (_, error) => (error as SecretsDeniedException)?.Message
-        );
+        async Task<PlanDraft> DraftAsync(ClusterManifest manifest, ManifestRevision revision, CancellationToken token)
+        {
+            var draft = await session.DomainsByName[manifest.Key.Domain].PlanAsync(manifest, revision, token);
+            var report = reportsByCluster.GetValueOrDefault(manifest.Key);
+            return draft with { ReportedBlocker = FindOperatorOnlyBlocker(draft.Simulation, revision, report) };
+        }
+
+        var planner = new ChangePlanner(DraftAsync, (_, error) => (error as SecretsDeniedException)?.Message);
         foreach (var (request, review) in requests.Zip(await planner.PlanAsync(requests, cancellationToken)))
         {
             if (review.Plan is { } plan)
             {
-                AddPlan(WithOperatorOnlyBlocker(plan, request.Source, reportsByCluster.GetValueOrDefault(review.Cluster)), request);
+                AddPlan(plan, request);
             }
             else
             {
@@ -131,7 +136,8 @@ internal sealed class LiveResults(LiveClusterSession session, CommandResult resu
         // Drift is measured against the last manifest that the operator accepted. Only the plan shows whether that manifest is the newest
         // one in Git.
         var domain = session.DomainsByName[manifest.Key.Domain];
-        var (forecast, drifts) = await domain.PlanAsync(manifest, manifestRevision, cancellationToken);
+        var draft = await domain.PlanAsync(manifest, manifestRevision, cancellationToken);
+        var (forecast, drifts) = (draft.Conclude(), draft.Drifts);
         if (forecast is { Verdict: PlanVerdict.Unknown, Stop: { } failure })
         {
             result.Problems.Add(new(Verdict.Unknown, $"{manifest.Key}: cannot compute the plan: {failure.Reason}"));
@@ -162,22 +168,26 @@ internal sealed class LiveResults(LiveClusterSession session, CommandResult resu
         };
 
     /// <summary>
-    /// Stops the plan if the running operator reports the same commit as blocked or refused. The operator observes clusters continuously,
+    /// Returns the blocker that the running operator reports for the same commit, if any. The operator observes clusters continuously,
     /// so only it knows how long a member has been failing. Dry runs use the caller's account, so they miss the operator's RBAC errors.
     /// Temporary blockers, such as a maintenance window, do not change the plan.
     /// </summary>
-    private static PlanForecast WithOperatorOnlyBlocker(PlanForecast forecast, ManifestRevision manifestRevision, ClusterReport? report)
+    private static (Blocker, PlanVerdict)? FindOperatorOnlyBlocker(
+        PlanForecast forecast,
+        ManifestRevision manifestRevision,
+        ClusterReport? report
+    )
     {
         if (report is not { Phase: ClusterPhase.Blocked or ClusterPhase.Refused, Blocker: { } blocker })
         {
-            return forecast;
+            return null;
         }
 
         var isForOtherCommit = report.Revision != manifestRevision.Commit;
         var isPredicted = forecast.Stop?.Kind == blocker.Kind && !forecast.Steps.IsEmpty;
         if (isForOtherCommit || isPredicted || forecast.Verdict == PlanVerdict.Unknown || ChangeControlBlockers.Contains(blocker.Rule))
         {
-            return forecast;
+            return null;
         }
 
         var datedBlocker = report.BlockedSince is { } since
@@ -187,6 +197,6 @@ internal sealed class LiveResults(LiveClusterSession session, CommandResult resu
             }
             : blocker;
         var verdict = report.Phase == ClusterPhase.Refused ? PlanVerdict.Refused : PlanVerdict.Waits;
-        return forecast.WithBlocker(datedBlocker, verdict);
+        return (datedBlocker, verdict);
     }
 }

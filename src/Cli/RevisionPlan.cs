@@ -10,6 +10,7 @@ using GitOpsOperator.Operator.Rollouts;
 using GitOpsOperator.Operator.State;
 using GitOpsOperator.Reconcile.Commands;
 using GitOpsOperator.Reconcile.Modules;
+using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Reporting;
 using GitOpsOperator.Sync.Files;
 using GitOpsOperator.Sync.Git.Mirror;
@@ -216,7 +217,7 @@ internal sealed class RevisionPlan(OperatorConfiguration configuration, string? 
         public IReadOnlyDictionary<ClusterKey, string> FindOwnedByOthers(IEnumerable<ClusterKey> clusters) =>
             throw new InvalidOperationException("Cannot read the live state with --documents-only");
 
-        public Task<PlanAndDrift> PlanAsync(
+        public Task<PlanDraft> PlanAsync(
             ClusterManifest manifest,
             ManifestRevision manifestRevision,
             CancellationToken cancellationToken

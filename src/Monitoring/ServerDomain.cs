@@ -16,6 +16,7 @@ using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Drifts;
 using GitOpsOperator.Reconcile.Health;
 using GitOpsOperator.Reconcile.Modules;
+using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Reporting;
 using GitOpsOperator.Reconcile.Steps;
 using GitOpsOperator.Specs.Charts;
@@ -224,6 +225,28 @@ public abstract class ServerDomain<TDesired, TLive, TContext>(
             WasPaused =
                 manifestRevision.StatusReadError is not null || manifestRevision.ReadStoredReport()?.Phase == ClusterPhase.Suspended,
         };
+    }
+
+    protected sealed override async Task<PlanForecast?> PlanRevertAsync(
+        TDesired desired,
+        TLive observed,
+        TLive end,
+        CancellationToken cancellationToken
+    )
+    {
+        // Only a change of the spec can be refused or need an approval.
+        var stored = ReadStoredManifest(desired.Cluster);
+        if (stored is null || (desired.Tombstone is null && $"{stored.ParsedSpec}" == $"{desired.Spec}"))
+        {
+            return null;
+        }
+
+        var previous = CreateDesired(
+            RestoreManifest(desired.Cluster, stored),
+            new(desired.Repository, stored.Commit, desired.RepositoryMode)
+        );
+        var rendered = await RenderAsync(previous, end with { Confirmed = observed.Confirmed }, Referenced, cancellationToken);
+        return Plan(previous, rendered with { Confirmed = end.Confirmed });
     }
 
     protected abstract PolicyViolations ValidateStoredManifest(ManifestPolicy policy, TDesired accepted);

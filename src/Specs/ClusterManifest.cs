@@ -139,6 +139,9 @@ public abstract record ClusterManifest(
     public bool DiffersFrom(ClusterManifest previousManifest) =>
         !WithLastKnownGood(previousManifest).DesiredFields.SequenceEqual(previousManifest.DesiredFields);
 
+    /// <summary>Lists the clusters among the given ones that this cluster needs to do its job.</summary>
+    public virtual IEnumerable<ClusterLink> ListLinks(IReadOnlyList<ClusterManifest> manifests) => [];
+
     /// <summary>Returns true for a field that only holds text for people, such as the summary of an alert.</summary>
     public virtual bool IsWording(string path) => false;
 

@@ -56,12 +56,18 @@ internal sealed class ModeledLiveClusters : ILiveClusters
     /// <summary>The source of the most recently planned manifest.</summary>
     public ManifestRevision? Source { get; private set; }
 
-    public Task<PlanAndDrift> PlanAsync(ClusterManifest manifest, ManifestRevision manifestRevision, CancellationToken cancellationToken)
+    public Task<PlanDraft> PlanAsync(ClusterManifest manifest, ManifestRevision manifestRevision, CancellationToken cancellationToken)
     {
         Plans++;
         Source = manifestRevision;
         BeforePlan();
         var live = Live.GetValueOrDefault(manifest.Key, EtcdTestStates.Nothing with { Cluster = manifest.Key });
+        if (manifestRevision.ChecksOnlyRestrictions)
+        {
+            var idle = new PlanForecast(manifest.Key, "", "", [], [], default, [], PlanVerdict.NothingToDo, Stop: null) { Noun = "pod" };
+            return Task.FromResult(new PlanDraft(Amend(manifest, idle), Findings: []));
+        }
+
         var desired = EtcdDomain.CreateDesired(new OwnerId("default"), (EtcdClusterManifest)manifest, manifestRevision);
         var plan = _faults.AddFaultAnalysis(
             desired,
@@ -69,9 +75,15 @@ internal sealed class ModeledLiveClusters : ILiveClusters
             EtcdForecast.ComputePlan(desired, live, EtcdTestStates.Hashes),
             EtcdTestStates.Hashes
         );
+        var revert = EtcdForecast.ComputeRevert(desired, live, (EtcdLive)plan.End!, EtcdTestStates.Hashes);
         VerdictAgreement.Check(plan);
         var drifts = Drift.Select(fact => new DriftEntry(fact, DateTimeOffset.UnixEpoch, ResolvedAt: null, fact.Action, When: null));
-        return Task.FromResult(new PlanAndDrift(Amend(manifest, plan) with { Skipped = Skipped(manifest) }, [.. drifts]));
+        return Task.FromResult(
+            new PlanDraft(Amend(manifest, plan) with { Skipped = Skipped(manifest) }, [PlanFindings.FromRevert(plan, revert)])
+            {
+                Drifts = [.. drifts],
+            }
+        );
     }
 
     /// <summary>The clusters that belong to another repository, each with the message that explains the conflict.</summary>

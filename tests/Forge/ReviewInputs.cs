@@ -100,7 +100,22 @@ internal static class ReviewInputs
                 Plan = plan with { Skipped = skipped.InPlan ? [Skipped] : [] },
                 Skipped = skipped.IsNew ? [Skipped] : [],
             };
-        return [removed, changed with { Error = "the cache is stale" }, .. planned];
+        var completing = Plans(key).Where(plan => plan.Verdict == PlanVerdict.Changes).Take(1).ToList();
+        IEnumerable<PlanForecast> doubtful =
+        [
+            .. completing.Select(plan => plan with { NotChecked = ["the nodes"] }),
+            .. completing.Select(plan => plan with { ChangeEffects = [PlanEffect.AtRisk("too few nodes")] }),
+        ];
+        return
+        [
+            removed,
+            changed with
+            {
+                Error = "the cache is stale",
+            },
+            .. planned,
+            .. doubtful.Select(plan => changed with { Plan = plan }),
+        ];
     }
 
     public static IEnumerable<PlanForecast> Plans(ClusterKey key) =>

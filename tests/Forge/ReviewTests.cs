@@ -265,16 +265,22 @@ public sealed partial class ReviewTests
 
     [GitHubFact]
     [Tier(Tier.Test)]
-    public async Task Pull_request_that_changes_only_a_quota_names_the_skipped_check()
+    public async Task Pull_request_that_changes_only_a_quota_checks_the_clusters_in_its_namespace()
     {
         const string Quota = "{apiVersion: v1, kind: ResourceQuota, metadata: {name: team}, spec: {hard: {pods: '1'}}}";
         await using var repository = await ReviewedRepository.StartAsync();
         repository.Propose(7, files: ("clusters/quota.yaml", Quota));
 
         await repository.PassAsync();
+        Assert.Equal("No clusters are affected", repository.Forge.Statuses.Single().Description);
 
-        Assert.StartsWith("Partly checked", repository.Forge.Statuses.Single().Description, StringComparison.Ordinal);
-        Assert.Contains("restart under ResourceQuota", $"{Assert.Single(repository.Forge.Comments)["body"]}", StringComparison.Ordinal);
+        repository.Clusters.Amend = (_, plan) => plan with { ChangeEffects = [PlanEffect.AtRisk("a lost pod could not return")] };
+        await repository.PassAsync();
+        Assert.Equal(
+            ("success", "At risk: etcd/orders"),
+            (repository.Forge.Statuses.Last().State, repository.Forge.Statuses.Last().Description)
+        );
+        Assert.Contains("a lost pod could not return", repository.Comment(7), StringComparison.Ordinal);
     }
 
     [GitHubFact]

@@ -80,7 +80,7 @@ public sealed class ClusterLoopTests
         await loop.ReconcileNowAsync().WaitAsync(Token);
 
         Assert.Equal(-3, await decidedOn.Task);
-        Assert.Equal(PlanVerdict.NothingToDo, (await loop.PlanAsync("3")).Plan.Verdict);
+        Assert.Equal(PlanVerdict.NothingToDo, (await loop.PlanAsync("3")).Conclude().Verdict);
     }
 
     [Fact]
@@ -876,7 +876,7 @@ public sealed class ClusterLoopTests
 
         public PlanForecast? Plan() => _domain.Plan(World);
 
-        public Task<PlanAndDrift> PlanAsync(string desired) => _domain.PlanAsync(NumberDomain.Document(desired), new("", "c0ffee"), Token);
+        public Task<PlanDraft> PlanAsync(string desired) => _domain.PlanAsync(NumberDomain.Document(desired), new("", "c0ffee"), Token);
 
         /// <summary>Observes the cluster again and compares it with a manifest, as the <c>explain</c> command does.</summary>
         public async Task CompareAsync(string desired) =>

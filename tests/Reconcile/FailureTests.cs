@@ -30,6 +30,7 @@ public sealed class FailureTests : IAsyncDisposable
     private readonly Task _running;
     private volatile bool _planThrows;
     private volatile bool _analysisThrows;
+    private bool _analysisWarns;
     private volatile bool _passThrows;
     private volatile int _live;
 
@@ -54,7 +55,13 @@ public sealed class FailureTests : IAsyncDisposable
                 _live++;
                 return Task.FromResult<StepOutcome>(new StepOutcome.Done());
             },
-            Analyze = plan => _analysisThrows ? throw new InvalidOperationException(Secret) : plan,
+            Analyze = plan =>
+                _analysisThrows
+                    ? throw new InvalidOperationException(Secret)
+                    : plan with
+                    {
+                        Warnings = _analysisWarns ? ["a warning"] : [],
+                    },
             BeforePlan = () =>
             {
                 if (_planThrows)
@@ -94,7 +101,7 @@ public sealed class FailureTests : IAsyncDisposable
         await UntilAsync(report => report.Phase == ClusterPhase.Converged);
         _planThrows = true;
 
-        var (proposedPlan, _) = await _domain.PlanAsync(NumberDomain.Document("3"), Source, Token);
+        var proposedPlan = (await _domain.PlanAsync(NumberDomain.Document("3"), Source, Token)).Conclude();
         PlanForecast[] plans = [proposedPlan, _domain.Plan(NumberDomain.Cluster)!];
 
         foreach (var plan in plans)
@@ -117,7 +124,7 @@ public sealed class FailureTests : IAsyncDisposable
     {
         _control.SetDesired(NumberDomain.Document("0"), Source);
         await UntilAsync(report => report.Phase == ClusterPhase.Converged);
-        _analysisThrows = true;
+        _analysisWarns = true;
         var warning = Assert.Single(_domain.Plan(NumberDomain.Cluster)!.Warnings);
 
         Assert.Contains(warning, _domain.Explain(NumberDomain.Cluster, _ => false), StringComparison.Ordinal);
@@ -125,14 +132,14 @@ public sealed class FailureTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Plan_is_kept_with_a_warning_if_its_fault_analysis_throws()
+    public async Task Plan_is_kept_with_a_skipped_check_if_its_fault_analysis_throws()
     {
         _analysisThrows = true;
 
-        var plan = (await _domain.PlanAsync(NumberDomain.Document("3"), Source, Token)).Plan;
+        var plan = (await _domain.PlanAsync(NumberDomain.Document("3"), Source, Token)).Conclude();
 
         Assert.Equal((PlanVerdict.Changes, null), (plan.Verdict, plan.Faults));
-        Assert.Contains(nameof(InvalidOperationException), Assert.Single(plan.Warnings), StringComparison.Ordinal);
+        Assert.Contains(nameof(InvalidOperationException), Assert.Single(plan.NotChecked), StringComparison.Ordinal);
     }
 
     [Fact]

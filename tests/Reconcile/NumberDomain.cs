@@ -47,6 +47,8 @@ internal sealed class NumberDomain(DomainServices services)
     /// <summary>Called before each plan is computed.</summary>
     public Action BeforePlan { get; init; } = () => { };
 
+    public Func<PlanForecast?> PlanRevert { get; init; } = () => null;
+
     /// <summary>Adds the fault analysis to a plan.</summary>
     public Func<PlanForecast, PlanForecast> Analyze { get; init; } = plan => plan;
 
@@ -149,6 +151,13 @@ internal sealed class NumberDomain(DomainServices services)
         return new(Cluster, "", "", [], steps, default, [], verdict, null) { Noun = "number" };
     }
 
+    protected internal override Task<PlanForecast?> PlanRevertAsync(
+        NumberDesired desired,
+        NumberLive observed,
+        NumberLive end,
+        CancellationToken cancellationToken
+    ) => Task.FromResult(PlanRevert());
+
     protected internal override PlanForecast AddDetails(NumberDesired desired, NumberLive live, PlanForecast plan) => Analyze(plan);
 
     protected internal override object GetDecisionFacts(NumberDesired desired, NumberLive live, Decision<NumberStep> decision) => live;
@@ -170,7 +179,10 @@ internal sealed record NumberDesired(string Value, string Commit) : IDesired
     public string Approvals { get; init; } = "";
 }
 
-internal sealed record NumberLive(int Number) : LiveState;
+internal sealed record NumberLive(int Number) : LiveState
+{
+    public override IEnumerable<string> ListDownMembers() => [];
+}
 
 internal sealed record NumberStep(string Sentence) : IStep<NumberLive>
 {

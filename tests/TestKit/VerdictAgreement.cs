@@ -55,10 +55,16 @@ public static class VerdictAgreement
         var completes = !isRejected && !isUnknown && !needsApproval && !Ends(PlanVerdict.Waits);
         var mayMerge = completes && !isUnplanned;
         var needsCommit = isRejected || needsApproval;
-        var hasChanges = Ends(PlanVerdict.Changes) || Ends(PlanVerdict.ReportOnly);
+        var hasChanges =
+            Ends(PlanVerdict.Changes)
+            || Ends(PlanVerdict.ReportOnly)
+            || plans.Exists(plan => plan is { IsStopped: false, ChangeEffects.IsEmpty: false });
         var removes = review.Clusters.Any(cluster => cluster.Change == ManifestChangeKind.Removed);
-        var isPermanent = steps.Exists(step => !step.Reversible || step.Risk == RiskClass.Data);
-        var isRisky = removes || isPermanent || steps.Exists(step => step.Risk == RiskClass.Outage);
+        var effects = plans.SelectMany(plan => plan.ChangeEffects).ToList();
+        var isPermanent =
+            steps.Exists(step => !step.Reversible || step.Risk == RiskClass.Data)
+            || effects.Exists(effect => effect.Kind is EffectKind.Irreversible or EffectKind.DataLoss);
+        var isRisky = removes || isPermanent || effects.Count > 0 || steps.Exists(step => step.Risk == RiskClass.Outage);
 
         (bool Holds, string Rule)[] rules =
         [
@@ -70,6 +76,7 @@ public static class VerdictAgreement
             ((verdict == ReviewVerdict.Irreversible) == (mayMerge && isPermanent), "The heading must report a permanent step"),
             ((verdict == ReviewVerdict.Unknown) == (isUnknown && !isRejected), "An unknown plan must be reported as unknown"),
             (verdict != ReviewVerdict.Safe || !Ends(PlanVerdict.Suspended), "The heading must report a suspended cluster"),
+            (verdict != ReviewVerdict.Safe || review.NotChecked.IsEmpty, "A change with a skipped check must not be safe"),
             (verdict != ReviewVerdict.NothingToDo || steps.Count == 0, "A plan with steps must not be reported as empty"),
             ((code == ExitCode.Error) == isUnchecked, "Exit code 2 must mean that a plan is unknown"),
             ((code == ExitCode.Blocked) == (needsCommit && !isUnchecked), "Exit code 4 must mean that a commit is needed"),

@@ -88,6 +88,7 @@ internal sealed class FolderPlan(LocalFolder localFolder, CommandResult result, 
         result.SkippedCheckNotes.AddRange(syncCheck.DescribeSkippedChecks(folderToPlan, configuration.Limits.ClustersChangedAtOnce));
         var chartReview = await charts.ReviewAsync(folderToPlan, status, session, cancellationToken);
         var objects = ProposedObjects.None.With(folder.Prerequisites.Concat(chartReview.Prerequisites));
+        var links = ClusterLink.ListEssential([.. folder.Manifests.Select(item => item.Manifest)], after: []);
         PlanRequest CreateRequest(SourcedManifest item)
         {
             var repository = folder.Location?.FindRepository(item.Manifest.Entry.Path);
@@ -97,6 +98,7 @@ internal sealed class FolderPlan(LocalFolder localFolder, CommandResult result, 
                 Baselines = new(null, FolderOnlyReason),
                 Statuses = new(RecordedClusterStatuses.None, mayBeLost ? FolderOnlyReason : null),
                 Objects = new(objects, FolderOnlyReason),
+                Links = links,
                 Windows =
                     repository is null && hasWindows
                         ? new(null, "the folder is not in a clone of a configured repository")

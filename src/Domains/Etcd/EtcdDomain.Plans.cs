@@ -22,6 +22,13 @@ public sealed partial class EtcdDomain
         return quotaWarning is null ? forecast : forecast with { Warnings = forecast.Warnings.Add(quotaWarning) };
     }
 
+    protected override Task<PlanForecast?> PlanRevertAsync(
+        EtcdDesired desired,
+        EtcdLive observed,
+        EtcdLive end,
+        CancellationToken cancellationToken
+    ) => Task.FromResult(EtcdForecast.ComputeRevert(desired, observed, end));
+
     protected override PlanForecast AddDetails(EtcdDesired desired, EtcdLive live, PlanForecast plan) =>
         FaultAnalysisOverride?.Invoke(desired, live, plan) ?? _faultChecks.AddFaultAnalysis(desired, live, plan, EtcdHashes.Rendered);
 

@@ -242,6 +242,13 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
 
     protected override PlanForecast Plan(ValkeyDesired desired, ValkeyLive live) => ValkeyForecast.ComputePlan(desired, live);
 
+    protected override Task<PlanForecast?> PlanRevertAsync(
+        ValkeyDesired desired,
+        ValkeyLive observed,
+        ValkeyLive end,
+        CancellationToken cancellationToken
+    ) => Task.FromResult(ValkeyForecast.ComputeRevert(desired, observed, end));
+
     protected override ClusterReport Report(ValkeyDesired desired, ValkeyLive live, Decision<ValkeyStep> decision, string? note)
     {
         var report = decision is Decision<ValkeyStep>.Act(BackupStep)

@@ -146,6 +146,12 @@ public abstract record ServersLive : LiveState
     /// </summary>
     public abstract string? PublishedDigest { get; }
 
+    public override IEnumerable<string> ListDownMembers() =>
+        from shard in Shards
+        from ordinal in Enumerable.Range(0, shard.Set?.Replicas ?? 0)
+        where !shard.Replicas.Any(replica => replica.Ordinal == ordinal && replica is { Terminating: false, Server.Ready: true })
+        select GetPodName(shard.Index, ordinal);
+
     public ShardLive? FindShard(int index) => Shards.FirstOrDefault(shard => shard.Index == index);
 
     /// <summary>Returns the text of every rendered or last known good configuration that a shard's servers may have read.</summary>

@@ -26,10 +26,12 @@ public sealed class ServerForecast<TLive>(ServerModel<TLive> model, TLive observ
     private Blocker? ReleaseBlocker => observedState.ForeignObjects.IsEmpty ? _context.OtherOperatorBlocker : null;
 
     /// <param name="listChanges">Lists the differences between the last known good files and the desired files.</param>
+    /// <param name="outages">The interruptions that only the domain can recognize.</param>
     public PlanForecast ComputePlan(
         string kind,
         Func<ImmutableArray<string>> listChanges,
-        Func<ImmutableArray<ServerStep>, IEnumerable<string>> listWarnings
+        Func<ImmutableArray<ServerStep>, IEnumerable<string>> listWarnings,
+        IEnumerable<string> outages
     )
     {
         var (initialState, omittedAgents) = LimitSimulatedAgents();
@@ -62,9 +64,11 @@ public sealed class ServerForecast<TLive>(ServerModel<TLive> model, TLive observ
         {
             Noun = "replica",
             Trace = forecast.Trace,
+            End = forecast.End,
+            ChangeEffects = _context.IsBeingDeleted ? [] : [.. ListEffects(forecast, outages)],
             FollowsNodes = Desired.OnEachNode,
             HasPrerequisites = !observedState.AssumedObjects.IsEmpty,
-            NotChecked = [.. ValidationAdvice.ListSkippedChecks(_context)],
+            NotChecked = [.. ValidationAdvice.ListSkippedChecks(_context), .. _context.Takeover.SkippedChecks],
             Skipped = _context.IsBeingDeleted ? [] : observedState.Outcome.SkippedResources,
             Warnings = _context.IsBeingDeleted ? [] : CollectWarnings(forecast, listWarnings, omittedRestartCount),
         };
@@ -76,29 +80,32 @@ public sealed class ServerForecast<TLive>(ServerModel<TLive> model, TLive observ
         return forecast.Steps.IsEmpty ? [] : [$"delete the {kind} {volumeEffect}"];
     }
 
+    private IEnumerable<PlanEffect> ListEffects(Forecast<TLive, ServerStep> forecast, IEnumerable<string> outages)
+    {
+        var takesApproval = forecast.Actions.Any(step => step is ServerStep.TakeApproval { Digest: not null });
+        var losses = takesApproval ? _context.Losses.Select(effect => effect.Loss).Distinct() : [];
+        var lostDuties =
+            (observedState.Confirmed, forecast.End.Confirmed) is ({ } before, { } after) && before.Digest != after.Digest
+                ? before.ListDuties().Except(after.ListDuties())
+                : [];
+        string[] takeoverRisks = ReleaseBlocker is { } blocker
+            ? [$"the plan cannot start yet: {blocker.Reason}. {blocker.Remediation}"]
+            : [];
+        return
+        [
+            .. losses.Select(loss => new PlanEffect(EffectKind.DataLoss, loss)),
+            .. takeoverRisks.Concat(ListUnreplacedPods(forecast)).Concat(ListRefusedPods(forecast)).Select(PlanEffect.AtRisk),
+            .. lostDuties.Concat(WebAdvice.ListLostAccess(_context)).Concat(outages).Select(PlanEffect.Outage),
+        ];
+    }
+
     private ImmutableArray<string> CollectWarnings(
         Forecast<TLive, ServerStep> forecast,
         Func<ImmutableArray<ServerStep>, IEnumerable<string>> listStepWarnings,
         int omittedRestartCount
     )
     {
-        var warnings = new List<string>();
-        if (ReleaseBlocker is { } blocker)
-        {
-            warnings.Add($"the plan cannot start yet: {blocker.Reason}. {blocker.Remediation}");
-        }
-
-        if (forecast.Actions.Any(step => step is ServerStep.TakeApproval { Digest: not null }))
-        {
-            var losses = _context.Losses.Select(effect => effect.Loss).Distinct();
-            warnings.AddRange(losses.Select(loss => $"the manifest approves a change that cannot be undone: {loss}"));
-        }
-
-        warnings.AddRange(_context.Takeover.Warnings);
-        warnings.AddRange(ListUnreplacedPodWarnings(forecast));
-        warnings.AddRange(ListRefusedPodWarnings(forecast));
-        warnings.AddRange(listStepWarnings(forecast.Actions));
-        warnings.AddRange(WebAdvice.ListWarnings(_context));
+        var warnings = listStepWarnings(forecast.Actions).ToList();
         if (omittedRestartCount > 0)
         {
             warnings.Add($"the operator also restarts {Plural.Format(omittedRestartCount, "more agent")} in sequence");
@@ -143,6 +150,12 @@ public sealed class ServerForecast<TLive>(ServerModel<TLive> model, TLive observ
                 : [replicas, serving];
         }
 
+        // A removed shard has handed its targets to the others.
+        IEnumerable<string> ListServices(TLive live) =>
+            from shard in live.Shards
+            where shard.Index < Desired.Shards && CountServingReplicas(shard, brokenUids) > 0
+            select $"no replica of {live.Names.GetShardName(shard.Index)} serves";
+
         var releasedState = ReleaseBlocker is null ? initialState : initialState with { OtherOperator = OtherOperatorState.Released };
         return Forecast.Simulate<TLive, ServerStep>(
             observedState.Cluster,
@@ -151,6 +164,7 @@ public sealed class ServerForecast<TLive>(ServerModel<TLive> model, TLive observ
             model.Apply,
             model.Advance,
             ListFigures,
+            ListServices,
             memberCount: Math.Max(CountReplicas(initialState), Desired.Shards * Desired.Replicas),
             isSuspended: Desired.Paused
         );
@@ -185,7 +199,7 @@ public sealed class ServerForecast<TLive>(ServerModel<TLive> model, TLive observ
         where !replica.Terminating && !ProcessComparison.IsServing(replica) && hasFailure
         select (shard, replica);
 
-    private IEnumerable<string> ListUnreplacedPodWarnings(Forecast<TLive, ServerStep> forecast)
+    private IEnumerable<string> ListUnreplacedPods(Forecast<TLive, ServerStep> forecast)
     {
         if (forecast.Steps.IsEmpty)
         {
@@ -202,7 +216,7 @@ public sealed class ServerForecast<TLive>(ServerModel<TLive> model, TLive observ
         }
     }
 
-    private IEnumerable<string> ListRefusedPodWarnings(Forecast<TLive, ServerStep> forecast)
+    private IEnumerable<string> ListRefusedPods(Forecast<TLive, ServerStep> forecast)
     {
         if (forecast.Steps.IsEmpty)
         {

@@ -5,10 +5,10 @@ using GitOpsOperator.Specs.Yaml;
 
 namespace GitOpsOperator.Monitoring.Planning;
 
-/// <summary>Warns that clients must be updated when a server changes its path or scheme, or starts to listen only on localhost.</summary>
+/// <summary>Finds the clients that lose access when a server changes its path or scheme, or starts to listen only on localhost.</summary>
 internal static class WebAdvice
 {
-    public static IEnumerable<string> ListWarnings(ServerComparison context)
+    public static IEnumerable<string> ListLostAccess(ServerComparison context)
     {
         var usesTls = WebConfiguration.IsEncrypted(context.Desired.Spec);
         var addresses = context.Live.Shards.SelectMany(shard => shard.Replicas).Select(replica => replica.Address).OfType<ServerAddress>();

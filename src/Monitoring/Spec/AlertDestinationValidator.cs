@@ -20,13 +20,7 @@ public static class AlertDestinationValidator
         foreach (var otherManifest in manifests)
         {
             var (sender, receiver) = manifest.Key.Domain == "prometheus" ? (manifest, otherManifest) : (otherManifest, manifest);
-            var canCompare = sender.Key.Domain == "prometheus" && receiver is { Key.Domain: "alertmanager", AwaitsSpec: false };
-            if (!canCompare)
-            {
-                continue;
-            }
-
-            foreach (var mismatch in FindMismatches(sender, receiver))
+            foreach (var mismatch in FindMismatches(sender, receiver) ?? [])
             {
                 var fieldPath = manifest.Key == sender.Key ? mismatch.SenderField : mismatch.ReceiverField;
                 var message =
@@ -44,9 +38,26 @@ public static class AlertDestinationValidator
         }
     }
 
+    public static IEnumerable<ClusterLink> ListLinks(ClusterManifest sender, IEnumerable<ClusterManifest> manifests) =>
+        from receiver in manifests
+        let mismatches = FindMismatches(sender, receiver)
+        where mismatches is not null
+        select new ClusterLink(
+            sender.Key,
+            receiver.Key,
+            $"{sender.Key} cannot deliver its alerts to {receiver.Key}",
+            mismatches.Count == 0
+        );
+
     /// <summary>One matching entry is enough, because a Prometheus lists both the old and the new address during a change.</summary>
-    private static List<Mismatch> FindMismatches(ClusterManifest sender, ClusterManifest receiver)
+    /// <returns>Null if the first manifest does not send alerts to the second.</returns>
+    private static List<Mismatch>? FindMismatches(ClusterManifest sender, ClusterManifest receiver)
     {
+        if (sender.Key.Domain != "prometheus" || receiver.Key.Domain != "alertmanager")
+        {
+            return null;
+        }
+
         var alertmanagerSpec = ((IHasSpec)receiver).Spec;
 
         // Services are not in the repository. These are the names that the chart and kube-prometheus give them.
@@ -63,11 +74,12 @@ public static class AlertDestinationValidator
             var endpointNamespace = endpoint["namespace"].NonEmptyText ?? sender.Key.Namespace;
             if (endpointNamespace == receiver.Key.Namespace && serviceNames.Contains(endpoint["name"].Text))
             {
-                mismatchesPerEndpoint.Add([.. FindEndpointMismatches(endpoint, $"spec.alerting.alertmanagers[{index}]", alertmanagerSpec)]);
+                var path = $"spec.alerting.alertmanagers[{index}]";
+                mismatchesPerEndpoint.Add(receiver.AwaitsSpec ? [] : [.. FindEndpointMismatches(endpoint, path, alertmanagerSpec)]);
             }
         }
 
-        return mismatchesPerEndpoint.MinBy(mismatches => mismatches.Count) ?? [];
+        return mismatchesPerEndpoint.MinBy(mismatches => mismatches.Count);
     }
 
     private static IEnumerable<Mismatch> FindEndpointMismatches(SpecNode endpoint, string path, SpecNode alertmanagerSpec)

@@ -49,13 +49,13 @@ public abstract partial record ServerStep
         protected Availability? GetBestPeerAvailability(ServersLive liveBefore) =>
             liveBefore
                 .FindShard(Shard)!
-                .Replicas.Where(replica => replica.PodUid != PodUid)
+                .RetainedReplicas.Where(replica => replica.PodUid != PodUid)
                 .Max(replica => (Availability?)ProcessComparison.GetAvailability(replica));
 
         /// <summary>Returns true if deleting the pod deletes data, because the pod has run without a persistent volume.</summary>
         protected bool DeletesData(ServersLive liveBefore) =>
             liveBefore.FindShard(Shard)!.Replicas.Any(replica => replica.PodUid == PodUid && replica.HoldsData);
 
-        protected bool HasPeers(ServersLive liveBefore) => liveBefore.FindShard(Shard)!.Replicas.Length > 1;
+        protected bool HasPeers(ServersLive liveBefore) => GetBestPeerAvailability(liveBefore) is not null;
     }
 }

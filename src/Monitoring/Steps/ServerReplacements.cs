@@ -66,7 +66,7 @@ public sealed class ServerReplacements(ServerComparison context, ServerRendering
         var liveSet = view?.StatefulSets.Find(context.Live.Cluster.Namespace, context.Names.GetShardName(shard.Index));
         var isLiveSetCurrent = liveSet?.Spec is not null && liveSet.GetAnnotation(ObjectLabels.SpecHashAnnotation) == shard.Set?.Hash;
         var currentSet = isLiveSetCurrent ? liveSet : null;
-        var isLastServing = workingReplicas.Length == 1;
+        var isLastServing = !shard.RetainedReplicas.Any(peer => peer != replica && !IsDown(peer));
         var replacement = CreateReplacement(shard, replica, currentSet, isLastServing);
         var needsTest = isLastServing && HasUntestedFiles(shard, replica);
         return replacement with { Test = needsTest ? CreateConfigurationTest(shard) : null };

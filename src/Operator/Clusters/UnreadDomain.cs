@@ -2,6 +2,7 @@ using System.Collections.Frozen;
 using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Reconcile.Commands;
 using GitOpsOperator.Reconcile.Modules;
+using GitOpsOperator.Reconcile.Plans;
 
 namespace GitOpsOperator.Operator.Clusters;
 
@@ -22,7 +23,7 @@ internal sealed class UnreadDomain(string domain, string reason) : IClusterDomai
 
     public Task WaitSyncedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
-    public Task<PlanAndDrift> PlanAsync(ClusterManifest manifest, ManifestRevision manifestRevision, CancellationToken cancellationToken) =>
+    public Task<PlanDraft> PlanAsync(ClusterManifest manifest, ManifestRevision manifestRevision, CancellationToken cancellationToken) =>
         throw CreateException(manifest.Key);
 
     public IClusterControl CreateControl(ClusterKey cluster, Action onChanged) => throw CreateException(cluster);

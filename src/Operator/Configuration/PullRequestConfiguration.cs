@@ -61,8 +61,8 @@ public sealed class VerdictRuleConfiguration
     public IList<string> Authors { get; set; } = [];
 
     /// <summary>
-    /// Any of <c>safe</c>, <c>reportOnly</c>, <c>suspended</c>, <c>stopsManaging</c>, <c>outage</c>, <c>cannotBeUndone</c> and
-    /// <c>partlyChecked</c>. The verdict <c>noChanges</c> passes even if it is not listed.
+    /// Any of <c>safe</c>, <c>reportOnly</c>, <c>suspended</c>, <c>stopsManaging</c>, <c>outage</c>, <c>atRisk</c>,
+    /// <c>cannotBeUndone</c> and <c>partlyChecked</c>. The verdict <c>noChanges</c> passes even if it is not listed.
     /// </summary>
     public IList<string> Verdicts { get; set; } = [];
 }

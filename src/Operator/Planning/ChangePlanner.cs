@@ -10,126 +10,141 @@ internal sealed record PlanRequest(ClusterManifest Manifest, ManifestRevision So
     public ManifestRevision Revision => Inputs.ApplyTo(Source, Manifest.Key);
 }
 
-/// <summary>Plans all clusters of one change, for a pull request or for the <c>plan</c> command.</summary>
+/// <summary>
+/// Plans all clusters of one change, for a pull request or for the <c>plan</c> command. It first drafts each plan alone, then relates the
+/// drafts to each other and to the target branch, and concludes each plan once.
+/// </summary>
 /// <param name="reportError">Returns the message for an error that affects only one cluster, or null if the error is fatal.</param>
 internal sealed class ChangePlanner(
-    Func<ClusterManifest, ManifestRevision, CancellationToken, Task<PlanAndDrift>> planCluster,
+    Func<ClusterManifest, ManifestRevision, CancellationToken, Task<PlanDraft>> draftPlan,
     Func<ClusterKey, Exception, string?> reportError
 )
 {
     /// <returns>One result for each request, in the same order.</returns>
     public async Task<List<ClusterReview>> PlanAsync(IReadOnlyList<PlanRequest> requests, CancellationToken cancellationToken)
     {
-        var reviews = await PlanWithFreedQuotaAsync(requests, cancellationToken);
-        ImmutableArray<PlanForecast> plans = [.. reviews.Select(review => review.Plan).OfType<PlanForecast>()];
-        var plannedIndexes = Enumerable.Range(0, reviews.Count).Where(index => reviews[index].Plan is not null).ToList();
-        foreach (var (index, plan) in plannedIndexes.Zip(plans))
-        {
-            var review = reviews[index] with { Plan = requests[index].Inputs.AddNotes(SharedQuotas.Check(plan, plans)) };
-            reviews[index] = await RunOrRecordErrorAsync(
-                review,
-                () => CompareWithBaselineAsync(review, requests[index], cancellationToken)
-            );
-        }
-
-        return reviews;
-    }
-
-    /// <summary>Plans each cluster, and plans it again if another cluster frees a part of their quota.</summary>
-    private async Task<List<ClusterReview>> PlanWithFreedQuotaAsync(
-        IReadOnlyList<PlanRequest> requests,
-        CancellationToken cancellationToken
-    )
-    {
-        Task<ClusterReview> ReviewAsync(PlanRequest request)
-        {
-            var review = new ClusterReview(request.Manifest.Key, ManifestChangeKind.Changed, Fields: []);
-            return RunOrRecordErrorAsync(review, () => AddPlanAsync(review, request, cancellationToken));
-        }
-
-        List<ClusterReview> reviews = [];
+        List<Attempt> attempts = [];
         foreach (var request in requests)
         {
-            reviews.Add(await ReviewAsync(request));
+            attempts.Add(await DraftAsync(request, cancellationToken));
         }
 
-        var independentPlans = reviews.Select(review => review.Plan).OfType<PlanForecast>().ToList();
-        foreach (var (index, request) in requests.Index())
+        var independentDrafts = ListDrafts(attempts);
+        for (var index = 0; index < attempts.Count; index++)
         {
-            var needsQuota = reviews[index].Plan is { } plan && (plan.IsStopped || plan.QuotaDemands.Any(demand => demand.Needed > 0));
-            if (needsQuota && SharedQuotas.ListFreedByOthers(request.Manifest.Key, independentPlans) is [_, ..] freed)
-            {
-                var objects = request.Inputs.Objects with { Value = request.Revision.ProposedObjects with { Freed = freed } };
-                reviews[index] = await ReviewAsync(request with { Inputs = request.Inputs with { Objects = objects } });
-            }
+            attempts[index] = await RedraftWithFreedQuotaAsync(attempts[index], independentDrafts, cancellationToken);
+        }
+
+        var drafts = ListDrafts(attempts);
+        List<ClusterReview> reviews = [];
+        foreach (var attempt in attempts)
+        {
+            reviews.Add(await ReviewAsync(attempt, drafts, cancellationToken));
         }
 
         return reviews;
     }
 
-    private async Task<ClusterReview> RunOrRecordErrorAsync(ClusterReview review, Func<Task<ClusterReview>> stage)
+    private static List<PlanDraft> ListDrafts(List<Attempt> attempts) => [.. attempts.Select(attempt => attempt.Draft).OfType<PlanDraft>()];
+
+    private async Task<Attempt> DraftAsync(PlanRequest request, CancellationToken cancellationToken)
     {
         try
         {
-            return await stage();
+            return new(request, await draftPlan(request.Manifest, request.Revision, cancellationToken), Error: null);
         }
-        catch (Exception error) when (reportError(review.Cluster, error) is { } message)
+        catch (Exception error) when (reportError(request.Manifest.Key, error) is { } message)
         {
-            return review with { Plan = null, PlanAfterApproval = null, Error = message };
+            return new(request, Draft: null, message);
         }
     }
 
-    private async Task<ClusterReview> AddPlanAsync(ClusterReview review, PlanRequest request, CancellationToken cancellationToken)
+    private async Task<Attempt> RedraftWithFreedQuotaAsync(Attempt attempt, List<PlanDraft> drafts, CancellationToken cancellationToken)
     {
-        var (plan, drifts) = await planCluster(request.Manifest, request.Revision, cancellationToken);
-        PlanForecast? planAfterApproval = null;
-        if (request.Source.IsProposal && plan.Stop?.Approval is { } approval)
+        var request = attempt.Request;
+        var needsQuota = attempt.Draft is { } draft && (draft.Simulation.IsStopped || draft.Findings.Any(NeedsQuota));
+        if (!needsQuota || SharedQuotas.ListFreedByOthers(request.Manifest.Key, drafts) is not [_, ..] freed)
         {
-            (planAfterApproval, _) = await planCluster(WithApproval(request.Manifest, approval), request.Revision, cancellationToken);
+            return attempt;
         }
 
-        // The differences that the change itself introduces are not drift.
-        var driftFacts = drifts.Select(drift => drift.Fact).Where(fact => fact.IsDrift);
-        return review with { Plan = plan, PlanAfterApproval = planAfterApproval, Drift = [.. driftFacts] };
+        var objects = request.Inputs.Objects with { Value = request.Revision.ProposedObjects with { Freed = freed } };
+        return await DraftAsync(request with { Inputs = request.Inputs with { Objects = objects } }, cancellationToken);
+    }
+
+    private static bool NeedsQuota(PlanFindings findings) =>
+        !findings.Effects.IsEmpty || findings.QuotaDemands.Any(demand => demand.Needed > 0);
+
+    private async Task<ClusterReview> ReviewAsync(Attempt attempt, List<PlanDraft> drafts, CancellationToken cancellationToken)
+    {
+        var request = attempt.Request;
+        var review = new ClusterReview(request.Manifest.Key, ManifestChangeKind.Changed, Fields: []);
+        if (attempt.Draft is not { } draft)
+        {
+            return review with { Error = attempt.Error };
+        }
+
+        var ownPlan = draft.Conclude();
+        var baseline = request.Inputs.Baselines.Value?.GetValueOrDefault(review.Cluster);
+        var before = await DraftBaselineAsync(request, baseline, ownPlan, cancellationToken);
+        var approved = await DraftWithApprovalAsync(request, ownPlan, cancellationToken);
+        var baselinePlan = before?.Draft?.Conclude();
+        var cannotAttributeSkips = !ownPlan.Skipped.IsEmpty && baselinePlan?.Verdict == PlanVerdict.Unknown;
+        if ((before?.Error ?? approved?.Error ?? (cannotAttributeSkips ? baselinePlan!.Stop!.Reason : null)) is { } error)
+        {
+            return review with { Error = error };
+        }
+
+        var relatedDraft = draft with
+        {
+            Findings = [request.Inputs.Check(ownPlan), .. draft.Findings, SharedQuotas.Check(draft, drafts)],
+            StopsAtExistingBlocker = baselinePlan is not null && ExistingBlocker.IsUnrelated(ownPlan, baselinePlan, baseline!.Changes),
+        };
+        return review with
+        {
+            Plan = relatedDraft.Conclude(),
+            PlanAfterApproval = approved?.Draft?.Conclude(),
+            Skipped = baselinePlan is null
+                ? ownPlan.Skipped
+                : SkippedByChange.FindNewlySkippedResources(baseline!.Changes, baselinePlan.Skipped, ownPlan.Skipped),
+
+            // The differences that the change itself introduces are not drift.
+            Drift = [.. draft.Drifts.Select(drift => drift.Fact).Where(fact => fact.IsDrift)],
+        };
     }
 
     /// <summary>
-    /// Determines whether the change is responsible for the plan's blocker and skipped resources. The cluster's current report is not a
-    /// reliable baseline, because the cluster may be on an older commit or belong to another shard.
+    /// Plans the target branch's manifest, which shows whether the change causes the plan's blocker and skipped resources. The cluster's
+    /// current report is not a reliable baseline, because the cluster may be on an older commit or belong to another shard.
     /// </summary>
-    private async Task<ClusterReview> CompareWithBaselineAsync(
-        ClusterReview review,
+    private async Task<Attempt?> DraftBaselineAsync(
         PlanRequest request,
+        Baseline? baseline,
+        PlanForecast plan,
         CancellationToken cancellationToken
     )
     {
-        var plan = review.Plan!;
-        var baseline = request.Inputs.Baselines.Value?.GetValueOrDefault(review.Cluster);
         if (baseline is null || plan is { IsStopped: false, Skipped.IsEmpty: true })
         {
-            return review with { Skipped = plan.Skipped };
+            return null;
         }
 
-        var revision = request.Revision with { ProposedObjects = ProposedObjects.None };
-        var (baselinePlan, _) = await planCluster(baseline.Manifest, revision, cancellationToken);
-        if (!plan.Skipped.IsEmpty && baselinePlan is { Verdict: PlanVerdict.Unknown, Stop: { } failure })
-        {
-            return review with { Error = failure.Reason };
-        }
-
-        return review with
-        {
-            Plan = ExistingBlocker.MarkIfUnrelated(plan, baselinePlan, baseline.Changes),
-            Skipped = SkippedByChange.FindNewlySkippedResources(baseline.Changes, baselinePlan.Skipped, plan.Skipped),
-        };
+        var inputs = request.Inputs with { Objects = new(ProposedObjects.None) };
+        return await DraftAsync(request with { Manifest = baseline.Manifest, Inputs = inputs }, cancellationToken);
     }
 
-    private static ClusterManifest WithApproval(ClusterManifest manifest, string approval) =>
-        manifest with
+    private async Task<Attempt?> DraftWithApprovalAsync(PlanRequest request, PlanForecast plan, CancellationToken cancellationToken)
+    {
+        if (!request.Source.IsProposal || plan.Stop?.Approval is not { } approval)
         {
-            Annotations = manifest.Annotations.SetItem(
-                ClusterManifest.ApprovalAnnotation,
-                string.Join(' ', manifest.Approvals.Append(approval))
-            ),
-        };
+            return null;
+        }
+
+        var approvals = string.Join(' ', request.Manifest.Approvals.Append(approval));
+        var annotations = request.Manifest.Annotations.SetItem(ClusterManifest.ApprovalAnnotation, approvals);
+        return await DraftAsync(request with { Manifest = request.Manifest with { Annotations = annotations } }, cancellationToken);
+    }
+
+    /// <param name="Draft">Null if there is an error.</param>
+    private sealed record Attempt(PlanRequest Request, PlanDraft? Draft, string? Error);
 }

@@ -29,6 +29,9 @@ internal sealed record PlanInputs
 
     public required PlanInput<MaintenanceWindows> Windows { get; init; }
 
+    /// <inheritdoc cref="ClusterLink.ListEssential"/>
+    public required ImmutableArray<ClusterLink> Links { get; init; }
+
     /// <summary>The reasons why the operator currently applies no commit. See <see cref="ListHalts"/>.</summary>
     public required PlanInput<string[]> Halts { get; init; }
 
@@ -45,8 +48,8 @@ internal sealed record PlanInputs
             Note = revision.Note ?? Windows.Value?.FindDenial(cluster)?.Reason,
         };
 
-    /// <summary>Adds the halts to a plan, and names each missing input that could have changed the plan.</summary>
-    public PlanForecast AddNotes(PlanForecast plan)
+    /// <summary>Reports the halts, the effects on other clusters, and each missing input that could have changed the plan.</summary>
+    public PlanFindings Check(PlanForecast plan)
     {
         var hasSteps = !plan.Steps.IsEmpty;
         var isHeld = plan.IsStopped || !plan.Skipped.IsEmpty;
@@ -62,10 +65,16 @@ internal sealed record PlanInputs
             .Where(check => check is { Matters: true, Reason: not null })
             .Select(check => $"{check.Subject}: {check.Reason}");
         var halts = (Halts.Value ?? []).Select(reason => $"no change is applied until this is resolved: {reason}");
-        return plan with
+        return new()
         {
-            Warnings = [.. halts, .. plan.Warnings],
-            NotChecked = [.. plan.NotChecked, .. skippedChecks, .. Objects.Value?.NotChecked ?? []],
+            Effects = [.. Links.Where(link => IsInterrupted(link, plan)).Select(link => PlanEffect.Outage(link.Loss))],
+            Warnings = [.. halts],
+            NotChecked = [.. skippedChecks, .. Objects.Value?.NotChecked ?? []],
         };
     }
+
+    private static bool IsInterrupted(ClusterLink link, PlanForecast plan) =>
+        link.Works
+            ? link.Provider == plan.Cluster && plan.Effects.Any(effect => effect.Kind == EffectKind.Outage)
+            : (link.Provider == plan.Cluster || link.Consumer == plan.Cluster) && !plan.Steps.IsEmpty;
 }

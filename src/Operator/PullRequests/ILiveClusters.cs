@@ -14,7 +14,7 @@ internal interface ILiveClusters
     /// <inheritdoc cref="PlanInputs.Halts"/>
     PlanInput<string[]> Halts { get; }
 
-    Task<PlanAndDrift> PlanAsync(ClusterManifest manifest, ManifestRevision manifestRevision, CancellationToken cancellationToken);
+    Task<PlanDraft> PlanAsync(ClusterManifest manifest, ManifestRevision manifestRevision, CancellationToken cancellationToken);
 
     /// <inheritdoc cref="IChartConsumer.PredictAsync"/>
     Task<ChartEffect> PredictChartEffectAsync(

@@ -55,7 +55,7 @@ internal sealed class LiveClusters(
             : null;
     }
 
-    public Task<PlanAndDrift> PlanAsync(ClusterManifest manifest, ManifestRevision manifestRevision, CancellationToken cancellationToken) =>
+    public Task<PlanDraft> PlanAsync(ClusterManifest manifest, ManifestRevision manifestRevision, CancellationToken cancellationToken) =>
         Impersonation.RunAsync(account, () => GetDomain(manifest.Key).PlanAsync(manifest, manifestRevision, cancellationToken));
 
     public Task<ChartEffect> PredictChartEffectAsync(

@@ -47,6 +47,9 @@ internal sealed partial class Reviewer(
         );
         var planner = new ChangePlanner(clusters.PlanAsync, DescribeError);
         var plannedClusters = canUseLiveState ? await PlanClustersAsync(planner, proposal, changes, charts, cancellationToken) : [];
+        var restrictedClusters = plannedClusters
+            .Values.ExceptBy(changes.Select(change => change.Cluster), review => review.Cluster)
+            .ToList();
         var outcome = RevisionEvaluation.Evaluate(CreateInput(proposal) with { Conflicts = conflicts });
         var rolloutForecast = await waveReviewer.ForecastRolloutAsync(proposal, canUseLiveState, cancellationToken);
         return new()
@@ -58,6 +61,7 @@ internal sealed partial class Reviewer(
                 .. changes.Select(change =>
                     DescribeChange(change, plannedClusters.GetValueOrDefault(change.Cluster), charts.Find(change.Cluster))
                 ),
+                .. restrictedClusters.Where(review => review.Verdict != ReviewVerdict.NothingToDo),
             ],
             Releases = [.. charts.ListReleases()],
             Findings = ListFindings(proposal, outcome).AddRange(charts.Findings),
@@ -69,8 +73,10 @@ internal sealed partial class Reviewer(
             [
                 .. charts.NotChecked,
                 .. canUseLiveState ? DescribeOtherShards(proposal) : [],
-                .. plannedClusters.Values.Select(DescribeAssumedRecovery).OfType<string>(),
-                .. proposal.UnplannedLimits.Select(name => $"whether the pods of unchanged clusters can still restart under {name}"),
+                .. restrictedClusters.SelectMany(review => review.Plan?.NotChecked ?? []).Distinct(),
+                .. canUseLiveState || proposal.RestrictedManifests.IsEmpty
+                    ? []
+                    : (string[])["whether the pods of unchanged clusters can still restart"],
             ],
             ExistingErrorCount = proposal.ErrorsBefore,
             Blocker = proposal.Blocker,
@@ -88,15 +94,6 @@ internal sealed partial class Reviewer(
         }
 
         return [.. findings];
-    }
-
-    /// <summary>A plan assumes that restarted pods become healthy, which is doubtful if one of them is already failing.</summary>
-    private string? DescribeAssumedRecovery(ClusterReview review)
-    {
-        var report = review.Plan is { Verdict: PlanVerdict.Changes } ? clusters.FindReport(review.Cluster) : null;
-        return ClusterOutcomes.IsBlocked(report) && report!.Members.Any(member => !member.Healthy)
-            ? $"whether this change repairs {review.Cluster}, which is blocked: {report.Blocker!.Reason}"
-            : null;
     }
 
     private ImmutableArray<string> DescribeOtherShards(Proposal proposal)
@@ -162,14 +159,13 @@ internal sealed partial class Reviewer(
     )
     {
         var edits = changes.Where(change => change.PreviousManifest is not null);
+        var objects = ProposedObjects.None.With(proposal.Prerequisites.Concat(charts.Prerequisites));
         var inputs = new PlanInputs
         {
             Baselines = new(edits.ToDictionary(change => change.Cluster, change => new Baseline(change.PreviousManifest!, change.Fields))),
             Statuses = clusters.Statuses,
-            Objects = new(
-                ProposedObjects.None.With(proposal.Prerequisites.Concat(charts.Prerequisites)),
-                proposal.UnreadPrerequisitesReason
-            ),
+            Objects = new(objects with { Removed = proposal.RemovedPrerequisites }, proposal.UnreadPrerequisitesReason),
+            Links = proposal.Links,
             Windows = new(windows),
             Halts = clusters.Halts,
         };
@@ -178,10 +174,16 @@ internal sealed partial class Reviewer(
             .Where(change => charts.Find(change.Cluster)?.CanBePlanned != false)
             .Select(change => change.Manifest)
             .OfType<ClusterManifest>();
-        var reviews = await planner.PlanAsync(
-            [.. manifests.Select(manifest => new PlanRequest(manifest, source, inputs))],
-            cancellationToken
-        );
+        var restrictedManifests = proposal.RestrictedManifests.ExceptBy(changes.Select(change => change.Cluster), manifest => manifest.Key);
+        var foreignClusters = clusters.FindOwnedByOthers(restrictedManifests.Select(manifest => manifest.Key));
+        PlanRequest[] requests =
+        [
+            .. manifests.Select(manifest => new PlanRequest(manifest, source, inputs)),
+            .. from manifest in restrictedManifests
+            where !foreignClusters.ContainsKey(manifest.Key)
+            select new PlanRequest(manifest, source with { ChecksOnlyRestrictions = true }, inputs),
+        ];
+        var reviews = await planner.PlanAsync(requests, cancellationToken);
         return reviews.ToDictionary(review => review.Cluster);
     }
 

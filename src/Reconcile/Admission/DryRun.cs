@@ -152,7 +152,7 @@ internal sealed partial class DryRun(Surroundings surroundings)
             return new(Admitted: null) { Rejection = problem };
         }
 
-        surroundings.Gaps.Add(problem with { HoldsOnlyPods = problem.Verdict == PodVerdict.Pending && item is V1Pod });
+        surroundings.Gaps.Add(problem);
         return new(Admitted: null);
     }
 
@@ -232,10 +232,7 @@ internal sealed partial class DryRun(Surroundings surroundings)
 
     private bool StillViolatesPodSecurity(Exception error)
     {
-        var proposed = surroundings
-            .Proposed.Prerequisites.OfType<V1Namespace>()
-            .FirstOrDefault(item => item.Name() == surroundings.Namespace);
-        var level = proposed?.GetLabel("pod-security.kubernetes.io/enforce");
+        var level = surroundings.ProposedSecurityLevel;
         var remainingViolation = level == "restricted" ? "violates PodSecurity" : $"violates PodSecurity \"{level}:";
         return error.Message.Contains(remainingViolation, StringComparison.Ordinal);
     }

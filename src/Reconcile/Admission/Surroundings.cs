@@ -19,7 +19,7 @@ internal sealed class Surroundings(IKubernetes client, string namespaceName, Req
 {
     public static readonly TimeSpan ReadLifetime = TimeSpan.FromSeconds(10);
 
-    /// <summary>The list of nodes is large, and causes only warnings.</summary>
+    /// <summary>The list of nodes is large, and never stops a change.</summary>
     private static readonly TimeSpan NodeLifetime = TimeSpan.FromMinutes(5);
 
     public IKubernetes Client => client;
@@ -42,6 +42,13 @@ internal sealed class Surroundings(IKubernetes client, string namespaceName, Req
 
     /// <summary>The parts of quotas that errors have revealed. No list contains an OpenShift ClusterResourceQuota.</summary>
     public List<V1ResourceQuota> ReportedQuotas { get; } = [];
+
+    /// <summary>The Pod Security level of the proposed Namespace, or null.</summary>
+    public string? ProposedSecurityLevel =>
+        Proposed
+            .Prerequisites.OfType<V1Namespace>()
+            .FirstOrDefault(item => item.Name() == namespaceName)
+            ?.GetLabel(PodSecurity.EnforceLabel);
 
     /// <summary>Returns true, and records the assumption, if the same change adds or edits the object.</summary>
     public bool TryAssume(string kind, string name, bool isNamespaced = true)
@@ -87,6 +94,31 @@ internal sealed class Surroundings(IKubernetes client, string namespaceName, Req
         var liveRanges = await ListAsync<V1LimitRange>(subject: null) ?? [];
         return ListProposed<V1LimitRange>()
             .FirstOrDefault(range => !liveRanges.Any(live => live.Name() == range.Name() && LimitRanges.AreEquivalent(live, range)));
+    }
+
+    /// <summary>Returns true if the change may keep the running pods from returning.</summary>
+    public async Task<bool> ChangesRestrictionsAsync()
+    {
+        if (Proposed.Removed.Any(item => item.AppliesTo(namespaceName)) || ProposedSecurityLevel is not null)
+        {
+            return true;
+        }
+
+        // A folder proposes all its objects, so only other limits than the live ones count.
+        foreach (var quota in ListProposed<V1ResourceQuota>())
+        {
+            var liveQuotas = await ListAsync<V1ResourceQuota>("quotas") ?? [];
+            if (
+                !liveQuotas.Any(live =>
+                    live.Name() == quota.Name() && KubernetesJson.Serialize(live.Spec) == KubernetesJson.Serialize(quota.Spec)
+                )
+            )
+            {
+                return true;
+            }
+        }
+
+        return ListProposed<V1LimitRange>().Any() && await FindChangedLimitRangeAsync() is not null;
     }
 
     /// <summary>Like <see cref="ListAsync"/>, but the proposed objects replace the live ones.</summary>

@@ -167,13 +167,7 @@ internal sealed class WriteRehearsal(KubernetesView view, Surroundings surroundi
 
     private async Task CreateAgentsAsync(ObjectWrite cause, V1DaemonSet daemonSet)
     {
-        var pod = NewPod.Render(
-            new V1StatefulSet
-            {
-                Metadata = daemonSet.Metadata,
-                Spec = new() { Template = daemonSet.Spec.Template },
-            }
-        );
+        var pod = NewPod.Render(NewPod.ToStatefulSet(daemonSet));
         var nodes = await surroundings.ListAsync<V1Node>("nodes");
         var nodeCount = nodes?.Count(node => NodeFit.FindWarning([pod], [node]) is null) ?? 1;
         for (var index = Objects.Pods.Count(other => BelongToSameCluster(pod, other)); index < nodeCount; index++)

@@ -52,7 +52,7 @@ public static class ApprovalRules
             : $". The approval in the manifest ({string.Join(", ", manifest.Approvals)}) is for a different change or was already used";
         return new(
             ReconcileBlockers.NeedsApproval,
-            $"this change cannot be undone: {losses}{staleApprovalNote}",
+            $"{ReconcileBlockers.DataLossPrefix}{losses}{staleApprovalNote}",
             "To approve the change, " + ApprovalAdvice.Describe(digest, manifest, $"the manifest in {manifest.Location.Path}")
         )
         {

@@ -9,6 +9,9 @@ public static class ReconcileBlockers
     /// </remarks>
     public static readonly BlockerRule NeedsApproval = new("needs-approval");
 
+    /// <summary>Starts the reason of a missing approval. A plan omits it when it quotes that reason for a revert.</summary>
+    public const string DataLossPrefix = "this change cannot be undone: ";
+
     /// <summary>
     /// The newest manifest in Git is invalid or ambiguous. The operator continues to use the last accepted manifest, even after a restart.
     /// </summary>

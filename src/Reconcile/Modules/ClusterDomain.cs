@@ -188,6 +188,18 @@ public abstract class ClusterDomain<TDesired, TLive, TStep>(DomainServices servi
     protected internal abstract PlanForecast Plan(TDesired desired, TLive live);
 
     /// <summary>
+    /// Simulates a return to the manifest that the observed cluster has accepted. Returns null if there is no such manifest, as for a new
+    /// cluster.
+    /// </summary>
+    /// <param name="end">The simulated state after the change, at which the revert starts.</param>
+    protected internal abstract Task<PlanForecast?> PlanRevertAsync(
+        TDesired desired,
+        TLive observed,
+        TLive end,
+        CancellationToken cancellationToken
+    );
+
+    /// <summary>
     /// Adds the expensive parts of a plan that a user requested, such as <see cref="PlanForecast.Faults"/> and text diffs. If this method
     /// throws, the plan is kept.
     /// </summary>
@@ -210,7 +222,7 @@ public abstract class ClusterDomain<TDesired, TLive, TStep>(DomainServices servi
     /// <summary>Explains the cluster's observed state. The default implementation returns the plan as text.</summary>
     protected internal virtual string Explain(TDesired desired, TLive live, Predicate<string> omitsWarning)
     {
-        var plan = Forecaster.ComputeDetailedPlan(desired, live);
+        var plan = Forecaster.DraftRemainingSteps(desired, live).Conclude();
         return PlanText.Render(plan with { Warnings = plan.Warnings.RemoveAll(omitsWarning) });
     }
 
@@ -255,7 +267,7 @@ public abstract class ClusterDomain<TDesired, TLive, TStep>(DomainServices servi
     private ClusterOrigins Origins => field ??= new(Services, View, Domain, Application);
 
     /// <summary>The value of the <c>app.kubernetes.io/name</c> label on the objects of this workload type.</summary>
-    protected virtual string Application => Domain;
+    protected internal virtual string Application => Domain;
 
     public virtual IReadOnlyDictionary<ClusterKey, ClusterOrigin> ManagedClusters => Origins.RunningClusterOrigins;
 
@@ -278,7 +290,7 @@ public abstract class ClusterDomain<TDesired, TLive, TStep>(DomainServices servi
         return loop;
     }
 
-    public Task<PlanAndDrift> PlanAsync(ClusterManifest manifest, ManifestRevision manifestRevision, CancellationToken cancellationToken) =>
+    public Task<PlanDraft> PlanAsync(ClusterManifest manifest, ManifestRevision manifestRevision, CancellationToken cancellationToken) =>
         Queries.PlanAsync(manifest, manifestRevision, cancellationToken);
 
     public Task<ImmutableArray<PlanForecast>> PlanAfterLossAsync(

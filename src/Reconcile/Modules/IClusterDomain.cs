@@ -56,8 +56,8 @@ public interface IClusterDomain
     /// </summary>
     bool DiffersFromAcceptedSpec(ClusterManifest manifest) => false;
 
-    /// <summary>Observes the cluster once, without changing it, and returns its drift and the plan for applying a manifest.</summary>
-    Task<PlanAndDrift> PlanAsync(ClusterManifest manifest, ManifestRevision manifestRevision, CancellationToken cancellationToken);
+    /// <summary>Observes the cluster once, without changing it, and drafts the plan for applying a manifest.</summary>
+    Task<PlanDraft> PlanAsync(ClusterManifest manifest, ManifestRevision manifestRevision, CancellationToken cancellationToken);
 
     /// <summary>
     /// Returns one recovery plan for each member, node or zone that the live cluster could lose. The result is empty if this workload type
@@ -71,7 +71,7 @@ public interface IClusterDomain
     ) => Task.FromResult(ImmutableArray<PlanForecast>.Empty);
 
     async Task<string> ExplainAsync(ClusterManifest manifest, ManifestRevision manifestRevision, CancellationToken cancellationToken) =>
-        PlanText.Render((await PlanAsync(manifest, manifestRevision, cancellationToken)).Plan);
+        PlanText.Render((await PlanAsync(manifest, manifestRevision, cancellationToken)).Conclude());
 
     /// <summary>
     /// Returns the same explanation as <see cref="ExplainAsync"/>, based on the cluster's last reconcile pass. Returns null if no pass is
@@ -142,6 +142,9 @@ public sealed record ManifestRevision(string Repository, string Commit, DriftMod
     /// the operator's configuration.
     /// </summary>
     public bool IsProposal { get; init; }
+
+    /// <summary>True if the proposal leaves the manifest as it is, and only changes objects such as the namespace's quota.</summary>
+    public bool ChecksOnlyRestrictions { get; init; }
 
     /// <summary>The objects that the same change adds or edits for another tool to apply. Only plans assume that they exist.</summary>
     public ProposedObjects ProposedObjects { get; init; } = ProposedObjects.None;

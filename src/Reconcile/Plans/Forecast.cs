@@ -48,6 +48,10 @@ public static class Forecast
     /// Returns the state after the next change that occurs without the operator, or the same instance if no such change is pending.
     /// </param>
     /// <param name="computeFigures">Returns the values to show before and after a step, such as the quorum size.</param>
+    /// <param name="listServices">
+    /// Lists the services that a state provides, each as the sentence that describes its loss. A step after which a state lacks one of the
+    /// initial services causes an outage.
+    /// </param>
     /// <param name="memberCount">The number of members or replicas. Set this parameter if a cluster can have thousands of them.</param>
     /// <exception cref="InvalidOperationException">The planner exceeded the limit on decisions.</exception>
     public static Forecast<TLive, TStep> Simulate<TLive, TStep>(
@@ -57,19 +61,30 @@ public static class Forecast
         Func<TLive, TStep, TLive> apply,
         Func<TLive, TLive> advance,
         Func<TLive, TLive, ImmutableArray<PlanFigure>> computeFigures,
+        Func<TLive, IEnumerable<string>> listServices,
         int memberCount = 0,
         bool isSuspended = false
     )
         where TLive : LiveState
         where TStep : class, IStep<TLive>
     {
-        live = live.PodCheck is { IsRunning: true } ? live with { PodCheck = null } : live;
+        // The steps are listed as if a pending check passes.
+        live = live.PodCheck is { Rejection: null } ? live with { PodCheck = null } : live;
+        var initialServices = listServices(live).ToList();
+        List<string> lostServices = [];
         var plannedSteps = ImmutableArray.CreateBuilder<PlannedStep>();
         var trace = ImmutableArray.CreateBuilder<SimulatedStep>();
         string? firstAwaitedEvent = null;
         var decisionLimit = MaxDecisions + (MaxDecisionsPerMember * memberCount);
         for (var decisionCount = 0; decisionCount < decisionLimit; decisionCount++)
         {
+            var previousLosses = lostServices;
+            lostServices = [.. initialServices.Except(listServices(live))];
+            if (plannedSteps.Count > 0 && lostServices.Except(previousLosses).FirstOrDefault() is { } loss)
+            {
+                plannedSteps[^1] = plannedSteps[^1].WithInterruption(loss);
+            }
+
             var choice = planner.Next(live);
             var decision = choice.Decision;
             if (decision is Decision<TStep>.Act { Step: var step })

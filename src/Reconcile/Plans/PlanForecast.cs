@@ -1,5 +1,4 @@
 using System.Text.Json.Serialization;
-using GitOpsOperator.Reconcile.Admission;
 using GitOpsOperator.Reconcile.Deciding;
 
 namespace GitOpsOperator.Reconcile.Plans;
@@ -29,7 +28,14 @@ public sealed record PlanForecast(
     /// </summary>
     public ImmutableArray<string> Outline { get; init; } = [];
 
-    /// <summary>The warnings that a reviewer should read first, as sentences without periods.</summary>
+    /// <summary>The effects that belong to no single step.</summary>
+    public ImmutableArray<PlanEffect> ChangeEffects { get; init; } = [];
+
+    /// <summary>All effects of the change. They decide its verdict.</summary>
+    [JsonIgnore]
+    public IEnumerable<PlanEffect> Effects => Steps.SelectMany(step => step.ListEffects()).Concat(ChangeEffects);
+
+    /// <summary>Advice that has no influence on the verdict, as sentences without periods.</summary>
     public ImmutableArray<string> Warnings { get; init; } = [];
 
     /// <summary>The checks that did not run, each as <c>subject: reason</c> without a period.</summary>
@@ -68,9 +74,9 @@ public sealed record PlanForecast(
     [JsonIgnore]
     public ImmutableArray<SimulatedStep> Trace { get; init; } = [];
 
-    /// <summary>The share of each quota that the steps need. Other clusters of the same change may need it too.</summary>
+    /// <summary>The simulated state after the last step, at which the revert starts. It is dropped with the trace.</summary>
     [JsonIgnore]
-    public ImmutableArray<QuotaDemand> QuotaDemands { get; init; } = [];
+    public object? End { get; init; }
 
     /// <summary>Identifies all refused writes. The <see cref="Stop"/> names only the first.</summary>
     [JsonIgnore]
@@ -82,65 +88,12 @@ public sealed record PlanForecast(
 
     public IEnumerable<PlannedStep> MajorSteps => Steps.Where(step => !step.Minor);
 
-    /// <summary>
-    /// Adjusts the plan for a cluster that still uses an older commit because the newest commit is postponed. If the plan has steps for the
-    /// older commit, those steps are kept. Otherwise, the plan reports that the cluster is waiting, instead of reporting that no changes
-    /// are needed.
-    /// </summary>
-    internal PlanForecast WithPendingCommit(Blocker holdReason)
-    {
-        var isIdle = Steps.IsEmpty && (Verdict is PlanVerdict.NothingToDo or PlanVerdict.ReportOnly);
-
-        // Steps for selected resources must not hide that the spec needs an approval.
-        var endsAtApproval = holdReason.Kind == ReconcileBlockers.NeedsApproval && Verdict == PlanVerdict.Changes;
-        if (isIdle || endsAtApproval)
+    /// <summary>Returns the plan of a cluster that takes no step.</summary>
+    internal static PlanForecast CreateEmpty(ClusterKey cluster, string source, string commit, string noun) =>
+        new(cluster, source, commit, Change: [], Steps: [], Summary: default, Assumptions: [], PlanVerdict.NothingToDo, Stop: null)
         {
-            return this with { Verdict = PlanVerdict.Waits, Stop = holdReason };
-        }
-
-        return WithWarning($"a newer commit has not been applied yet: {holdReason.Reason}. {holdReason.Remediation}");
-    }
-
-    /// <summary>
-    /// Replaces the plan's steps with the blocker that the running operator reports. The operator has observed the cluster over time, so
-    /// its decision is more reliable than a plan from a single observation.
-    /// </summary>
-    public PlanForecast WithBlocker(Blocker blocker, PlanVerdict verdict)
-    {
-        var onlyReportsDrift = blocker.Kind == ReconcileBlockers.ReportOnly && !IsStopped;
-        return this with
-        {
-            Steps = [],
-            Summary = default,
-            Assumptions = [],
-            Verdict = onlyReportsDrift ? PlanVerdict.ReportOnly : verdict,
-            Stop = blocker,
+            Noun = noun,
         };
-    }
-
-    /// <summary>Adds a note to the assumptions. A plan without steps needs no note.</summary>
-    internal PlanForecast WithNote(string? note) =>
-        note is null || Steps.IsEmpty ? this : this with { Assumptions = Assumptions.Add(note) };
-
-    /// <summary>Returns the plan of a cluster that will not apply its current manifest.</summary>
-    internal PlanForecast WithoutChanges() =>
-        new(Cluster, Source, Commit, Change: [], Steps: [], Summary: default, Assumptions: [], PlanVerdict.NothingToDo, Stop: null)
-        {
-            Noun = Noun,
-            Skipped = Skipped,
-        };
-
-    /// <summary>Ends a plan at an obstacle that its steps would meet. An earlier stop stays, unless it lets the change complete.</summary>
-    internal PlanForecast WithObstacle(Blocker obstacle) =>
-        Stop is null or { HeldPart: not null } || Verdict == PlanVerdict.ReportOnly
-            ? this with
-            {
-                Verdict = PlanVerdict.Waits,
-                Stop = obstacle,
-            }
-            : WithWarning(obstacle.Reason);
-
-    internal PlanForecast WithWarning(string warning) => this with { Warnings = Warnings.Add(warning) };
 }
 
 public readonly record struct PlanSummary(int Add, int Remove, int Replace, int Restart)

@@ -31,6 +31,7 @@ public static class PlanJson
             plan.Change,
             plan.Summary,
             steps = plan.Steps.Select(ToJsonModel),
+            effects = plan.Effects.Select(effect => new { effect.Kind, effect.Text }),
             plan.Warnings,
             plan.NotChecked,
             plan.Diffs,

@@ -13,6 +13,7 @@ public static class PlanMarkdown
         var text = new StringBuilder();
         text.Append($"### {Escape(plan.Cluster.ToString())}\n\n{Escape(PlanText.FormatOrigin(plan))}\n\n");
         WriteList(text, heading: "", plan.Change);
+        WriteList(text, "\nEffects:\n", [.. plan.ChangeEffects.Select(effect => $"{effect}")]);
         WriteList(text, "\nWarnings:\n", plan.Warnings);
         WriteList(text, "\nNot checked:\n", plan.NotChecked);
         StepTable.Write(text, [.. plan.MajorSteps]);

@@ -12,7 +12,7 @@ public static class PlanText
         var text = new StringBuilder();
         text.Append($"{plan.Cluster}  ({ToPrintable(FormatOrigin(plan))})\n");
         WriteList(text, "  ", plan.Change);
-        WriteList(text, "  ! ", plan.Warnings);
+        WriteList(text, "  ! ", [.. plan.ChangeEffects.Select(effect => $"{effect}"), .. plan.Warnings]);
         WriteList(text, "  Not checked: ", plan.NotChecked);
         WriteSteps(text, plan);
         DiffText.WriteText(text, plan.Diffs);
@@ -58,6 +58,8 @@ public static class PlanText
     public static string FormatSummary(PlanForecast plan) =>
         plan switch
         {
+            { Steps.Length: 0, Verdict: PlanVerdict.NothingToDo, ChangeEffects: [var effect, ..] } =>
+                $"Plan: no steps, but {effect.Label}.",
             { Steps.Length: 0, Verdict: PlanVerdict.NothingToDo } => "No changes. The cluster matches the desired state.",
             { Steps.Length: 0, StopsAtExistingBlocker: true } => "No changes. An existing blocker remains.",
             { Steps.Length: 0, Verdict: PlanVerdict.Refused } => "Plan: refused. No changes will be made.",
@@ -66,9 +68,12 @@ public static class PlanText
             { Verdict: PlanVerdict.Unknown } => "Plan: unknown. The steps could not be computed.",
             { Steps.Length: 0 } => "Plan: waiting. No changes will be made yet.",
             { Summary: { Add: 0, Remove: 0, Replace: 0, Restart: 0 } } =>
-                $"Plan: {Plural.Format(plan.Steps.Length, "step")}, no {plan.Noun}s to add, remove or replace{DescribeRemainder(plan)}.",
+                $"Plan: {FormatStepCount(plan.MajorSteps.Count())}, no {plan.Noun}s to add, remove or replace{DescribeRemainder(plan)}.",
             _ => $"Plan: {plan.Summary.Describe(plan.Noun)}{DescribeRemainder(plan)}.",
         };
+
+    internal static string FormatStepCount(int majorStepCount) =>
+        majorStepCount > 0 ? Plural.Format(majorStepCount, "step") : "only bookkeeping";
 
     /// <summary>Returns the manifest's location and commit. The result is not sanitized.</summary>
     internal static string FormatOrigin(PlanForecast plan) => $"{plan.Source} at {ShortenCommit(plan.Commit)}".TrimStart();
@@ -141,12 +146,8 @@ public static class PlanText
     {
         // If the step changes any figure, such as the quorum size, show all figures before and after the step. Users can therefore also
         // see which figures are unaffected.
-        if (figures.Any(figure => figure.Before != figure.After))
-        {
-            return string.Join(", ", figures.Select(figure => $"{figure.Name} {figure.Before} -> {figure.After}"));
-        }
-
-        return string.Join(", ", figures.Select(figure => $"{figure.Name} {figure.Before}"));
+        var showsBoth = figures.Any(figure => figure.Before != figure.After);
+        return string.Join(", ", figures.Select(figure => $"{figure.Name} {figure.Format("->", showsBoth)}"));
     }
 
     /// <summary>

@@ -31,8 +31,32 @@ public sealed record PlannedStep(
 
     public bool Reversible => Rollback is not null;
 
-    /// <summary>True if the step deletes data or cannot be undone.</summary>
-    public bool IsPermanent => !Reversible || Risk == RiskClass.Data;
+    /// <summary>True if the simulated cluster loses a service at this step, whatever risk the step declares.</summary>
+    public bool InterruptsService { get; init; }
+
+    public IEnumerable<PlanEffect> ListEffects()
+    {
+        if (Risk == RiskClass.Data || !Reversible)
+        {
+            yield return new(Risk == RiskClass.Data ? EffectKind.DataLoss : EffectKind.Irreversible, Sentence) { Step = this };
+        }
+
+        if (Risk == RiskClass.Outage || InterruptsService)
+        {
+            yield return new(EffectKind.Outage, Sentence) { Step = this };
+        }
+    }
+
+    /// <summary>Overrules the description of a step that claims to keep the service up.</summary>
+    /// <param name="impact">What the clients lose.</param>
+    internal PlannedStep WithInterruption(string impact) =>
+        this with
+        {
+            InterruptsService = true,
+            Risk = Risk == RiskClass.Data ? Risk : RiskClass.Outage,
+            ClientImpact = Risk >= RiskClass.Outage ? ClientImpact : impact,
+            ImpactLevel = ImpactLevel.Disruptive,
+        };
 
     public static PlannedStep FromStep<TLive>(IStep<TLive> step, TLive liveBeforeStep, ImmutableArray<PlanFigure> figures)
     {
@@ -62,4 +86,9 @@ public sealed record PlannedStep(
 }
 
 /// <summary>A value before and after a step, such as a quorum that changes from 2 to 3.</summary>
-public readonly record struct PlanFigure(string Name, int Before, int After);
+/// <param name="Prefix">Turns a member's index into its name. Null for a count.</param>
+public readonly record struct PlanFigure(string Name, int Before, int After, string? Prefix = null)
+{
+    public string Format(string arrow, bool showsBoth = false) =>
+        Before == After && !showsBoth ? $"{Prefix}{Before}" : $"{Prefix}{Before} {arrow} {Prefix}{After}";
+}

@@ -18,13 +18,10 @@ public static class StepTable
         text.Append($"|--:|---|---|{figureSeparators}---|---|\n");
         foreach (var (index, step) in steps.Index())
         {
-            var figureCells = string.Join(" | ", step.Figures.Select(FormatFigure));
+            var figureCells = string.Join(" | ", step.Figures.Select(figure => Escape(figure.Format("→"))));
             var undoCell = step.Rollback is { } rollback ? Escape(rollback) : "**no**";
             text.Append($"| {index + 1} | `{step.Symbol}` | {Escape(step.Sentence)} | {figureCells} ");
             text.Append($"| {Escape(step.ClientImpact)} | {undoCell} |\n");
         }
     }
-
-    private static string FormatFigure(PlanFigure figure) =>
-        figure.Before == figure.After ? $"{figure.Before}" : $"{figure.Before} → {figure.After}";
 }

@@ -28,6 +28,9 @@ public sealed record ProposedObjects
     /// <summary>The <see cref="Prerequisite.OutsidePath"/> of each prerequisite that has one.</summary>
     public ImmutableDictionary<(string Kind, string? Namespace, string Name), string> OutsidePaths { get; private init; } = [];
 
+    /// <summary>The objects that the change removes from Git.</summary>
+    public ImmutableArray<Prerequisite> Removed { get; init; } = [];
+
     /// <summary>The parts of the namespace's quotas that other clusters of the change free.</summary>
     public ImmutableArray<FreedQuota> Freed { get; init; } = [];
 

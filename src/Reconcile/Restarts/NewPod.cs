@@ -7,6 +7,14 @@ namespace GitOpsOperator.Reconcile.Restarts;
 /// <param name="IsGenerated">Returns true for the name of a Secret or ConfigMap that an earlier step of the change creates.</param>
 public sealed record NewPod(V1StatefulSet Set, Predicate<string> IsGenerated)
 {
+    /// <summary>Wraps the template of a DaemonSet, so that its pods are checked like all others.</summary>
+    internal static V1StatefulSet ToStatefulSet(V1DaemonSet daemonSet) =>
+        new()
+        {
+            Metadata = daemonSet.Metadata,
+            Spec = new() { Template = daemonSet.Spec.Template },
+        };
+
     internal static V1Pod Render(V1StatefulSet statefulSet)
     {
         var templateJson = KubernetesJson.Serialize(statefulSet.Spec.Template);

@@ -7,9 +7,6 @@ namespace GitOpsOperator.Reconcile.Restarts;
 /// <param name="Warning">The reason why a check has no result yet.</param>
 public sealed record PodCheck(Blocker? Rejection, string? Warning)
 {
-    /// <summary>True if the check continues in the background. The remaining steps are then listed as if it passes.</summary>
-    public bool IsRunning { get; init; }
-
     /// <summary>A check without a result holds the manifest too. The engine reports that as progress instead of a refusal.</summary>
     public Blocker ToBlocker() => Rejection ?? new(ReconcileBlockers.Waiting, Warning!, PodProblem.RequestFix);
 

@@ -18,9 +18,6 @@ internal sealed partial record PodProblem(PodVerdict Verdict, string Reason, str
     public static PodProblem Skip(string subject, string reason) =>
         new(PodVerdict.Skipped, $"the check of {subject} did not run: {reason}") { SkippedCheck = $"{subject}: {reason}" };
 
-    /// <summary>True for a pending check that an expansion need not wait for.</summary>
-    public bool HoldsOnlyPods { get; init; }
-
     public bool IsFromTrial { get; init; }
 
     /// <summary>True for a pending trial whose node may still be starting. The trial limits this wait itself.</summary>
@@ -30,6 +27,9 @@ internal sealed partial record PodProblem(PodVerdict Verdict, string Reason, str
     public string? Remediation { get; init; }
 
     public Blocker ToBlocker() => new(Rule, Reason, Remediation ?? $"{Fix}. The operator retries automatically");
+
+    /// <summary>Returns the cause and the fix, without a final period.</summary>
+    public override string ToString() => Fix.Length > 0 ? $"{Reason}. {Fix}" : Reason;
 
     /// <summary>Describes a check whose request failed. The failure says nothing about the pod.</summary>
     public static PodProblem FromFailedRequest(string subject, Exception error) =>

@@ -30,9 +30,10 @@ internal static class AdviceMessages
             ReviewVerdict.NeedsApproval when cluster.Plan!.Stop!.ApprovalSkipsCheck => "The restart waits until its checks pass.",
             ReviewVerdict.NothingToDo => "You can merge this pull request. The cluster needs no changes.",
             ReviewVerdict.ReportOnly or ReviewVerdict.Suspended => "You can merge this pull request.",
-            ReviewVerdict.Safe or ReviewVerdict.Outage =>
+            ReviewVerdict.Safe or ReviewVerdict.PartlyChecked or ReviewVerdict.Outage =>
                 $"To apply the change, merge this pull request. The operator then {RecomputesPlanPhrase}",
-            ReviewVerdict.Irreversible => "Review the irreversible steps carefully, because merging this pull request approves them. "
+            ReviewVerdict.AtRisk => "Remove the risk that is listed under Effects before you merge. The operator does not wait for that.",
+            ReviewVerdict.Irreversible => "Review the irreversible effects carefully, because merging this pull request approves them. "
                 + $"After the merge, the operator {RecomputesPlanPhrase}",
             ReviewVerdict.Waits => "If you merge now, the operator runs only the steps shown and then waits.",
             ReviewVerdict.NeedsApproval => "Without an approval, this change will not be applied.",

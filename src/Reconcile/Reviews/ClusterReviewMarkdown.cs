@@ -29,7 +29,8 @@ internal static class ClusterReviewMarkdown
         var title = $"{review.Cluster}{othersSuffix}: {Summarize(review)}";
         var text = new StringBuilder();
         WriteBlocker(text, review.Plan, $"{review.Cluster}{othersSuffix}");
-        WriteWarnings(text, review.Plan, $"{review.Cluster}{othersSuffix}");
+        WriteNotes(text, "Effects", $"{review.Cluster}{othersSuffix}", [.. review.Plan?.ChangeEffects.Select(effect => $"{effect}") ?? []]);
+        WriteNotes(text, "Warnings", $"{review.Cluster}{othersSuffix}", review.Plan?.Warnings ?? []);
         text.Append($"\n<details><summary>{EscapeHtml(title)}</summary>\n");
         WriteOtherClusterNames(text, group);
         WriteChangedFields(text, review);
@@ -91,7 +92,8 @@ internal static class ClusterReviewMarkdown
         {
             { Change: ManifestChangeKind.Added } => "new cluster",
             { Change: ManifestChangeKind.Removed } => "removed from Git",
-            { Fields.Length: > 0 and <= MaxItemsInRow } => string.Join(", ", review.Fields.Select(DescribeFieldChange)),
+            { Fields.IsEmpty: true } => "its manifest is unchanged",
+            { Fields.Length: <= MaxItemsInRow } => string.Join(", ", review.Fields.Select(DescribeFieldChange)),
             _ => $"{review.Fields.Length} fields",
         };
 
@@ -153,22 +155,22 @@ internal static class ClusterReviewMarkdown
         }
     }
 
-    private static void WriteWarnings(StringBuilder text, PlanForecast? plan, string clusters)
+    private static void WriteNotes(StringBuilder text, string title, string clusters, ImmutableArray<string> notes)
     {
-        if (plan is null || plan.Warnings.IsEmpty)
+        if (notes.IsEmpty)
         {
             return;
         }
 
-        text.Append($"\n**Warnings** for {Escape(clusters)}\n\n");
-        foreach (var warning in plan.Warnings.Take(MaxItemsInSection))
+        text.Append($"\n**{title}** for {Escape(clusters)}\n\n");
+        foreach (var note in notes.Take(MaxItemsInSection))
         {
-            text.Append($"- {Escape(warning, MaxWarningLength)}\n");
+            text.Append($"- {Escape(note, MaxWarningLength)}\n");
         }
 
-        if (plan.Warnings.Length > MaxItemsInSection)
+        if (notes.Length > MaxItemsInSection)
         {
-            text.Append($"- and {plan.Warnings.Length - MaxItemsInSection} more\n");
+            text.Append($"- and {notes.Length - MaxItemsInSection} more\n");
         }
     }
 
@@ -275,6 +277,7 @@ internal static class ClusterReviewMarkdown
         }
 
         WritePermanentSteps(text, approvedPlan);
+        WriteNotes(text, "Effects", "the approved change", [.. approvedPlan.ChangeEffects.Select(effect => $"{effect}")]);
     }
 
     private static string FormatStop(PlanForecast plan, Blocker stop)
@@ -285,7 +288,7 @@ internal static class ClusterReviewMarkdown
 
     private static void WritePermanentSteps(StringBuilder text, PlanForecast plan)
     {
-        var permanentSteps = plan.Steps.Where(step => step.IsPermanent).ToArray();
+        var permanentSteps = plan.Steps.Where(step => step.ListEffects().Any(effect => effect.Kind != EffectKind.Outage)).ToArray();
         if (permanentSteps.Length == 0)
         {
             return;

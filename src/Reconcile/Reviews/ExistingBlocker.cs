@@ -6,23 +6,16 @@ namespace GitOpsOperator.Reconcile.Reviews;
 public static class ExistingBlocker
 {
     /// <param name="baseline">The plan for the target branch's manifest.</param>
-    public static PlanForecast MarkIfUnrelated(PlanForecast plan, PlanForecast baseline, ImmutableArray<FieldChange> changes)
+    public static bool IsUnrelated(PlanForecast plan, PlanForecast baseline, ImmutableArray<FieldChange> changes)
     {
         if (!plan.IsStopped || plan.Stop is not { } stop || baseline.Stop is not { } previousStop)
         {
-            return plan;
+            return false;
         }
 
-        var holdsNothingNew = stop.HeldPart is { } part
+        return stop.HeldPart is { } part
             ? (part.Length == 0 || part == previousStop.HeldPart) && plan.RefusalKeys.All(baseline.RefusalKeys.Contains)
             : (stop.Kind, stop.Approval) == (previousStop.Kind, previousStop.Approval) && changes.All(change => IsApplied(change, plan));
-        if (!holdsNothingNew)
-        {
-            return plan;
-        }
-
-        var warning = $"this change completes, but the target branch is already blocked by {stop.Rule}: {stop.Reason}";
-        return plan with { StopsAtExistingBlocker = true, Warnings = plan.Warnings.Insert(0, warning) };
     }
 
     private static bool IsApplied(FieldChange change, PlanForecast plan)

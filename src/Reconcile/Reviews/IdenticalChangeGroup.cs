@@ -63,6 +63,7 @@ internal sealed record IdenticalChangeGroup(ClusterReview First, ImmutableArray<
         [
             review.Error,
             $"{plan?.Verdict} {plan?.Stop} {plan?.Faults?.Verdict}",
+            .. plan?.ChangeEffects.Select(effect => $"{effect}") ?? [],
             .. plan?.Warnings ?? [],
             .. plan?.Assumptions ?? [],
             .. plan?.Change ?? [],

@@ -1,5 +1,3 @@
-using GitOpsOperator.Reconcile.Steps;
-
 namespace GitOpsOperator.Reconcile.Reviews;
 
 /// <summary>The names with which the configuration selects the verdicts that pass the check.</summary>
@@ -16,6 +14,7 @@ public static class PassingVerdicts
         [ReviewVerdict.Suspended] = "suspended",
         [ReviewVerdict.LetsGo] = "stopsManaging",
         [ReviewVerdict.Outage] = "outage",
+        [ReviewVerdict.AtRisk] = "atRisk",
         [ReviewVerdict.Irreversible] = "cannotBeUndone",
     };
 
@@ -29,8 +28,11 @@ public static class PassingVerdicts
             return [];
         }
 
-        var outages = review.Steps.Where(step => step.Risk == RiskClass.Outage).Select(_ => ReviewVerdict.Outage);
-        var names = review.Clusters.Select(cluster => cluster.Verdict).Concat(outages).Select(verdict => NamesByVerdict[verdict]);
+        // A partly checked change needs both safe and partlyChecked.
+        var names = review
+            .Clusters.Select(cluster => cluster.Verdict == ReviewVerdict.PartlyChecked ? ReviewVerdict.Safe : cluster.Verdict)
+            .Concat(review.Effects.Select(VerdictRules.Decide))
+            .Select(verdict => NamesByVerdict[verdict]);
         return names.Concat(review.NotChecked.Select(_ => PartlyChecked)).Except([NoChanges]);
     }
 }

@@ -3,7 +3,6 @@ using GitOpsOperator.Preview;
 using GitOpsOperator.Reconcile.Commands;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Plans;
-using GitOpsOperator.Reconcile.Steps;
 
 namespace GitOpsOperator.Reconcile.Reviews;
 
@@ -75,7 +74,7 @@ public sealed record Review
     /// <summary>The monitors, rules and AlertmanagerConfigs that the operator would skip as a result of the pull request.</summary>
     public ImmutableArray<SkippedResource> Skipped => [.. Clusters.SelectMany(cluster => cluster.Skipped).Distinct()];
 
-    public IEnumerable<PlannedStep> Steps => Clusters.SelectMany(cluster => cluster.Plan?.Steps ?? []);
+    public IEnumerable<PlanEffect> Effects => Clusters.SelectMany(cluster => cluster.Plan?.Effects ?? []);
 
     /// <summary>The overall verdict on the pull request. If several verdicts apply, the most severe one is returned.</summary>
     public ReviewVerdict Verdict
@@ -88,7 +87,8 @@ public sealed record Review
             }
 
             var minVerdict = HoldReason is null ? ReviewVerdict.NothingToDo : ReviewVerdict.NeedsApproval;
-            return Clusters.Select(cluster => cluster.Verdict).Append(minVerdict).Max();
+            var verdict = Clusters.Select(cluster => cluster.Verdict).Append(minVerdict).Max();
+            return verdict == ReviewVerdict.Safe && !NotChecked.IsEmpty ? ReviewVerdict.PartlyChecked : verdict;
         }
     }
 
@@ -132,23 +132,7 @@ public sealed record ClusterReview(
     public PlanForecast? PlanAfterApproval { get; init; }
 
     /// <summary>The most severe verdict that applies to this cluster.</summary>
-    public ReviewVerdict Verdict =>
-        this switch
-        {
-            { Change: ManifestChangeKind.Removed } => ReviewVerdict.LetsGo,
-            { Skipped.IsEmpty: false } or { IsForbidden: true } => ReviewVerdict.Refused,
-            { Error: not null } or { Plan.Verdict: PlanVerdict.Unknown } => ReviewVerdict.Unknown,
-            { Plan: null } => ReviewVerdict.Unplanned,
-            { NeedsApproval: true } => ReviewVerdict.NeedsApproval,
-            { Plan: { Verdict: PlanVerdict.Waits, StopsAtExistingBlocker: false } } => ReviewVerdict.Waits,
-            _ when Plan.Steps.Any(step => step.IsPermanent) => ReviewVerdict.Irreversible,
-            _ when Plan.Steps.Any(step => step.Risk == RiskClass.Outage) => ReviewVerdict.Outage,
-            { Plan.Verdict: PlanVerdict.Suspended } => ReviewVerdict.Suspended,
-            { Plan: { Verdict: PlanVerdict.ReportOnly, Steps.IsEmpty: true } } => ReviewVerdict.ReportOnly,
-            { Plan.Verdict: PlanVerdict.NothingToDo } or { Plan: { StopsAtExistingBlocker: true, Steps.IsEmpty: true } } =>
-                ReviewVerdict.NothingToDo,
-            _ => ReviewVerdict.Safe,
-        };
+    public ReviewVerdict Verdict => VerdictRules.Decide(this);
 
     /// <summary>True if a rule forbids the change, and an approval cannot override that rule.</summary>
     public bool IsForbidden => Plan is { Verdict: PlanVerdict.Refused, StopsAtExistingBlocker: false } && !NeedsApproval;

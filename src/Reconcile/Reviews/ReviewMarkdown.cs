@@ -119,7 +119,7 @@ public static class ReviewMarkdown
     private static void WriteClusters(StringBuilder text, Review review, int maxLength, ReviewLinks links)
     {
         var clustersByRisk = review
-            .Clusters.OrderByDescending(cluster => (cluster.Verdict, RiskMessages.ListStepRisks(cluster.Plan).Length))
+            .Clusters.OrderByDescending(cluster => (cluster.Verdict, RiskMessages.ListRisks(cluster.Plan).Length))
             .ThenBy(cluster => cluster.Cluster);
         var groups = IdenticalChangeGroup.Group(clustersByRisk).ToArray();
         if (groups.Length > 0)

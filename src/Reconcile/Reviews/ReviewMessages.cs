@@ -1,5 +1,4 @@
 using GitOpsOperator.Reconcile.Plans;
-using GitOpsOperator.Reconcile.Steps;
 
 namespace GitOpsOperator.Reconcile.Reviews;
 
@@ -56,11 +55,11 @@ public static class ReviewMessages
                     review.HoldReason
                     ?? $"{affectedCount} of {changedClustersText} would lose data, and the data loss has not been approved"
                 ),
-            ReviewVerdict.Irreversible => $"Cannot be undone: {SummarizeSteps(review.Steps.Where(step => step.IsPermanent))}",
-            ReviewVerdict.Outage => $"Outage: {SummarizeSteps(review.Steps.Where(step => step.Risk == RiskClass.Outage))}",
+            ReviewVerdict.Irreversible => $"Cannot be undone: {SummarizeEffects(review, verdict)}",
+            ReviewVerdict.AtRisk => $"At risk: {NameClusters(review, verdict)}",
+            ReviewVerdict.Outage => $"Outage: {SummarizeEffects(review, verdict)}",
             ReviewVerdict.Unplanned => $"Valid: {FormatClusterCount(review)} changed, but not checked against the live state",
-            ReviewVerdict.Safe when !review.NotChecked.IsEmpty =>
-                $"No risk found: {FormatStepCount(review)} for {FormatClusterCount(review)}",
+            ReviewVerdict.PartlyChecked => $"No risk found: {FormatStepCount(review)} for {FormatClusterCount(review)}",
             ReviewVerdict.Safe => $"Safe: {FormatStepCount(review)} for {FormatClusterCount(review)}",
             _ => throw new ArgumentOutOfRangeException(nameof(review), verdict, "Unknown review verdict"),
         };
@@ -89,19 +88,20 @@ public static class ReviewMessages
             _ => $"{paths[0]} and {Plural.Format(paths.Length - 1, "more file")}",
         };
 
-    private static string FormatStepCount(Review review) =>
-        CountMajorSteps(review.Clusters) is > 0 and var count ? Plural.Format(count, "step") : "only bookkeeping";
+    private static string FormatStepCount(Review review) => PlanText.FormatStepCount(CountMajorSteps(review.Clusters));
 
     private static string FormatClusterCount(Review review) =>
         $"{review.Clusters.Length} of {Plural.Format(review.TotalClusterCount, "cluster")}";
 
-    private static string SummarizeSteps(IEnumerable<PlannedStep> steps) =>
-        steps.ToArray() switch
-        {
-            [] => throw new ArgumentException("This verdict requires at least one step", nameof(steps)),
-            [var step] => step.Sentence,
-            [var firstStep, .. var otherSteps] => $"{firstStep.Sentence} (and {Plural.Format(otherSteps.Length, "more step")})",
-        };
+    private static string SummarizeEffects(Review review, ReviewVerdict verdict)
+    {
+        var effects = review.Effects.Where(effect => VerdictRules.Decide(effect) == verdict).Distinct().ToList();
+        var noun = effects.TrueForAll(effect => effect.Step is not null) ? "more step" : "more effect";
+        return effects is [var effect] ? effect.Text : $"{effects[0].Text} (and {Plural.Format(effects.Count - 1, noun)})";
+    }
+
+    private static string NameClusters(Review review, ReviewVerdict verdict) =>
+        RiskMessages.JoinNames([.. review.Clusters.Where(cluster => cluster.Verdict == verdict).Select(cluster => $"{cluster.Cluster}")]);
 
     private static int CountMajorSteps(IEnumerable<ClusterReview> clusters) =>
         clusters.Sum(cluster => cluster.Plan?.MajorSteps.Count() ?? 0);

@@ -13,8 +13,11 @@ public enum ReviewVerdict
     /// <summary>No step is planned. The cluster has drift that the operator does not correct in <c>report</c> mode.</summary>
     ReportOnly,
 
-    /// <summary>Every step can be undone, and clients are served throughout.</summary>
+    /// <summary>Every check ran, the change completes, clients are served throughout, and a revert needs no approval.</summary>
     Safe,
+
+    /// <summary>No effect was found, but a check did not run.</summary>
+    PartlyChecked,
 
     /// <summary>After the merge, the cluster is suspended or paused, or its changes are deferred until its hibernation ends.</summary>
     Suspended,
@@ -22,10 +25,13 @@ public enum ReviewVerdict
     /// <summary>The pull request removes manifests. Their clusters keep running, but the operator no longer manages them.</summary>
     LetsGo,
 
-    /// <summary>A step causes an outage for clients. The step can be undone.</summary>
+    /// <summary>Clients lose a service. The change can be undone.</summary>
     Outage,
 
-    /// <summary>A step deletes data or cannot be undone. Merging the pull request approves that step.</summary>
+    /// <summary>The change probably cannot complete, or a pod could not return after it.</summary>
+    AtRisk,
+
+    /// <summary>The change deletes data or cannot be undone. Merging the pull request approves that.</summary>
     Irreversible,
 
     /// <summary>
@@ -80,9 +86,9 @@ public static class ReviewVerdicts
         verdict switch
         {
             ReviewVerdict.NothingToDo or ReviewVerdict.Suspended => new(MergeAdvice.Merge, Verdict.Done),
-            ReviewVerdict.ReportOnly or ReviewVerdict.Safe => new(MergeAdvice.Merge, Verdict.Changes),
+            ReviewVerdict.ReportOnly or ReviewVerdict.Safe or ReviewVerdict.PartlyChecked => new(MergeAdvice.Merge, Verdict.Changes),
             ReviewVerdict.LetsGo => new(MergeAdvice.MergeWithCare, Verdict.Unmanaged),
-            ReviewVerdict.Outage or ReviewVerdict.Irreversible => new(MergeAdvice.MergeWithCare, Verdict.Changes),
+            ReviewVerdict.Outage or ReviewVerdict.AtRisk or ReviewVerdict.Irreversible => new(MergeAdvice.MergeWithCare, Verdict.Changes),
             // A command has this verdict only if the user asked it to skip the plan, so the command does not fail.
             ReviewVerdict.Unplanned => new(MergeAdvice.ActFirst, Verdict.Changes),
             ReviewVerdict.Waits => new(MergeAdvice.Wait, Verdict.Waiting),

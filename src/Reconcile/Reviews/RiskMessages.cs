@@ -1,5 +1,4 @@
 using GitOpsOperator.Reconcile.Plans;
-using GitOpsOperator.Reconcile.Steps;
 
 namespace GitOpsOperator.Reconcile.Reviews;
 
@@ -11,17 +10,18 @@ internal static class RiskMessages
     public static string Describe(ClusterReview review)
     {
         // The operator runs the steps of a plan even if the plan ends early, so their risks apply under every verdict.
-        var stepRisks = ListStepRisks(review.Plan);
+        var stepRisks = ListRisks(review.Plan);
         var risks = GetLabel(review.Verdict) is { } label ? [label, .. stepRisks] : stepRisks;
         return risks.Length == 0 ? "none" : string.Join("; ", risks);
     }
 
-    /// <summary>Returns null if the risks of the steps explain the verdict.</summary>
+    /// <summary>Returns null if the effects explain the verdict.</summary>
     private static string? GetLabel(ReviewVerdict verdict) =>
         verdict switch
         {
             ReviewVerdict.Refused => "**refused**",
             ReviewVerdict.Unknown => "unknown",
+            ReviewVerdict.PartlyChecked => "partly checked",
             ReviewVerdict.NeedsApproval => "**needs approval**",
             ReviewVerdict.Waits => "waiting",
             ReviewVerdict.Unplanned => "not planned",
@@ -30,29 +30,30 @@ internal static class RiskMessages
             _ => null,
         };
 
-    public static string[] ListStepRisks(PlanForecast? plan)
+    public static string[] ListRisks(PlanForecast? plan)
     {
         if (plan is null)
         {
             return [];
         }
 
-        var risks = new List<string>();
-        var dataLossSubjects = plan.Steps.Where(step => step.Risk == RiskClass.Data).Select(step => step.Subject).Distinct().ToArray();
-        if (dataLossSubjects.Length > 0)
-        {
-            risks.Add($"**deletes** the data for {FormatNames(dataLossSubjects)}");
-        }
+        var effects = plan.Effects.GroupBy(effect => effect.Kind).OrderByDescending(group => group.Key);
+        return [.. effects.SelectMany(DescribeEffects).Distinct(), .. ListToleranceReductions(plan)];
+    }
 
-        if (plan.Steps.Any(step => !step.Reversible && step.Risk != RiskClass.Data))
+    /// <summary>The comment has the text of the effects that belong to no step below the table, because it can be long.</summary>
+    private static IEnumerable<string> DescribeEffects(IGrouping<EffectKind, PlanEffect> effects)
+    {
+        var steps = effects.Select(effect => effect.Step).OfType<PlannedStep>().ToList();
+        return (effects.Key, steps.Count) switch
         {
-            risks.Add("**cannot be undone**");
-        }
-
-        var outageSteps = plan.Steps.Where(step => step.Risk == RiskClass.Outage);
-        risks.AddRange(outageSteps.Select(step => $"**outage**: {MarkdownText.Escape(step.ClientImpact)}").Distinct());
-        risks.AddRange(ListToleranceReductions(plan));
-        return [.. risks];
+            (EffectKind.DataLoss, > 0) =>
+            [
+                $"**deletes** the data for {MarkdownText.Escape(JoinNames([.. steps.Select(step => step.Subject).Distinct()]))}",
+            ],
+            (EffectKind.Outage, > 0) => steps.Select(step => $"**outage**: {MarkdownText.Escape(step.ClientImpact)}"),
+            _ => [$"**{effects.First().Label}**"],
+        };
     }
 
     /// <summary>Describes the reduction in fault tolerance during and after the change.</summary>
@@ -99,9 +100,9 @@ internal static class RiskMessages
     private static string DescribeReduction(int oldTolerance, int newTolerance) =>
         newTolerance == 0 ? "no failures" : Plural.Format(oldTolerance - newTolerance, "fewer failure");
 
-    private static string FormatNames(string[] names)
+    public static string JoinNames(string[] names)
     {
         var omittedNote = names.Length > MaxListedNames ? $" and {names.Length - MaxListedNames} more" : "";
-        return MarkdownText.Escape(string.Join(", ", names.Take(MaxListedNames))) + omittedNote;
+        return string.Join(", ", names.Take(MaxListedNames)) + omittedNote;
     }
 }

@@ -41,6 +41,10 @@ public sealed partial record Prerequisite(string Kind, string? Namespace, string
         }
     }
 
+    /// <summary>Returns true if the object can affect the pods of a namespace.</summary>
+    public bool AppliesTo(string namespaceName) =>
+        Kind == "Namespace" ? Name == namespaceName : (WithDefaultNamespace("default").Namespace ?? namespaceName) == namespaceName;
+
     public Prerequisite WithDefaultNamespace(string? name) => Namespace is "" ? WithNamespace(name) : this;
 
     public Prerequisite WithNamespace(string? name) =>

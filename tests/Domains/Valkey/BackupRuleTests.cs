@@ -54,7 +54,7 @@ public sealed class BackupRuleTests
         var revert = ValkeyForecast.Simulate(Keep(4), forward.End);
 
         Assert.Null(forward.Stop ?? revert.Stop);
-        Assert.DoesNotContain(forward.Steps.Concat(revert.Steps), step => step.IsPermanent);
+        Assert.DoesNotContain(forward.Steps.Concat(revert.Steps), step => step.ListEffects().Any());
     }
 
     [Fact]

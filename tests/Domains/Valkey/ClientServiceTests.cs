@@ -1,6 +1,8 @@
 using GitOpsOperator.Domains.Valkey.Live;
 using GitOpsOperator.Domains.Valkey.Rendering;
 using GitOpsOperator.Domains.Valkey.Steps;
+using GitOpsOperator.Reconcile.Plans;
+using GitOpsOperator.TestKit;
 using k8s.Models;
 using static GitOpsOperator.Domains.Valkey.Planning.ValkeyForecast;
 using static GitOpsOperator.Domains.Valkey.Tests.ValkeyTestStates;
@@ -94,6 +96,9 @@ public sealed class ClientServiceTests
         var live = Converge(Desire("clientService: {type: LoadBalancer}"));
 
         Assert.Contains(new ApplyObject(new(ObjectType.ClientService)), Simulate(Desire(), live).Actions);
-        Assert.Contains("the load balancer is removed, so clients that use it lose access", ComputePlan(Desire(), live).Warnings);
+        Assert.Contains(
+            "the load balancer is removed, so clients that use it lose access",
+            ComputePlan(Desire(), live).ListTexts(EffectKind.Outage)
+        );
     }
 }

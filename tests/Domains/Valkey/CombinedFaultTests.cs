@@ -132,21 +132,8 @@ public sealed class CombinedFaultTests
     {
         var live = Healthy with { PodCheck = PodCheck.CreatePending("timeout") };
 
-        Assert.Empty(Simulate(Desire("version: 9.1.1", "storage: {size: 3Gi}"), live).Actions);
-        Assert.Empty(Simulate(Desire(), new(live.Cluster) { PodCheck = live.PodCheck }).Actions);
-    }
-
-    [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public void Degraded_cluster_waits_only_for_a_check_that_is_still_running(bool isRunning)
-    {
-        var desired = Desire("resources: {limits: {memory: 8Gi}}");
-        var live = Crash(Healthy, 1) with { PodCheck = PodCheck.CreatePending("timeout") with { IsRunning = isRunning } };
-
-        var isAccepted = desired.Decide(live) is Decision<ValkeyStep>.Act(WriteRecord write) && write.Record.Spec == desired.Spec;
-
-        Assert.Equal(!isRunning, isAccepted);
+        Assert.IsType<Decision<ValkeyStep>.Progress>(Desire("version: 9.1.1", "storage: {size: 3Gi}").Decide(live));
+        Assert.IsType<Decision<ValkeyStep>.Progress>(Desire().Decide(new(live.Cluster) { PodCheck = live.PodCheck }));
     }
 
     [Fact]

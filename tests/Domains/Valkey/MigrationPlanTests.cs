@@ -18,7 +18,7 @@ public sealed class MigrationPlanTests
         var plan = ComputePlan(Importing, new(Importing.Cluster));
 
         Assert.Equal(PlanVerdict.Changes, plan.Verdict);
-        Assert.Contains(plan.Warnings, warning => warning.StartsWith("not checked", StringComparison.Ordinal));
+        Assert.Contains(plan.NotChecked, check => check.StartsWith("whether Valkey can reach", StringComparison.Ordinal));
     }
 
     [Fact]

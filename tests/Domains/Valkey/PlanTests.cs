@@ -5,6 +5,7 @@ using GitOpsOperator.Domains.Valkey.Steps;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Steps;
+using GitOpsOperator.TestKit;
 using static GitOpsOperator.Domains.Valkey.Tests.ValkeyTestStates;
 
 namespace GitOpsOperator.Domains.Valkey.Tests;
@@ -99,7 +100,7 @@ public sealed class PlanTests
             .Converge(ValkeyTestStates.Desire("size: 1"))
             .WithServer(0, server => server with { UsedMemory = mebibytes << 20 });
 
-        var warnings = ValkeyForecast.ComputePlan(Desired, live).Warnings;
+        var warnings = ValkeyForecast.ComputePlan(Desired, live).ListTexts(EffectKind.AtRisk);
 
         Assert.Equal(warns, warnings.Any(warning => warning.Contains("may evict keys", StringComparison.Ordinal)));
     }

@@ -3,7 +3,9 @@ using GitOpsOperator.Domains.Valkey.Live;
 using GitOpsOperator.Domains.Valkey.Planning;
 using GitOpsOperator.Domains.Valkey.Steps;
 using GitOpsOperator.Reconcile.Deciding;
+using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Specs;
+using GitOpsOperator.TestKit;
 using static GitOpsOperator.Domains.Valkey.Planning.ValkeyForecast;
 using static GitOpsOperator.Domains.Valkey.Tests.ValkeyTestStates;
 
@@ -98,8 +100,11 @@ public sealed class TlsTests
 
         Assert.Contains(
             "this change closes port 6379, on which the primary still has 2 client connections",
-            ComputePlan(Required, live).Warnings
+            ComputePlan(Required, live).ListTexts(EffectKind.Outage)
         );
-        Assert.DoesNotContain(ComputePlan(Desire(), live).Warnings, warning => warning.Contains("closes port", StringComparison.Ordinal));
+        Assert.DoesNotContain(
+            ComputePlan(Desire(), live).ListTexts(EffectKind.Outage),
+            warning => warning.Contains("closes port", StringComparison.Ordinal)
+        );
     }
 }

@@ -1,6 +1,8 @@
 using GitOpsOperator.Domains.Valkey.Planning;
 using GitOpsOperator.Domains.Valkey.Spec;
 using GitOpsOperator.Domains.Valkey.Steps;
+using GitOpsOperator.Reconcile.Plans;
+using GitOpsOperator.TestKit;
 using static GitOpsOperator.Domains.Valkey.Tests.ValkeyTestStates;
 
 namespace GitOpsOperator.Domains.Valkey.Tests;
@@ -64,7 +66,7 @@ public sealed class UserTests
     public void Plan_warns_about_a_deleted_user() =>
         Assert.Contains(
             "user reports is deleted, and its connections are closed",
-            ValkeyForecast.ComputePlan(Desire(), Converge(Desire(WriteUser("reports", "+get")))).Warnings
+            ValkeyForecast.ComputePlan(Desire(), Converge(Desire(WriteUser("reports", "+get")))).ListTexts(EffectKind.Outage)
         );
 
     [Theory]

@@ -85,7 +85,8 @@ public sealed class PreviewPageTests
             PrometheusPlanner.Create(desired, PrometheusHashes.Rendered),
             model.Apply,
             model.Advance,
-            (_, _) => []
+            (_, _) => [],
+            _ => []
         );
         var live = await WithFilesAsync(running.End, after);
         return PrometheusForecast.AddDiffs(PrometheusForecast.ComputeForecast(desired with { Manifest = after }, live), live);

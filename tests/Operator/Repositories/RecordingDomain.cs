@@ -83,10 +83,8 @@ internal sealed class RecordingDomain : IClusterDomain
 
     public Task WaitSyncedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
-    public Task<PlanAndDrift> PlanAsync(ClusterManifest manifest, ManifestRevision manifestRevision, CancellationToken cancellationToken) =>
-        Task.FromResult(
-            new PlanAndDrift(Plans(manifest.Key) ?? throw new NotSupportedException("These tests only hand documents over"), [])
-        );
+    public Task<PlanDraft> PlanAsync(ClusterManifest manifest, ManifestRevision manifestRevision, CancellationToken cancellationToken) =>
+        Task.FromResult(new PlanDraft(Plans(manifest.Key) ?? throw new NotSupportedException("These tests only hand documents over"), []));
 
     private void Note(string description)
     {

@@ -58,7 +58,10 @@ public sealed record ToyDesired(ToyManifest Document, string Commit) : IDesired
     public ClusterKey Cluster => Document.Key;
 }
 
-public sealed record ToyLive(ClusterKey Cluster, int Nodes) : LiveState;
+public sealed record ToyLive(ClusterKey Cluster, int Nodes) : LiveState
+{
+    public override IEnumerable<string> ListDownMembers() => [];
+}
 
 /// <summary>A step of the toy domain. Adding a node is harmless, and removing a node destroys data.</summary>
 public abstract record ToyStep(StepSymbol Symbol, string Verb, RiskClass Risk, string? Undo, int Change) : IStep<ToyLive>
@@ -164,7 +167,8 @@ public sealed class ToyDomain(DomainServices services, ToySystem system)
             CreatePlanner(desired, live),
             (at, step) => at with { Nodes = at.Nodes + step.Change },
             at => at,
-            (before, after) => [new("nodes", before.Nodes, after.Nodes)]
+            (before, after) => [new("nodes", before.Nodes, after.Nodes)],
+            at => at.Nodes > 0 ? ["no node serves"] : []
         );
         var location = $"{desired.Document.Location.Path}:{desired.Document.Location.Line}";
         var added = forecast.Actions.Count(step => step.Change > 0);
@@ -174,6 +178,14 @@ public sealed class ToyDomain(DomainServices services, ToySystem system)
             Noun = "node",
         };
     }
+
+    // A toy stores no accepted manifest, and every size can be reverted.
+    protected override Task<PlanForecast?> PlanRevertAsync(
+        ToyDesired desired,
+        ToyLive observed,
+        ToyLive end,
+        CancellationToken cancellationToken
+    ) => Task.FromResult<PlanForecast?>(null);
 
     protected override object GetDecisionFacts(ToyDesired desired, ToyLive live, Decision<ToyStep> decision) => live;
 }

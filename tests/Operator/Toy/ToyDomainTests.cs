@@ -64,7 +64,7 @@ public sealed partial class ToyDomainTests
 
         // The plan and the pull request comment list the domain's steps.
         var domain = host.Services.GetServices<IClusterDomain>().Single(domain => domain.Domain == "toy");
-        var (plan, _) = await domain.PlanAsync(Read(Document(3)), new("", "c0ffee05"), Token);
+        var plan = (await domain.PlanAsync(Read(Document(3)), new("", "c0ffee05"), Token)).Conclude();
         Assert.Contains("+  1. add a node", PlanText.Render(plan), StringComparison.Ordinal);
         Assert.EndsWith("Plan: 2 nodes to add.\n", PlanText.Render(plan), StringComparison.Ordinal);
         Assert.All(plan.Steps, step => Assert.NotNull(step.Duration));

@@ -117,10 +117,13 @@ public sealed class QuotaTests : IAsyncLifetime
         var shrinking = new PlanForecast(new("etcd", "default", "a"), "", "", [], [], default, [], PlanVerdict.Changes, null)
         {
             Noun = "member",
-            QuotaDemands = [Assert.Single(await RehearseAsync(CreateSet("memory: 1Gi", replicas: 0))).Demand],
         };
+        var demand = Assert.Single(await RehearseAsync(CreateSet("memory: 1Gi", replicas: 0))).Demand;
 
-        var proposed = ProposedObjects.None with { Freed = SharedQuotas.ListFreedByOthers(new("valkey", "default", "b"), [shrinking]) };
+        var proposed = ProposedObjects.None with
+        {
+            Freed = SharedQuotas.ListFreedByOthers(new("valkey", "default", "b"), [new(shrinking, [new() { QuotaDemands = [demand] }])]),
+        };
 
         Assert.Equal(3 * Gibibyte, Assert.Single(await RehearseAsync(CreateSet("memory: 2Gi"), proposed)).Demand.Available);
     }
@@ -234,18 +237,16 @@ public sealed class QuotaTests : IAsyncLifetime
     }
 
     [Theory]
-    [InlineData("shop", 3, PlanVerdict.Waits)]
-    [InlineData("shop", 4, PlanVerdict.Changes)]
-    [InlineData("other", 3, PlanVerdict.Changes)]
-    public void Clusters_of_one_change_share_the_quota_of_their_namespace(string secondNamespace, int available, PlanVerdict verdict)
+    [InlineData("shop", 3, true)]
+    [InlineData("shop", 4, false)]
+    [InlineData("other", 3, false)]
+    public void Clusters_of_one_change_share_the_quota_of_their_namespace(string secondNamespace, int available, bool isAtRisk)
     {
-        var first = new PlanForecast(new("etcd", "shop", "a"), "", "", [], [], default, [], PlanVerdict.Changes, null)
-        {
-            Noun = "member",
-            QuotaDemands = [new("team", "pods", Needed: 2, available)],
-        };
+        var first = new PlanForecast(new("etcd", "shop", "a"), "", "", [], [], default, [], PlanVerdict.Changes, null) { Noun = "member" };
+        var draft = new PlanDraft(first, [new() { QuotaDemands = [new("team", "pods", Needed: 2, available)] }]);
+        var other = draft with { Simulation = first with { Cluster = new("valkey", secondNamespace, "b") } };
 
-        Assert.Equal(verdict, SharedQuotas.Check(first, [first, first with { Cluster = new("valkey", secondNamespace, "b") }]).Verdict);
+        Assert.Equal(isAtRisk, SharedQuotas.Check(draft, [draft, other]).Effects is [{ Kind: EffectKind.AtRisk }]);
     }
 
     private async Task<List<QuotaPeak>> RehearseAsync(V1StatefulSet set, ProposedObjects? proposed = null)

@@ -39,6 +39,9 @@ public sealed record ConfigurationFiles(string Text, ImmutableSortedDictionary<s
 
     public override string Digest { get; } = ComputeDigest(Text);
 
+    public override IEnumerable<string> ListDuties() =>
+        Text.Contains("_configs", StringComparison.Ordinal) ? ["no receiver sends notifications after this change"] : [];
+
     /// <summary>
     /// The value of the <c>alertmanager_config_hash</c> metric after Alertmanager loads this text. The value is 48 bits of the text's MD5
     /// hash, read as a number (see config/coordinator.go in Alertmanager).

@@ -15,7 +15,8 @@ public static class AlertmanagerForecast
             .ComputePlan(
                 AlertmanagerBlockers.Messages.Name,
                 () => ListChanges(live.Confirmed!, live.Rendered.Files!),
-                steps => RestartAdvice.ListWarnings(desired, live, steps)
+                steps => RestartAdvice.ListWarnings(desired, live, steps),
+                outages: []
             );
 
     internal static ServerFacts CaptureFacts(AlertmanagerDesired desired, AlertmanagerLive live, Decision<ServerStep> decision) =>

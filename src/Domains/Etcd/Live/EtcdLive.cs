@@ -81,6 +81,11 @@ public sealed record EtcdLive : LiveState
     [JsonIgnore]
     public IEnumerable<MemberLive> Voters => Members.Where(member => member.Entry is { IsLearner: false });
 
+    public override IEnumerable<string> ListDownMembers() =>
+        from member in Record is { Hibernates: true } ? [] : Voters
+        where !MemberHealth.IsHealthyVoter(member)
+        select new EtcdNames(Cluster).GetMemberName(member.Index);
+
     /// <summary>The volumes of replaced members. They are kept until the replacements become voters.</summary>
     public ImmutableArray<RetainedVolumeLive> RetainedVolumes { get; init; } = [];
 

@@ -34,7 +34,12 @@ internal sealed class PrometheusCodec(KubernetesView view, UpstreamSets upstream
             Rejected = ConfirmedFiles.ReadRejection(stateSecret),
             ReportedDigests = ConfirmedFiles.ReadReportedDigests(stateSecret),
             Removed = ShardRetention.ParseRemovalTimes(stateSecret.GetAnnotation(ShardRetention.Annotation)),
-            KeptHistory = KeptHistory.Read(stateSecret.GetAnnotation(KeptHistory.Annotation)),
+            KeptHistory = KeptHistory.Read(stateSecret.GetAnnotation(KeptHistory.Annotation)) is { } history
+                ? history with
+                {
+                    Raise = RetentionRaise.Read(stateSecret.GetAnnotation(RetentionRaise.Annotation), time.GetUtcNow()),
+                }
+                : null,
         };
     }
 

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Security.Cryptography;
 using System.Text;
+using System.Text.RegularExpressions;
 using GitOpsOperator.Domains.Prometheus.Live.Access;
 using GitOpsOperator.Domains.Prometheus.Spec;
 
@@ -15,7 +16,7 @@ namespace GitOpsOperator.Domains.Prometheus.Live;
 /// </summary>
 /// <param name="Shards">The configuration of each shard.</param>
 /// <param name="Rules">The rule files of each ConfigMap.</param>
-public sealed record PrometheusFiles(ImmutableArray<MarkedText> Shards, ImmutableArray<MarkedRules> Rules) : ServerFiles
+public sealed partial record PrometheusFiles(ImmutableArray<MarkedText> Shards, ImmutableArray<MarkedRules> Rules) : ServerFiles
 {
     private readonly Lazy<string?>? _redactedText;
 
@@ -105,6 +106,41 @@ public sealed record PrometheusFiles(ImmutableArray<MarkedText> Shards, Immutabl
         && tsdb["retention"] is ConfigMapping { Count: > 0 };
 
     public override int ShardCount => Shards.Length;
+
+    /// <summary>Returns the content of each rule file, keyed by file name. Marker files are excluded.</summary>
+    public SortedDictionary<string, string> ListRuleFiles()
+    {
+        var ruleFiles = new SortedDictionary<string, string>(StringComparer.Ordinal);
+        var allFiles = Rules.SelectMany(map => map.Files);
+        foreach (var (name, text) in allFiles.Where(file => !file.Value.Contains(PrometheusMarkers.RuleLabel, StringComparison.Ordinal)))
+        {
+            ruleFiles[name] = text;
+        }
+
+        return ruleFiles;
+    }
+
+    public IEnumerable<string> ListJobNames(PrometheusFiles? except = null) =>
+        ListJobTexts(except)
+            .SelectMany(text => JobNameRegex().Matches(text))
+            .Select(match => match.Groups[1].Value)
+            .Where(job => !job.StartsWith(PrometheusMarkers.JobPrefix, StringComparison.Ordinal));
+
+    public override IEnumerable<string> ListDuties()
+    {
+        var text = Shards.FirstOrDefault()?.Text ?? "";
+        (bool IsConfigured, string Loss)[] duties =
+        [
+            (ListJobNames().Any(), "no targets are scraped after this change"),
+            (ListRuleFiles().Count > 0, "no rules are evaluated after this change"),
+            (text.Contains("\n  alertmanagers:\n", StringComparison.Ordinal), "no alerts are delivered after this change"),
+            (text.Contains("\nremote_write:\n", StringComparison.Ordinal), "no samples are written to remote storage after this change"),
+        ];
+        return duties.Where(duty => duty.IsConfigured).Select(duty => duty.Loss);
+    }
+
+    [GeneratedRegex("^- job_name: (.+)$", RegexOptions.Multiline)]
+    private static partial Regex JobNameRegex();
 
     public override bool FitsInto(FileLayout layout) => layout.RuleMaps >= Rules.Length && layout.JobSecrets >= Jobs.Length;
 

@@ -56,9 +56,7 @@ internal static class ConfigurationDiff
     /// </summary>
     private static OrderedDictionary<string, string> RenderChangedRuleFiles(PrometheusFiles files, PrometheusFiles comparedTo)
     {
-        var changedFiles = ConfigurationChanges
-            .GetRuleFilesWithoutMarkers(files)
-            .Except(ConfigurationChanges.GetRuleFilesWithoutMarkers(comparedTo));
+        var changedFiles = files.ListRuleFiles().Except(comparedTo.ListRuleFiles());
         var textByTitle = new OrderedDictionary<string, string>();
         foreach (var (fileName, content) in changedFiles)
         {

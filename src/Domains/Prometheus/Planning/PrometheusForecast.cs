@@ -19,7 +19,8 @@ public static class PrometheusForecast
         return forecast.ComputePlan(
             desired.Kind,
             () => ConfigurationChanges.ListChanges(live.Confirmed!, live.Rendered.Files!),
-            steps => ListWarnings(desired, live, hashes, steps)
+            steps => ListWarnings(desired, live, hashes, steps),
+            ShardingAdvice.ListScrapeGaps(desired, live)
         );
     }
 
@@ -34,7 +35,6 @@ public static class PrometheusForecast
             .. UpgradeRules.ListDowngradeWarnings(new(desired, live, hashes)),
             .. RestartAdvice.ListWarnings(desired, live, steps),
             .. ThanosAdvice.ListWarnings(desired, live),
-            .. ShardingAdvice.ListZoneChangeWarnings(desired, live),
             .. ListSupportWarnings(desired),
         ];
 

@@ -41,9 +41,7 @@ internal static class RestartAdvice
         const int EvaluationsUntilRestored = 2;
         var gracePeriod = ParseDuration(desired.Spec["rules"]["alert"]["forGracePeriod"].Text) ?? TimeSpan.FromMinutes(10);
         var defaultInterval = ParseDuration(desired.Spec["evaluationInterval"].Text) ?? TimeSpan.FromSeconds(30);
-        var ruleGroups = ConfigurationChanges
-            .GetRuleFilesWithoutMarkers(files)
-            .Values.SelectMany(text => ListItems(ConfigParser.Parse(text), "groups"));
+        var ruleGroups = files.ListRuleFiles().Values.SelectMany(text => ListItems(ConfigParser.Parse(text), "groups"));
         foreach (var ruleGroup in ruleGroups)
         {
             foreach (var alertingRule in ListItems(ruleGroup, "rules").Where(rule => rule["alert"] is not null))

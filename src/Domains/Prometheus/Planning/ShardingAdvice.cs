@@ -5,12 +5,12 @@ using GitOpsOperator.Specs.Kubernetes;
 namespace GitOpsOperator.Domains.Prometheus.Planning;
 
 /// <summary>
-/// Warns if the list of zones for zone-aware sharding changes. Such a change makes every shard hand targets over to other shards. Some
+/// Reports a change of the zones for zone-aware sharding. Such a change makes every shard hand targets over to other shards. Some
 /// targets are temporarily not scraped, regardless of the order in which the shards reload.
 /// </summary>
 internal static class ShardingAdvice
 {
-    public static IEnumerable<string> ListZoneChangeWarnings(PrometheusDesired desired, PrometheusLive live)
+    public static IEnumerable<string> ListScrapeGaps(PrometheusDesired desired, PrometheusLive live)
     {
         // Scaling from or to a single shard causes no gap in scraping, because that shard scrapes all targets during the transition.
         if (

@@ -176,6 +176,7 @@ public static class PrometheusRendering
             secretData,
             (ApprovalLive.Annotation, live.Approval.Serialize()),
             (KeptHistory.Annotation, live.KeptHistory?.FormatAnnotation()),
+            (RetentionRaise.Annotation, live.KeptHistory?.Raise?.FormatAnnotation()),
             (ShardRetention.Annotation, removedShards)
         );
     }

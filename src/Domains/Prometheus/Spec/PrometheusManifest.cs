@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using GitOpsOperator.Monitoring.Spec;
 using GitOpsOperator.Specs.Kubernetes;
 
 namespace GitOpsOperator.Domains.Prometheus.Spec;
@@ -105,6 +106,9 @@ public sealed partial record PrometheusManifest(
             Overlay = Overlay,
         };
     }
+
+    public override IEnumerable<ClusterLink> ListLinks(IReadOnlyList<ClusterManifest> manifests) =>
+        AlertDestinationValidator.ListLinks(Prometheus, manifests);
 
     public override bool IsWording(string path) => AlertWordingRegex().IsMatch(path);
 

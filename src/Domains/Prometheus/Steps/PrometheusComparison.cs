@@ -49,7 +49,7 @@ public sealed class PrometheusComparison(PrometheusDesired desired, PrometheusLi
 
         return updatedLive with
         {
-            KeptHistory = new(PrometheusRendering.GetVersion(Desired), Desired.Retention),
+            KeptHistory = KeptHistory.Create(PrometheusRendering.GetVersion(Desired), Desired.Retention, live.KeptHistory, now),
             Removed = Pods
                 .ShardsWithWorkload.Where(shard => shard.Index >= Desired.Shards)
                 .ToImmutableSortedDictionary(shard => shard.Index, shard => live.Removed.GetValueOrDefault(shard.Index, now)),

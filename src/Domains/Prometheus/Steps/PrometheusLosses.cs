@@ -36,6 +36,7 @@ internal static class PrometheusLosses
         var longerRetentions = liveRetentions
             .Concat(orphanedRetentions)
             .Where(usage => desiredRetention.IsShorterThan(usage.Retention))
+            .Where(usage => context.Live.KeptHistory?.RevertsRecentRaise(usage.Retention, desiredRetention) != true)
             .ToArray();
         if (longerRetentions.Length == 0)
         {

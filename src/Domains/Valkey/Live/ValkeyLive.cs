@@ -196,6 +196,11 @@ internal sealed record ValkeyLive(ClusterKey Cluster) : LiveState
         member is { Pod: { IsReady: true, IsTerminating: false }, Server.HasDiskError: false }
         && (member.Index == Primary.Index ? HasPrimary : IsSynchronized(member));
 
+    public override IEnumerable<string> ListDownMembers() =>
+        from member in Record is { IsDeleted: false, Operation: not Operation.Bootstrap } ? Members : []
+        where !IsHealthy(member)
+        select Names.GetMember(member.Index);
+
     /// <summary>Returns true if a member has its role and no data to load, but is still unhealthy.</summary>
     public bool IsStalled(MemberLive member)
     {

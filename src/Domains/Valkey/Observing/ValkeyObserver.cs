@@ -24,6 +24,7 @@ internal sealed class ValkeyObserver(DomainServices services, KubernetesView vie
     private static readonly TimeSpan DeletionLimit = TimeSpan.FromMinutes(2);
 
     private readonly ConcurrentDictionary<ClusterKey, ValkeyTimers> _timers = new();
+    private readonly PodRefusals _refusals = new(services.Kubernetes, services.Time);
 
     public async Task<ValkeyLive> ObserveAsync(ValkeyDesired desired, CancellationToken cancellationToken)
     {
@@ -52,7 +53,25 @@ internal sealed class ValkeyObserver(DomainServices services, KubernetesView vie
         }
 
         var timers = _timers.GetOrAdd(live.Cluster, _ => new(services.Time, services.SettleTime, services.GracePeriod));
-        return timers.AddTimedFacts(live);
+        return await AddPodRefusalsAsync(timers.AddTimedFacts(live), cancellationToken);
+    }
+
+    /// <summary>Only an Event shows why Kubernetes does not create a pod. The request must not delay a failover.</summary>
+    private async Task<ValkeyLive> AddPodRefusalsAsync(ValkeyLive live, CancellationToken cancellationToken)
+    {
+        foreach (var member in live.Slots.Where(member => member.Pod is null && (live.HasPrimary || member.IsOverdue)))
+        {
+            var statefulSet = view.StatefulSets.Find(live.Cluster.Namespace, live.Names.GetMember(member.Index));
+            if (
+                statefulSet is not null
+                && await _refusals.ReadLastErrorAsync(live.Cluster.Namespace, statefulSet.Uid(), cancellationToken) is { } refusal
+            )
+            {
+                live = live.WithMember(member.Index, slot => slot with { Error = refusal });
+            }
+        }
+
+        return live;
     }
 
     private static async Task<ValkeyLive> AddImportSourceAsync(

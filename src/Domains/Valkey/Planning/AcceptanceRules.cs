@@ -159,9 +159,7 @@ internal static class AcceptanceRules
             return new Blocked(rejection);
         }
 
-        // The manifest may be the repair of a member, so it waits for a running check, but not for a broken one.
-        var maySkipCheck = context.Live.PodCheck is { IsRunning: false } && context.Live.Members.Any(member => member.IsDown);
-        return maySkipCheck ? null : PodStartChecks.DecideWaitForDryRun(context);
+        return PodStartChecks.DecideWaitForDryRun(context);
     }
 
     private static bool WouldCutOffClients(PlanningContext context)

@@ -21,14 +21,17 @@ internal static class ImportRules
             : importDecision;
     }
 
-    public static IEnumerable<string> ListWarnings(ValkeyDesired desired, ValkeyLive live)
+    public static IEnumerable<string> ListSkippedChecks(ValkeyDesired desired, ValkeyLive live)
     {
         if (desired.Spec.Import is { } importSource && importSource != live.Record?.Spec.Import)
         {
-            yield return $"not checked: whether Valkey can reach {importSource} and load its data, which the status shows after the merge. "
+            yield return $"whether Valkey can reach {importSource} and load its data, which the status shows after the merge. "
                 + "The cluster serves and adds its replicas only when you remove spec.importFrom";
         }
+    }
 
+    public static IEnumerable<string> ListWarnings(ValkeyDesired desired, ValkeyLive live)
+    {
         var policy = desired.Spec.Settings.FindValue("maxmemory-policy") ?? "noeviction";
         if (live.Source.State?.EvictionPolicy is { } sourcePolicy && sourcePolicy != policy)
         {

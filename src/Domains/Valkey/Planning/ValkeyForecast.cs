@@ -41,13 +41,33 @@ internal static class ValkeyForecast
         {
             Noun = "member",
             Trace = forecast.Trace,
+            End = forecast.End,
+            ChangeEffects = [.. ClientEffects.List(desired, initialLive, actions)],
+            NotChecked = [.. ImportRules.ListSkippedChecks(desired, initialLive)],
             Warnings =
             [
-                .. ListWarnings(desired, initialLive, actions),
+                .. ListWarnings(desired, initialLive),
                 .. ImportRules.ListWarnings(desired, initialLive),
                 .. RestoreRules.ListWarnings(desired, initialLive),
             ],
         };
+    }
+
+    /// <summary>A revert neither suspends the cluster again nor repeats a completed restore.</summary>
+    public static PlanForecast? ComputeRevert(ValkeyDesired desired, ValkeyLive observed, ValkeyLive end)
+    {
+        if (observed.Record is not { IsDeleted: false, Spec: var accepted })
+        {
+            return null;
+        }
+
+        var manifest = desired.Manifest with
+        {
+            Spec = accepted with { Restore = accepted.Restore == desired.Spec.Restore ? accepted.Restore : null },
+            Annotations = desired.Manifest.Annotations.Remove(ClusterManifest.TombstoneAnnotation),
+            Suspend = false,
+        };
+        return ComputePlan(desired with { Manifest = manifest }, end);
     }
 
     public static Forecast<ValkeyLive, ValkeyStep> Simulate(ValkeyDesired desired, ValkeyLive start) =>
@@ -61,6 +81,7 @@ internal static class ValkeyForecast
             (live, step) => step.ListWrites(live).Aggregate(live, ValkeyModel.PredictAfterWrite),
             ValkeyModel.PredictAfterWait,
             ListFigures,
+            ListServices,
             isSuspended: desired.Manifest.IsSuspended
         );
 
@@ -88,6 +109,11 @@ internal static class ValkeyForecast
         if (summary.Add + summary.Restart > 0)
         {
             yield return "each new pod gets a node, starts and synchronizes";
+        }
+
+        if (start.Record is { IsFenced: true } && forecast.Actions.Any(step => step is AddReplica or RestartMember))
+        {
+            yield return "the primary does not fail while a replica starts. Otherwise, the failover needs an approval";
         }
 
         if (forecast.Actions.Any(step => step is GrowClaim))
@@ -121,37 +147,33 @@ internal static class ValkeyForecast
         };
     }
 
-    /// <summary>The figure "primary" is the index of the member.</summary>
+    private static IEnumerable<string> ListServices(ValkeyLive live)
+    {
+        if (live.HasPrimary)
+        {
+            yield return "reads and writes fail without a primary";
+        }
+
+        if (live is { HasPrimary: true, IsPrimaryAlone: false })
+        {
+            yield return "writes fail until a replica has synchronized";
+        }
+    }
+
     private static ImmutableArray<PlanFigure> ListFigures(ValkeyLive liveBefore, ValkeyLive after) =>
         [
-            new("primary", liveBefore.Primary.Index, after.Primary.Index),
+            new("primary", liveBefore.Primary.Index, after.Primary.Index, Prefix: $"{after.Names.ClientService}-"),
             new("synchronized replicas", CountLinkedReplicas(liveBefore), CountLinkedReplicas(after)),
         ];
 
     /// <summary>After a handover, the other replicas stay synchronized through the previous primary until they are attached.</summary>
     private static int CountLinkedReplicas(ValkeyLive live) => live.Replicas.Count(member => member.Server is { HasContact: true });
 
-    private static IEnumerable<string> ListWarnings(ValkeyDesired desired, ValkeyLive live, ImmutableArray<ValkeyStep> steps)
+    private static IEnumerable<string> ListWarnings(ValkeyDesired desired, ValkeyLive live)
     {
         if (desired.Spec.AdditionalService is { } name && live.TakenServiceNames.Contains(name))
         {
             yield return $"Service {name} has another owner, so the operator creates its own only after that Service is deleted";
-        }
-
-        if (live.Record is not { } record)
-        {
-            yield break;
-        }
-
-        var service = desired.Spec.ClientService ?? ClientServiceSettings.Default;
-        if (service.DescribeLostAccess(record.Spec.ClientService ?? ClientServiceSettings.Default) is { } lostAccess)
-        {
-            yield return lostAccess;
-        }
-
-        if (record.IsFenced && steps.Any(step => step is AddReplica or RestartMember))
-        {
-            yield return "if the primary fails while a replica starts, the failover needs an approval";
         }
 
         if (
@@ -160,64 +182,6 @@ internal static class ValkeyForecast
         )
         {
             yield return "Kubernetes cannot cancel a requested expansion, so the volumes may still grow";
-        }
-
-        if (record.Spec.PasswordSecret != desired.Spec.PasswordSecret)
-        {
-            yield return "clients need the new password as soon as the primary has moved or restarted";
-        }
-
-        if (record.Spec.Tls is { } oldTls && desired.Spec.Tls is { } newTls && oldTls.MemberSecret != newTls.MemberSecret)
-        {
-            yield return "clients that do not trust the CA of the new certificate can no longer connect";
-        }
-
-        if (live.Primary.Server?.ClientCounts is { } clients && desired.Spec.TlsMode != TlsMode.Allowed)
-        {
-            var (count, port) = desired.Spec.Tls is null ? (clients.Tls, ValkeyNames.TlsPort) : (clients.Plaintext, ValkeyNames.Port);
-            if (count > 0)
-            {
-                yield return $"this change closes port {port}, on which the primary still has {Plural.Format(count, "client connection")}";
-            }
-        }
-
-        var loginMode = desired.Spec.DefaultUser?.Mode ?? LoginMode.Password;
-        if (loginMode != (record.Spec.DefaultUser?.Mode ?? LoginMode.Password))
-        {
-            yield return loginMode switch
-            {
-                LoginMode.NoPassword => "clients can connect without a password, and AUTH without a user name returns an error",
-                LoginMode.Disabled => "clients of the default user lose access, including their open connections",
-                _ => "new connections of the default user need its password",
-            };
-        }
-
-        var rules = (desired.Spec.DefaultUser ?? DefaultUser.Standard).Rules;
-        if (
-            loginMode != LoginMode.Disabled
-            && desired.Spec.DefaultUser is not null
-            && rules != (record.Spec.DefaultUser ?? DefaultUser.Standard).Rules
-        )
-        {
-            yield return "the new rules of the default user also apply to its open connections, so other commands fail with NOPERM";
-        }
-
-        var oldUserNames = (record.Spec.Users ?? []).Select(user => user.Name);
-        var newUserNames = (desired.Spec.Users ?? []).Select(user => user.Name);
-        foreach (var deletedUserName in oldUserNames.Except(newUserNames))
-        {
-            yield return $"user {deletedUserName} is deleted, and its connections are closed";
-        }
-
-        if (record.Size == 1 && steps.Any(step => step is AddReplica) && live.IsNearlyFull(desired.Spec.Settings))
-        {
-            yield return "replication needs up to 5% of maxmemory, so the nearly full primary may evict keys or reject writes";
-        }
-
-        if (live.WouldLackMemory(desired.Spec.Settings))
-        {
-            yield return "maxmemory leaves no room for new data, "
-                + $"so the primary {DataChecks.DescribeFullMemoryBehavior(desired.Spec.Settings)}";
         }
     }
 }

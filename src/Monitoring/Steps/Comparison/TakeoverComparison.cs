@@ -98,7 +98,7 @@ public sealed class TakeoverComparison
 
     public IEnumerable<string> Changes => RemovedItems.Select(item => $"{GetNoun(item.Kind)} removed: {DescribeItem(item)}");
 
-    public IEnumerable<string> Warnings => IsUnverified ? [DescribeUnverifiedTakeover()] : [];
+    public IEnumerable<string> SkippedChecks => IsUnverified ? [DescribeUnverifiedTakeover()] : [];
 
     /// <summary>
     /// True if no old replica has reported its configuration before the takeover. One report is enough, because all shards have the same
@@ -182,7 +182,7 @@ public sealed class TakeoverComparison
         var cause = _oldReplicas.Any(shardReplica => shardReplica.Replica.Server is { IsAssumed: true })
             ? "the operator cannot query servers that listen only on localhost or use TLS settings that it cannot read"
             : "none of them responds";
-        return $"cannot check which {_context.Messages.Items} of the existing replicas the takeover removes, because {cause}";
+        return $"which {_context.Messages.Items} of the existing replicas the takeover removes, because {cause}";
     }
 
     private static string DescribeLoss(List<ConfiguredItem> items)

@@ -35,7 +35,10 @@ internal sealed record CommandResponse(PlanVerdict Verdict, string Text, string 
     public static CommandResponse FromForecast(PlanForecast forecast, bool isVerbose = false) =>
         new(ToCompatibleVerdict(forecast), PlanText.Render(forecast), PlanMarkdown.Render(forecast), WriteJson(forecast))
         {
-            ExactVerdict = forecast.Verdict,
+            // A change to a restriction can have an effect without a step.
+            ExactVerdict = forecast is { Verdict: PlanVerdict.NothingToDo, ChangeEffects.IsEmpty: false }
+                ? PlanVerdict.Changes
+                : forecast.Verdict,
             NeedsCommit = forecast.NeedsCommit,
             VerboseText = isVerbose && forecast.Faults is not null ? PlanText.Render(forecast, verbose: true) : null,
         };

@@ -33,8 +33,14 @@ internal sealed record Proposal(
     /// <summary>Why <see cref="Prerequisites"/> is incomplete, or null if it is complete.</summary>
     public string? UnreadPrerequisitesReason { get; init; }
 
-    /// <summary>The changed quotas and LimitRanges that also apply to unchanged clusters, which get no plan.</summary>
-    public ImmutableArray<string> UnplannedLimits { get; init; } = [];
+    /// <summary>The objects for other tools that the merge removes.</summary>
+    public ImmutableArray<Prerequisite> RemovedPrerequisites { get; init; } = [];
+
+    /// <summary>The unchanged manifests whose pods are subject to a changed restriction or may need a removed object.</summary>
+    public ImmutableArray<ClusterManifest> RestrictedManifests { get; init; } = [];
+
+    /// <inheritdoc cref="ClusterLink.ListEssential"/>
+    public ImmutableArray<ClusterLink> Links { get; init; } = [];
 
     /// <inheritdoc cref="Review.RemainingWarnings"/>
     public ImmutableArray<Finding> RemainingWarnings { get; init; } = [];

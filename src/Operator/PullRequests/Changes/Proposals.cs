@@ -118,19 +118,24 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<ManifestKind> k
             Bytes = mergedState.Bytes,
         };
         proposal = AddPrerequisites(ExistingFindings.AddWarnings(proposal, targetState.Findings, findings), tree, content);
-        var unchangedClusters = mergedState.Manifests.Select(manifest => manifest.Key).Except(changes.Select(change => change.Cluster));
-        return proposal with { UnplannedLimits = ListLimits(proposal.Prerequisites, unchangedClusters) };
+        return proposal with
+        {
+            RestrictedManifests = ListRestrictedManifests(proposal, targetState.Manifests),
+            Links = ClusterLink.ListEssential(targetState.Manifests, mergedState.Manifests),
+        };
     }
 
-    private static ImmutableArray<string> ListLimits(ImmutableArray<Prerequisite> items, IEnumerable<ClusterKey> clusters)
+    private static ImmutableArray<ClusterManifest> ListRestrictedManifests(Proposal proposal, IEnumerable<ClusterManifest> manifests)
     {
-        var namespaces = clusters.Select(cluster => cluster.Namespace).ToHashSet<string?>();
+        var restrictions = proposal
+            .Prerequisites.Where(item => item.Kind is "ResourceQuota" or "LimitRange" or "Namespace")
+            .Concat(proposal.RemovedPrerequisites)
+            .ToList();
         return
         [
-            .. items
-                .Select(item => item.WithDefaultNamespace("default"))
-                .Where(item => item.Kind is "ResourceQuota" or "LimitRange" && namespaces.Contains(item.Namespace))
-                .Select(item => $"{item.Kind} {item.Namespace}/{item.Name}"),
+            .. manifests
+                .ExceptBy(proposal.Changes.Select(change => change.Cluster), manifest => manifest.Key)
+                .Where(manifest => restrictions.Exists(item => item.AppliesTo(manifest.Key.Namespace))),
         ];
     }
 
@@ -141,10 +146,11 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<ManifestKind> k
         var outsideItems = mirror.ReadOutsidePrerequisites(proposal.Target, mergedTree, mergedFiles.Inputs);
 
         // If the configured path defines an object, an outside object with the same name belongs to another environment.
-        var items = renderedItems.UnionBy(outsideItems ?? [], item => item.Key);
+        var items = renderedItems.UnionBy(outsideItems ?? [], item => item.Key).ToList();
         return proposal with
         {
             Prerequisites = [.. items.Where(item => !existingItems.Contains(item with { Data = null }))],
+            RemovedPrerequisites = [.. existingItems.ExceptBy(items.Select(item => item.Key), item => item.Key)],
             UnreadPrerequisitesReason = outsideItems is null ? "the changes outside the configured path are too large" : null,
         };
     }

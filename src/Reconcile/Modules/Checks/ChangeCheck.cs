@@ -35,23 +35,15 @@ internal sealed class ChangeCheck<TDesired, TLive, TStep>(
         }
 
         var result = await RehearseUntilSettledAsync();
-        var pendingChecks = surroundings.Gaps.Where(gap => gap.Verdict == PodVerdict.Pending).ToList();
-        result = result with { PendingReason = pendingChecks.Find(check => !check.HoldsOnlyPods)?.Reason };
-        if (proposedPod is null)
-        {
-            return result;
-        }
 
         // A manifest whose pods cannot all start is refused as a whole, so that repairs keep using the settings that work.
-        if (result.Rehearsal!.FindPodRejection(result.Refusals) is { } rejection)
+        if (proposedPod is not null && await FindRejectionAsync(proposedPod, result) is { } rejection)
         {
             return new(result.Refusals, new(rejection, Warning: null));
         }
 
-        return result with
-        {
-            PodCheck = pendingChecks.Count == 0 ? null : new(Rejection: null, pendingChecks[0].Reason),
-        };
+        var pendingCheck = surroundings.Gaps.FirstOrDefault(gap => gap.Verdict == PodVerdict.Pending);
+        return result with { PodCheck = pendingCheck is null ? null : new(Rejection: null, pendingCheck.Reason) };
     }
 
     /// <summary>Returns the quota that would keep a restarted pod from returning, at any point of the remaining change.</summary>
@@ -73,6 +65,26 @@ internal sealed class ChangeCheck<TDesired, TLive, TStep>(
         await restart.RunAsync(new ObjectWrite.Restart(replacement.PodName, replacement.Next.Set));
         var shortage = (await restart.ListPeaksAsync(isIgnored: _ => false)).Find(peak => peak.StopsPod);
         return shortage is null ? null : QuotaDemand.Describe([shortage.Demand]);
+    }
+
+    private async Task<Blocker?> FindRejectionAsync(ProposedPod proposedPod, CheckResult result)
+    {
+        var rehearsal = result.Rehearsal!;
+        if (rehearsal.FindPodRejection(result.Refusals) is { } rejection)
+        {
+            return rejection;
+        }
+
+        // The restart gate checks the references of a pod that replaces another one.
+        if (rehearsal.Restarts.Count == 0)
+        {
+            var currentPod = proposedPod.Current is { Spec: not null } currentSet ? NewPod.Render(currentSet) : null;
+            rehearsal.MissingObjects.AddRange(
+                await new RequiredObjects(surroundings).ListReferenceProblemsAsync(proposedPod.Next, currentPod)
+            );
+        }
+
+        return rehearsal.MissingObjects.Find(problem => problem.Verdict == PodVerdict.Fails)?.ToBlocker();
     }
 
     private async Task<CheckResult> RehearseUntilSettledAsync()
@@ -111,9 +123,6 @@ internal sealed record CheckResult(ImmutableArray<Refusal> Refusals, PodCheck? P
 
     /// <summary>The rehearsal of the steps that remain. Null if the manifest is refused.</summary>
     public PlanRehearsal? Rehearsal { get; init; }
-
-    /// <summary>The reason why the result is too incomplete to expand a volume, or null.</summary>
-    public string? PendingReason { get; init; }
 
     public TLive ApplyTo<TLive>(TLive live)
         where TLive : LiveState =>

@@ -1,4 +1,5 @@
 using GitOpsOperator.Drift.Cache;
+using GitOpsOperator.Drift.Owners;
 using GitOpsOperator.Reconcile.Admission;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Planning;
@@ -24,6 +25,12 @@ internal sealed class PlanRehearsal
     /// <summary>The planned replacements of working pods, in order, each with the pod that it replaces.</summary>
     public List<(PodReplacement Replacement, V1Pod? CurrentPod)> Restarts { get; } = [];
 
+    /// <summary>The references of the added pods that do not exist.</summary>
+    public List<PodProblem> MissingObjects { get; } = [];
+
+    /// <summary>The cluster's pods after the last step at which they are most numerous. Empty if the plan starts no server.</summary>
+    public List<V1Pod> PeakPods { get; private set; } = [];
+
     public IEnumerable<QuotaDemand> Demands => _peaksWithTrials.Select(peak => peak.Demand);
 
     public PodProblem? RestartShortage => DescribeShortages(_peaks.Where(peak => peak.StopsPod)).FirstOrDefault();
@@ -35,6 +42,7 @@ internal sealed class PlanRehearsal
             .Where(failure => !IsTrial(failure.Write))
             .Select(failure => failure.Problem)
             .Concat(DescribeShortages(_peaks))
+            .Concat(MissingObjects)
             .OrderBy(problem => problem.Verdict);
 
     public static async Task<PlanRehearsal> RunAsync<TLive, TStep>(
@@ -59,6 +67,11 @@ internal sealed class PlanRehearsal
             {
                 await rehearsal._writes.RunAsync(write);
             }
+
+            if (!plan.FollowsNodes && rehearsal.ListPods() is var pods && pods.Count >= rehearsal.PeakPods.Count)
+            {
+                rehearsal.PeakPods = pods;
+            }
         }
 
         rehearsal._peaks = await rehearsal._writes.ListPeaksAsync(isIgnored: rehearsal.IsTrial);
@@ -70,6 +83,9 @@ internal sealed class PlanRehearsal
     public IEnumerable<Refusal> ListRefusals() =>
         [
             .. _writes.RefusedWrites.Select(failure => Refusal.ForWrite(failure.Write, failure.Problem.ToBlocker())),
+            .. from failure in _writes.FailingPods
+            where failure.Write is ObjectWrite.UseSecret
+            select Refusal.ForWrite(failure.Write, failure.Problem.ToBlocker()),
             .. from peak in _peaks
             where peak.Demand.IsShort && peak.Causes.TrueForAll(write => write is ObjectWrite.Expand or { Kind: V1Service.KubeKind })
             from write in peak.Causes
@@ -113,8 +129,42 @@ internal sealed class PlanRehearsal
             ?? (shortages.Count == 0 ? null : QuotaDemand.Describe(shortages, "the cluster"));
     }
 
-    /// <summary>Lists the cluster's pods after the last step. The list is empty if the plan starts no server.</summary>
-    public List<V1Pod> ListFinalPods() =>
+    /// <summary>Rehearses the loss of one pod of each workload after the last step, and returns why a pod could not return.</summary>
+    public async Task<PodProblem?> FindReturnProblemAsync(string application, Surroundings surroundings)
+    {
+        var pods = _writes.Objects.Pods.Where(pod =>
+            (pod.GetLabel(ObjectLabels.Application), pod.GetLabel(ObjectLabels.Cluster)) == (application, Plan.Cluster.Name)
+        );
+        List<ObjectWrite> restarts = [];
+        foreach (var pod in pods.Where(pod => pod.GetController() is not null).DistinctBy(pod => pod.GetController().Name).ToList())
+        {
+            if (FindWorkload(pod.GetController()) is { Spec: not null } workload)
+            {
+                if (ProposedLimits.FindRemovedObject(surroundings, NewPod.Render(workload)) is { } removal)
+                {
+                    return removal;
+                }
+
+                restarts.Add(new ObjectWrite.Restart(pod.Name(), workload));
+                await _writes.RunAsync(restarts[^1]);
+            }
+        }
+
+        var peaks = await _writes.ListPeaksAsync(isIgnored: IsTrial);
+        var failure = _writes.FailingPods.Find(failure => restarts.Contains(failure.Write) && failure.Problem.Verdict == PodVerdict.Fails);
+        var shortages = peaks.Where(peak => peak.StopsPod).Select(peak => peak.Demand).ToList();
+        return failure?.Problem ?? (shortages.Count == 0 ? null : QuotaDemand.Describe(shortages, "the cluster"));
+    }
+
+    private V1StatefulSet? FindWorkload(V1OwnerReference controller) =>
+        _writes.Objects.Find(controller.Kind, controller.Name) switch
+        {
+            V1DaemonSet { Spec: not null } daemonSet => NewPod.ToStatefulSet(daemonSet),
+            var workload => workload as V1StatefulSet,
+        };
+
+    /// <summary>Lists the cluster's pods after the steps so far. The list is empty if those steps start no server.</summary>
+    public List<V1Pod> ListPods() =>
         _writes.Objects.NewPods.FirstOrDefault(pod => pod.Spec.RestartPolicy != "Never") is { } newPod
             ? [.. _writes.Objects.Pods.Where(pod => WriteRehearsal.BelongToSameCluster(newPod, pod))]
             : [];

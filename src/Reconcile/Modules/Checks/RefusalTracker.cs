@@ -22,23 +22,22 @@ internal sealed class RefusalTracker<TDesired, TLive, TStep>(ClusterDomain<TDesi
     private PassTarget<TDesired>? _lastTarget;
     private int _generation;
 
-    /// <inheritdoc cref="CheckResult.PendingReason"/>
-    public string? PendingReason { get; private set; }
-
     public void RequestRetry() => Interlocked.Increment(ref _generation);
 
     /// <summary>Checks the change only while it may be refused, so that other passes send no request.</summary>
-    /// <param name="isRequired">True to check the change even without a new manifest or a known refusal.</param>
+    /// <param name="hasFailedWrite">True if a write of this pass was refused.</param>
+    /// <param name="expandsVolume">True if the next step expands a volume.</param>
     public async Task<TLive> AddRefusalsAsync(
         PassTarget<TDesired> target,
         TLive observed,
-        bool isRequired,
+        bool hasFailedWrite,
+        bool expandsVolume,
         CancellationToken cancellationToken
     )
     {
         var desired = target.Desired;
         var proposedPod = domain.CreatePlanner(desired, observed).FindProposedPod(observed);
-        if (proposedPod is null && _refusals.IsEmpty && !isRequired)
+        if (proposedPod is null && _refusals.IsEmpty && !hasFailedWrite && !expandsVolume)
         {
             return observed;
         }
@@ -49,25 +48,22 @@ internal sealed class RefusalTracker<TDesired, TLive, TStep>(ClusterDomain<TDesi
             RequestRetry();
         }
 
-        CheckResult CreatePending(string reason, bool isRunning) =>
-            new(_refusals, proposedPod is null ? null : PodCheck.CreatePending(reason) with { IsRunning = isRunning })
-            {
-                PendingReason = reason,
-            };
-
         var podKey = proposedPod is null ? null : new ObjectWrite.Apply(proposedPod.Next.Set).ComputeKey();
         var result = await _results.GetAsync(
             $"{_generation} {podKey} {observed.PodCheck}",
-            () => CheckAsync(desired, observed, reason => CreatePending(reason, isRunning: false)),
+            () => CheckAsync(desired, observed),
             domain.Services.Timing.CheckWait,
-            pendingValue: CreatePending("the API server or an admission webhook has not responded yet", isRunning: true),
+            pendingValue: new(_refusals, PodCheck.CreatePending("the API server or an admission webhook has not responded yet")),
             cancellationToken
         );
-        (_refusals, PendingReason) = (result.Refusals, result.PendingReason);
-        return result.ApplyTo(observed);
+        _refusals = result.Refusals;
+
+        // A pending check holds only a new manifest or an expansion, so that repairs continue.
+        var mayHold = proposedPod is not null || expandsVolume;
+        return (mayHold ? result : result with { PodCheck = null }).ApplyTo(observed);
     }
 
-    private async Task<CheckResult> CheckAsync(TDesired desired, TLive observed, Func<string, CheckResult> createPending)
+    private async Task<CheckResult> CheckAsync(TDesired desired, TLive observed)
     {
         try
         {
@@ -81,8 +77,9 @@ internal sealed class RefusalTracker<TDesired, TLive, TStep>(ClusterDomain<TDesi
         }
         catch (Exception error) when (error is not OperationCanceledException)
         {
-            // A bug in a prediction must not stop repairs.
-            return createPending($"the check failed with {domain.Guard.LogAndDescribeFailure(desired, error)}");
+            // A bug in a prediction must not hold a manifest forever. The restart gate still protects the running pods.
+            domain.Guard.LogAndDescribeFailure(desired, error);
+            return CheckResult.Empty;
         }
     }
 }

@@ -137,9 +137,10 @@ internal sealed class PassRunner<TDesired, TLive, TStep>
         var observed = restricted with { Drifts = _drifts.RecordObservation(restricted.Drifts, desired.Commit) };
         var planner = _domain.CreatePlanner(desired, observed);
 
-        async Task<Pass<TDesired, TLive, TStep>> DecideAsync(bool needsCheck)
+        async Task<Pass<TDesired, TLive, TStep>> DecideAsync(bool expandsVolume)
         {
-            var live = await _refusals.AddRefusalsAsync(target, observed, needsCheck, cancellationToken);
+            var hasFailedWrite = failures.Any(failure => failure.Write is ObjectWrite.Apply or ObjectWrite.Expand);
+            var live = await _refusals.AddRefusalsAsync(target, observed, hasFailedWrite, expandsVolume, cancellationToken);
             live = _domain.WithRestrictions(desired, live with { Refusals = live.Refusals.AddRange(failures) });
             var choice = planner.Next(live);
             return new(target, observedAt, live, choice.Decision)
@@ -150,15 +151,15 @@ internal sealed class PassRunner<TDesired, TLive, TStep>
             };
         }
 
-        var pass = await DecideAsync(needsCheck: failures.Any(failure => failure.Write is ObjectWrite.Apply or ObjectWrite.Expand));
+        var pass = await DecideAsync(expandsVolume: false);
         if (ExpandsVolume(pass))
         {
             // An expansion cannot be undone, so all volumes are checked before the first one grows.
-            pass = await DecideAsync(needsCheck: true);
+            pass = await DecideAsync(expandsVolume: true);
         }
 
         RecordChoice(pass);
-        return _refusals.PendingReason is { } reason && ExpandsVolume(pass)
+        return pass.Live.PodCheck?.Warning is { } reason && ExpandsVolume(pass)
             ? pass with
             {
                 Decision = new Decision<TStep>.Progress(WaitKind.Check, $"the checks before expanding the volumes ({reason})"),

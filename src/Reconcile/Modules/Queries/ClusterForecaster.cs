@@ -8,7 +8,7 @@ using GitOpsOperator.Reconcile.Steps;
 
 namespace GitOpsOperator.Reconcile.Modules;
 
-/// <summary>Computes the plan for an observed cluster, and adds restart checks, time estimates and the domain's analysis.</summary>
+/// <summary>Drafts one cluster's plan: simulates the change, checks it against Kubernetes, and simulates its revert.</summary>
 internal sealed class ClusterForecaster<TDesired, TLive, TStep>(ClusterDomain<TDesired, TLive, TStep> domain)
     where TDesired : class, IDesired
     where TLive : LiveState
@@ -20,11 +20,32 @@ internal sealed class ClusterForecaster<TDesired, TLive, TStep>(ClusterDomain<TD
     public PlanForecast ComputePlan(TDesired desired, TLive live) =>
         domain.Guard.ComputePlanOrUnknown(desired, () => domain.Plan(desired, live));
 
-    /// <summary>Uses the refusals that the live state already has, and sends no request.</summary>
-    public PlanForecast ComputeDetailedPlan(TDesired desired, TLive live) => AddAnalysis(desired, live, ComputePlan(desired, live));
+    /// <summary>Drafts the plan for a manifest that a pull request or a command proposes.</summary>
+    public async Task<PlanDraft> DraftAsync(
+        TDesired desired,
+        TLive observed,
+        ManifestRevision revision,
+        CancellationToken cancellationToken
+    )
+    {
+        var (checkedDraft, live) = await SimulateWithChecksAsync(desired, observed, revision, cancellationToken);
+        var revert = await CheckRevertAsync(desired, observed, checkedDraft.Simulation, cancellationToken);
+        var (simulation, analysis) = Analyze(desired, live, checkedDraft.Simulation);
+        return new(simulation, [.. checkedDraft.Findings, revert, analysis, PlanFindings.FromNote(revision.Note)])
+        {
+            PendingCommit = revision.ChecksOnlyRestrictions ? null : desired.SpecRejection,
+        };
+    }
 
-    /// <summary>Checks the plan against the Kubernetes cluster, and returns it with the live state that includes the refusals.</summary>
-    public async Task<(PlanForecast Plan, TLive Live)> ComputeCheckedPlanAsync(
+    /// <summary>Drafts the rest of an accepted change. It uses the refusals of the live state, and sends no request.</summary>
+    public PlanDraft DraftRemainingSteps(TDesired desired, TLive live, string? note = null)
+    {
+        var (simulation, analysis) = Analyze(desired, live, ComputePlan(desired, live));
+        return new(simulation, [analysis, PlanFindings.FromNote(note)]);
+    }
+
+    /// <returns>The draft, and the live state that includes the refusals.</returns>
+    public async Task<(PlanDraft Draft, TLive Live)> SimulateWithChecksAsync(
         TDesired desired,
         TLive observed,
         ManifestRevision revision,
@@ -37,15 +58,73 @@ internal sealed class ClusterForecaster<TDesired, TLive, TStep>(ClusterDomain<TD
             Commit = revision.Commit,
             RunsSteps = !domain.Services.IsReadOnly,
         };
+        var check = new CheckedSimulation<TDesired, TLive, TStep>(domain, desired, surroundings);
         try
         {
-            return await new CheckedPlan<TDesired, TLive, TStep>(domain, desired, surroundings)
-                .ComputeAsync(observed)
-                .WaitAsync(cancellationToken);
+            return revision.ChecksOnlyRestrictions
+                ? (await check.CheckRestrictionsAsync(observed).WaitAsync(cancellationToken), observed)
+                : await check.SimulateAsync(observed).WaitAsync(cancellationToken);
         }
         catch (Exception error) when (error is not OperationCanceledException)
         {
-            return (PlanGuard.CreateUnknownPlan(desired, domain.Guard.LogAndDescribeFailure(desired, error)), observed);
+            return (new(PlanGuard.CreateUnknownPlan(desired, domain.Guard.LogAndDescribeFailure(desired, error)), Findings: []), observed);
+        }
+    }
+
+    private async Task<PlanFindings> CheckRevertAsync(
+        TDesired desired,
+        TLive observed,
+        PlanForecast simulation,
+        CancellationToken cancellationToken
+    )
+    {
+        if (simulation is not { Steps.IsEmpty: false, End: TLive end })
+        {
+            return PlanFindings.None;
+        }
+
+        try
+        {
+            var start = end with { PodCheck = null, Refusals = [], IgnoresReview = true };
+            return PlanFindings.FromRevert(simulation, await domain.PlanRevertAsync(desired, observed, start, cancellationToken));
+        }
+        catch (Exception error) when (error is not OperationCanceledException)
+        {
+            var cause = domain.Guard.LogAndDescribeFailure(desired, error);
+            return PlanFindings.FromRevert(simulation, PlanGuard.CreateUnknownPlan(desired, cause));
+        }
+    }
+
+    /// <summary>Adds time estimates, diffs and the fault analysis, and reports what the simulation cannot predict.</summary>
+    private (PlanForecast Simulation, PlanFindings Findings) Analyze(TDesired desired, TLive live, PlanForecast simulation)
+    {
+        var estimated = domain.StepTimes.WithEstimates(simulation);
+        var (detailed, failure) = domain.Guard.RunWithFallback<(PlanForecast, string?)>(
+            desired,
+            simulate: () => (domain.AddDetails(desired, live, estimated), null),
+            fallback: cause => (estimated, $"the diffs and the effects of faults: the analysis failed with {cause}")
+        );
+        var findings = new PlanFindings
+        {
+            NotChecked = [.. ListUnknowns(live, simulation).Append(failure).OfType<string>()],
+            Warnings = domain.DescribeUnresponsiveMembers(live) is { } note ? [note] : [],
+            Assumptions = [.. ListTrialAssumptions(desired, live, simulation)],
+            RefusalKeys = [.. live.Refusals.Select(refusal => refusal.Key)],
+        };
+        return (detailed, findings);
+    }
+
+    /// <summary>The model lets every member recover, and does not know the settings that were added outside Git.</summary>
+    private static IEnumerable<string> ListUnknowns(TLive live, PlanForecast plan)
+    {
+        if (!plan.Steps.IsEmpty && live.ListDownMembers().ToList() is [_, ..] names)
+        {
+            yield return $"whether {plan.Cluster} recovers as the plan assumes. These members are down: {string.Join(", ", names)}";
+        }
+
+        if (plan.Summary.Restart > 0 && live.Drifts.FirstOrDefault(fact => fact.IsAddition) is { } addition)
+        {
+            yield return $"the effect of settings that were added outside Git, such as {addition.Location}";
         }
     }
 
@@ -68,39 +147,4 @@ internal sealed class ClusterForecaster<TDesired, TLive, TStep>(ClusterDomain<TD
             yield return $"the new pod gets a node and its images{configurationClause}. {check}";
         }
     }
-
-    public PlanForecast AddAnalysis(TDesired desired, TLive live, PlanForecast simulatedPlan)
-    {
-        var planWithEstimates = domain.StepTimes.WithEstimates(
-            simulatedPlan with
-            {
-                Trace = [],
-                RefusalKeys = [.. live.Refusals.Select(refusal => refusal.Key)],
-                Assumptions = [.. simulatedPlan.Assumptions, .. ListTrialAssumptions(desired, live, simulatedPlan)],
-            }
-        );
-        var planWithWarning = WarnOfSettingsAddedOutsideGit(live, planWithEstimates);
-        var detailedPlan = AddDetailsOrWarning(desired, live, planWithWarning);
-        return domain.DescribeUnresponsiveMembers(live) is { } note ? detailedPlan.WithWarning(note) : detailedPlan;
-    }
-
-    private static PlanForecast WarnOfSettingsAddedOutsideGit(TLive live, PlanForecast plan)
-    {
-        if (plan.Summary.Restart > 0 && live.Drifts.FirstOrDefault(fact => fact.IsAddition) is { } addition)
-        {
-            return plan.WithWarning(
-                $"the plan cannot predict the effect of settings that were added outside Git, such as {addition.Location}"
-            );
-        }
-
-        return plan;
-    }
-
-    private PlanForecast AddDetailsOrWarning(TDesired desired, TLive live, PlanForecast plan) =>
-        domain.Guard.RunWithFallback(
-            desired,
-            simulate: () => domain.AddDetails(desired, live, plan),
-            fallback: cause =>
-                plan.WithWarning($"the plan lacks its diffs or the effects of faults, because the analysis failed with {cause}")
-        );
 }

@@ -12,24 +12,18 @@ internal sealed class ClusterQueries<TDesired, TLive, TStep>(ClusterDomain<TDesi
     where TLive : LiveState
     where TStep : class, IStep<TLive>
 {
-    public async Task<PlanAndDrift> PlanAsync(ClusterManifest manifest, ManifestRevision revision, CancellationToken cancellationToken)
+    public async Task<PlanDraft> PlanAsync(ClusterManifest manifest, ManifestRevision revision, CancellationToken cancellationToken)
     {
         try
         {
             var (desired, live) = await ObserveProposalAsync(manifest, revision, cancellationToken);
             domain.Services.Connections?.ThrowIfMembersUnreachable();
-            var (checkedPlan, checkedLive) = await domain.Forecaster.ComputeCheckedPlanAsync(desired, live, revision, cancellationToken);
-            var plan = domain.Forecaster.AddAnalysis(desired, checkedLive, checkedPlan);
-            if (desired.SpecRejection is { } rejection)
-            {
-                plan = plan.WithPendingCommit(rejection);
-            }
-
-            return new(plan.WithNote(revision.Note), ListDrifts(desired, live));
+            var draft = await domain.Forecaster.DraftAsync(desired, live, revision, cancellationToken);
+            return draft with { Drifts = revision.ChecksOnlyRestrictions ? [] : ListDrifts(desired, live) };
         }
         catch (MissingSpecException exception)
         {
-            return new(PlanGuard.CreateUnknownPlan(manifest.Key, revision.Commit, exception.Blocker), Drifts: []);
+            return new(PlanGuard.CreateUnknownPlan(manifest.Key, revision.Commit, exception.Blocker), Findings: []);
         }
     }
 
@@ -45,7 +39,7 @@ internal sealed class ClusterQueries<TDesired, TLive, TStep>(ClusterDomain<TDesi
         try
         {
             var plans = await domain.PlanAfterLossAsync(loss, desired, live, cancellationToken);
-            return [.. plans.Select(plan => plan.WithNote(revision.Note))];
+            return [.. plans.Select(plan => new PlanDraft(plan, [PlanFindings.FromNote(revision.Note)]).Conclude())];
         }
         catch (Exception error) when (error is not OperationCanceledException && !ExpectedErrors.Includes(error))
         {
@@ -62,7 +56,7 @@ internal sealed class ClusterQueries<TDesired, TLive, TStep>(ClusterDomain<TDesi
         var desired = await BuildProposalAsync(manifest, revision, cancellationToken);
         var live = await domain.ObserveAsync(desired, cancellationToken);
         domain.Services.Connections?.ThrowIfMembersUnreachable();
-        var (_, checkedLive) = await domain.Forecaster.ComputeCheckedPlanAsync(
+        var (_, checkedLive) = await domain.Forecaster.SimulateWithChecksAsync(
             desired,
             domain.AssumeStable(live),
             revision,

@@ -21,19 +21,16 @@ internal sealed class PassExplainer<TDesired, TLive, TStep>(ClusterDomain<TDesir
         return notes.Length > 0 ? $"{explanation.TrimEnd('\n')}{notes}\n" : explanation;
     }
 
-    public PlanForecast PlanRemainingSteps(PassTarget<TDesired> target, Pass<TDesired, TLive, TStep> lastPass, string? note) =>
-        ComputePlanWithPendingCommit(target, lastPass).WithNote(note);
-
-    private PlanForecast ComputePlanWithPendingCommit(PassTarget<TDesired> target, Pass<TDesired, TLive, TStep> lastPass)
+    public PlanForecast PlanRemainingSteps(PassTarget<TDesired> target, Pass<TDesired, TLive, TStep> lastPass, string? note)
     {
-        var plan = domain.Forecaster.ComputeDetailedPlan(target.Desired, lastPass.Live);
-        if (target.HoldReason is not { } holdReason)
+        var draft = domain.Forecaster.DraftRemainingSteps(target.Desired, lastPass.Live, note);
+        if (target.HoldReason is not null && lastPass.WaitsForNewerManifest)
         {
-            return plan;
+            var plan = draft.Simulation;
+            draft = new(PlanForecast.CreateEmpty(plan.Cluster, plan.Source, plan.Commit, plan.Noun) with { Skipped = plan.Skipped }, []);
         }
 
-        var runnablePlan = lastPass.WaitsForNewerManifest ? plan.WithoutChanges() : plan;
-        return runnablePlan.WithPendingCommit(holdReason);
+        return (draft with { PendingCommit = target.HoldReason }).Conclude();
     }
 
     private static string DescribePostponedStep(Pass<TDesired, TLive, TStep> pass)

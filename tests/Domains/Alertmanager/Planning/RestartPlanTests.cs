@@ -3,6 +3,8 @@ using GitOpsOperator.Domains.Alertmanager.Planning;
 using GitOpsOperator.Domains.Alertmanager.Rendering;
 using GitOpsOperator.Domains.Alertmanager.Steps;
 using GitOpsOperator.Reconcile.Deciding;
+using GitOpsOperator.Reconcile.Plans;
+using GitOpsOperator.TestKit;
 using static GitOpsOperator.Domains.Alertmanager.Tests.AlertmanagerTestStates;
 
 namespace GitOpsOperator.Domains.Alertmanager.Tests.Planning;
@@ -108,7 +110,7 @@ public sealed class RestartPlanTests
         var plan = AlertmanagerForecast.ForecastPlan(desired, await live.SeenByAsync(desired, Inhibiting));
 
         Assert.Equal(0, plan.Steps.SelectMany(step => step.Figures).Where(figure => figure.Name == "serving").Max(figure => figure.After));
-        Assert.Equal(2, plan.Warnings.Count(line => line.Contains("is not serving", StringComparison.Ordinal)));
+        Assert.Equal(2, plan.ListTexts(EffectKind.AtRisk).Count(line => line.Contains("is not serving", StringComparison.Ordinal)));
     }
 
     [Fact]

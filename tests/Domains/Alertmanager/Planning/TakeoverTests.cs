@@ -5,6 +5,7 @@ using GitOpsOperator.Domains.Alertmanager.Rendering;
 using GitOpsOperator.Domains.Alertmanager.Steps;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.References;
+using GitOpsOperator.TestKit;
 using static GitOpsOperator.Domains.Alertmanager.Tests.AlertmanagerTestStates;
 
 namespace GitOpsOperator.Domains.Alertmanager.Tests.Planning;
@@ -27,7 +28,7 @@ public sealed class TakeoverTests
 
         Assert.Equal("other-operator-active", AlertmanagerPlanner.Decide(desired, held).Decision.Blocker?.Rule);
         Assert.Equal((PlanVerdict.Changes, 3), (plan.Verdict, plan.Summary.Restart));
-        Assert.Contains(plan.Warnings, warning => warning.Contains("is not paused", StringComparison.Ordinal));
+        Assert.Contains(plan.ListTexts(EffectKind.AtRisk), warning => warning.Contains("is not paused", StringComparison.Ordinal));
         Assert.Equal(
             [
                 nameof(ServerStep.Publish),

@@ -176,7 +176,8 @@ public sealed class FaultWalkTests(ITestOutputHelper output)
             }),
             model.ApplyTo,
             model.Advance,
-            (_, _) => []
+            (_, _) => [],
+            _ => []
         );
         var faulty = (
             from live in moments

@@ -216,7 +216,7 @@ internal sealed partial class SimulatedScenario : SimulatedWorld
             Pump();
         }
 
-        return plan.GetAwaiter().GetResult() is { Plan: { Steps.IsEmpty: false } forecast } ? PlanText.Render(forecast) : null;
+        return plan.GetAwaiter().GetResult().Conclude() is { Steps.IsEmpty: false } forecast ? PlanText.Render(forecast) : null;
     }
 
     /// <summary>Simulates the removal of the manifest from Git. Afterward, the operator no longer reconciles the cluster.</summary>

@@ -4,6 +4,7 @@ using GitOpsOperator.Domains.Etcd.Planning;
 using GitOpsOperator.Domains.Etcd.Steps;
 using GitOpsOperator.Domains.Etcd.Tests.Planning;
 using GitOpsOperator.Reconcile.Plans;
+using GitOpsOperator.TestKit;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Verdicts;
 
@@ -138,7 +139,10 @@ public sealed class PlanContentTests
 
         var plan = EtcdForecast.ComputePlan(EtcdTestStates.Desired(3, version: "3.5.30"), live, EtcdTestStates.Hashes);
 
-        Assert.Equal(warns ? 1 : 0, plan.Warnings.Length);
-        Assert.All(plan.Warnings, warning => Assert.Contains($"snapshot-1.db ({purpose})", warning, StringComparison.Ordinal));
+        Assert.Equal(warns ? 1 : 0, plan.ListTexts(EffectKind.DataLoss).Length);
+        Assert.All(
+            plan.ListTexts(EffectKind.DataLoss),
+            warning => Assert.Contains($"snapshot-1.db ({purpose})", warning, StringComparison.Ordinal)
+        );
     }
 }

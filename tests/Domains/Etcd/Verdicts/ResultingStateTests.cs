@@ -28,7 +28,7 @@ public sealed class ResultingStateTests : IDisposable
         Run("{size: 3}", "{storage: {storageClassName: fast}}");
 
         Assert.Equal(new(Add: 0, Remove: 0, Replace: 3, Restart: 0), Plan.Summary);
-        Assert.DoesNotContain(Plan.Steps, step => step.IsPermanent);
+        Assert.Empty(Plan.Effects);
         Assert.Equal(["replace 3 members one at a time, and keep all keys"], Plan.Outline);
         var preferences = Day
             .Kubernetes.Pods.Single(pod => pod.Name() == "orders-5-0")

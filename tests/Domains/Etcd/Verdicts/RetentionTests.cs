@@ -43,7 +43,7 @@ public sealed class RetentionTests
         var revert = Simulate(Keep(before), forward.End);
 
         Assert.Null(forward.Stop ?? revert.Stop);
-        Assert.DoesNotContain(forward.Steps.Concat(revert.Steps), step => step.IsPermanent);
+        Assert.DoesNotContain(forward.Steps.Concat(revert.Steps), step => step.ListEffects().Any());
     }
 
     [Fact]
@@ -62,7 +62,8 @@ public sealed class RetentionTests
             EtcdPlanner.Create(desired, EtcdHashes.Rendered),
             model.ApplyTo,
             model.Advance,
-            (_, _) => []
+            (_, _) => [],
+            _ => []
         );
     }
 

@@ -4,6 +4,7 @@ using GitOpsOperator.Domains.Prometheus.Reporting;
 using GitOpsOperator.Domains.Prometheus.Steps;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Reporting;
+using GitOpsOperator.TestKit;
 using static GitOpsOperator.Domains.Prometheus.Tests.Planning.PrometheusTestStates;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Planning;
@@ -112,7 +113,7 @@ public sealed class ObservedReplicaTests
         var plan = await PlanAsync("scrapeInterval: 10s", live);
 
         Assert.Equal(1, plan.Steps.SelectMany(step => step.Figures).Where(figure => figure.Name == "serving").Max(figure => figure.After));
-        Assert.Contains(plan.Warnings, line => line.Contains(warning, StringComparison.Ordinal));
+        Assert.Contains(plan.ListTexts(EffectKind.AtRisk), line => line.Contains(warning, StringComparison.Ordinal));
     }
 
     [Fact]

@@ -140,6 +140,22 @@ public sealed partial class PrometheusApprovalTests
         Assert.True(seen > 5);
     }
 
+    [Theory]
+    [InlineData("5d", 23, false)]
+    [InlineData("4d", 23, true)]
+    [InlineData("5d", 25, true)]
+    public async Task Revert_of_a_raised_retention_needs_no_approval_for_one_day(string retention, int hours, bool needsApproval)
+    {
+        var (raise, revert) = (Desired("retention: 30d"), Desired($"retention: {retention}"));
+        var (raised, _) = Walk(raise, await (await RunningAsync(Desired("retention: 5d"))).SeenByAsync(raise));
+        var stored = raised.KeptHistory!.Raise!;
+        var history = raised.KeptHistory with { Raise = RetentionRaise.Read(stored.FormatAnnotation(), stored.At.AddHours(hours)) };
+
+        var plan = PrometheusForecast.ComputeForecast(revert, await (raised with { KeptHistory = history }).SeenByAsync(revert));
+
+        Assert.Equal(needsApproval ? ReconcileBlockers.NeedsApproval : null, plan.Stop?.Kind);
+    }
+
     [Fact]
     public async Task Approval_cannot_be_reused()
     {
@@ -149,6 +165,7 @@ public sealed partial class PrometheusApprovalTests
         var (short5, _) = Walk(Desired("retention: 5d", digest), live);
 
         var (long15, _) = Walk(Desired("", digest), await short5.SeenByAsync(Desired("", digest)));
+        long15 = long15 with { KeptHistory = long15.KeptHistory! with { Raise = null } };
         var again = Assert.IsType<Decision<ServerStep>.Blocked>(
             PrometheusPlanner.DecideNext(Desired("retention: 5d", digest), await long15.SeenByAsync(shrink))
         );

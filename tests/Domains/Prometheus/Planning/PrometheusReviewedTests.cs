@@ -155,11 +155,9 @@ public sealed class PrometheusReviewedTests
         var plan = PrometheusForecast.ComputeForecast(withoutMonitor, await live.SeenByAsync(withoutMonitor));
         var monitorChange = new FieldChange("ServiceMonitor default/shop spec.jobLabel", "app", null);
 
-        Assert.True(ExistingBlocker.MarkIfUnrelated(plan, baseline, [monitorChange]).StopsAtExistingBlocker);
-        Assert.False(ExistingBlocker.MarkIfUnrelated(baseline, baseline, [monitorChange]).StopsAtExistingBlocker);
-        Assert.False(
-            ExistingBlocker.MarkIfUnrelated(plan, baseline, [monitorChange, new("spec.replicas", "2", "3")]).StopsAtExistingBlocker
-        );
+        Assert.True(ExistingBlocker.IsUnrelated(plan, baseline, [monitorChange]));
+        Assert.False(ExistingBlocker.IsUnrelated(baseline, baseline, [monitorChange]));
+        Assert.False(ExistingBlocker.IsUnrelated(plan, baseline, [monitorChange, new("spec.replicas", "2", "3")]));
     }
 
     private static PrometheusDesired ReviewedOn(PrometheusLive live) =>

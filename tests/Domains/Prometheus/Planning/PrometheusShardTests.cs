@@ -3,6 +3,7 @@ using GitOpsOperator.Domains.Prometheus.Planning;
 using GitOpsOperator.Domains.Prometheus.Steps;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Plans;
+using GitOpsOperator.TestKit;
 using static GitOpsOperator.Domains.Prometheus.Tests.Planning.PrometheusTestStates;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Planning;
@@ -70,7 +71,7 @@ public sealed class PrometheusShardTests
         var files = (PrometheusFiles)new PrometheusComparison(zoned, live, Hashes).FilePlan.PreferredFiles!;
         Assert.Equal(running.Confirmed!.Shards[0].Digest, files.Shards[0].Digest);
         Assert.Equal(live.Rendered.Files!.Shards[1].Digest, files.Shards[1].Digest);
-        Assert.DoesNotContain(PrometheusForecast.ComputeForecast(zoned, live).Warnings, IsAboutGaps);
+        Assert.DoesNotContain(PrometheusForecast.ComputeForecast(zoned, live).ListTexts(EffectKind.Outage), IsAboutGaps);
     }
 
     [Theory]
@@ -88,7 +89,7 @@ public sealed class PrometheusShardTests
             await (await RunningAsync(Desired($"{two}\n{before}"))).SeenByAsync(desired)
         );
 
-        Assert.Equal(warns, plan.Warnings.Any(IsAboutGaps));
+        Assert.Equal(warns, plan.ListTexts(EffectKind.Outage).Any(IsAboutGaps));
     }
 
     private static bool IsAboutGaps(string warning) => warning.Contains("are not scraped", StringComparison.Ordinal);

@@ -4,6 +4,8 @@ using GitOpsOperator.Domains.Prometheus.Planning;
 using GitOpsOperator.Domains.Prometheus.Rendering;
 using GitOpsOperator.Domains.Prometheus.Steps;
 using GitOpsOperator.Monitoring.Access;
+using GitOpsOperator.Reconcile.Plans;
+using GitOpsOperator.TestKit;
 using k8s.Models;
 using static GitOpsOperator.Domains.Prometheus.Tests.Planning.PrometheusTestStates;
 
@@ -26,11 +28,11 @@ public sealed class PrometheusWebTests
 
         Assert.Equal([1, 0], steps.OfType<PrometheusStep.RestartReplica>().Select(step => step.Ordinal));
         Assert.Contains(
-            PrometheusForecast.ComputeForecast(after, live).Warnings,
+            PrometheusForecast.ComputeForecast(after, live).ListTexts(EffectKind.Outage),
             line => line.Contains("scheme: https", StringComparison.Ordinal)
         );
         Assert.DoesNotContain(
-            PrometheusForecast.ComputeForecast(before, live).Warnings,
+            PrometheusForecast.ComputeForecast(before, live).ListTexts(EffectKind.Outage),
             line => line.Contains("scheme:", StringComparison.Ordinal)
         );
     }

@@ -163,7 +163,7 @@ public sealed class TakeoverLossTests
         var plan = PrometheusForecast.ComputeForecast(Git, live);
 
         Assert.Equal(rule, plan.Stop?.Rule);
-        Assert.Contains(plan.Warnings, warning => warning.StartsWith("cannot check which jobs", StringComparison.Ordinal));
+        Assert.Contains(plan.NotChecked, check => check.StartsWith("which jobs", StringComparison.Ordinal));
         if (plan.Stop is { Approval: not null } stop)
         {
             Assert.Null(PrometheusForecast.ComputeForecast(Approving(Git, stop), live).Stop);

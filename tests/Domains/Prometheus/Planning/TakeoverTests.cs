@@ -5,6 +5,7 @@ using GitOpsOperator.Domains.Prometheus.Steps;
 using GitOpsOperator.Monitoring.Observing;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Plans;
+using GitOpsOperator.TestKit;
 using k8s.Models;
 using static GitOpsOperator.Domains.Prometheus.Tests.Planning.PrometheusTestStates;
 
@@ -141,7 +142,7 @@ public sealed class TakeoverTests
         Assert.Equal((PlanVerdict.Changes, 2), (plan.Verdict, plan.Summary.Restart));
         Assert.Contains(
             "is not paused",
-            Assert.Single(plan.Warnings, warning => warning.Contains("cannot start yet")),
+            Assert.Single(plan.ListTexts(EffectKind.AtRisk), warning => warning.Contains("cannot start yet")),
             StringComparison.Ordinal
         );
         Assert.Contains("taken over from prometheus-operator", Assert.Single(plan.Change), StringComparison.Ordinal);

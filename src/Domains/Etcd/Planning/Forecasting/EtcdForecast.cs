@@ -41,6 +41,7 @@ public static class EtcdForecast
             (live, step) => SimulateStep(desired, model, live, step),
             live => SimulateWait(desired, model, live, start.Record?.Accepted?.Spec.Auth),
             QuorumFigures.ListFiguresAroundStep,
+            QuorumFigures.ListServices,
             isSuspended: desired.Spec.Suspend
         );
         forecast = UnappliedManifest.CorrectVerdict(desired, forecast);
@@ -59,12 +60,16 @@ public static class EtcdForecast
         {
             Noun = "member",
             Trace = forecast.Trace,
+            End = forecast.End,
+            ChangeEffects =
+            [
+                .. ListOverwrittenSnapshots(start, forecast.Actions).Select(loss => new PlanEffect(EffectKind.DataLoss, loss)),
+            ],
 
             // The plan counts minor steps, such as a certificate replacement, but does not list them. Warn if one causes an outage.
             Warnings =
             [
                 .. steps.Where(step => step is { Minor: true, Risk: RiskClass.Outage }).Select(step => step.ClientImpact),
-                .. ListSnapshotOverwriteWarnings(start, forecast.Actions),
                 .. ListPlacementWarnings(start, forecast),
                 .. ListRunningOverlapWarnings(desired, start, forecast.End),
             ],
@@ -73,6 +78,26 @@ public static class EtcdForecast
         var importAwaitsMerge =
             start.Import is { IsQueriedAfterMerge: true } && forecast.Actions.IsEmpty && forecast.Stop?.Kind == ReconcileBlockers.Waiting;
         return importAwaitsMerge ? ProposedImport.CompletePlan(plan, desired, desired.Spec.ImportFrom!.Endpoint) : plan;
+    }
+
+    /// <summary>A revert neither suspends the cluster again nor repeats a completed restore or import.</summary>
+    public static PlanForecast? ComputeRevert(EtcdDesired desired, EtcdLive observed, EtcdLive end) =>
+        ComputeRevert(desired, observed, end, EtcdHashes.Rendered);
+
+    internal static PlanForecast? ComputeRevert(EtcdDesired desired, EtcdLive observed, EtcdLive end, EtcdHashes hashes)
+    {
+        if (observed.Record is not { Accepted: { } accepted, Deleted: null })
+        {
+            return null;
+        }
+
+        var spec = accepted.Spec with
+        {
+            Suspend = false,
+            Restore = accepted.Spec.Restore == desired.Spec.Restore ? desired.Spec.Restore : null,
+            ImportFrom = desired.Spec.ImportFrom,
+        };
+        return ComputePlan(desired with { Source = accepted with { Spec = spec }, Tombstone = null }, end, hashes);
     }
 
     private static IEnumerable<string> ListRunningOverlapWarnings(EtcdDesired desired, EtcdLive start, EtcdLive end)
@@ -165,10 +190,10 @@ public static class EtcdForecast
     }
 
     /// <summary>
-    /// Returns a warning for each manual snapshot that the change would overwrite. All snapshots share a few files that are reused in
+    /// Describes each manual snapshot that the change would overwrite. All snapshots share a few files that are reused in
     /// rotation.
     /// </summary>
-    private static IEnumerable<string> ListSnapshotOverwriteWarnings(EtcdLive start, ImmutableArray<EtcdStep> actions)
+    private static IEnumerable<string> ListOverwrittenSnapshots(EtcdLive start, ImmutableArray<EtcdStep> actions)
     {
         if (start.Record is not { } record)
         {

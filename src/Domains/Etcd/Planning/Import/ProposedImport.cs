@@ -34,9 +34,9 @@ internal static class ProposedImport
             Summary = new(Add: desired.Spec.Size, Remove: 0, Replace: 0, Restart: 0),
             Verdict = PlanVerdict.Changes,
             Stop = null,
-            Warnings =
+            NotChecked =
             [
-                $"cannot check whether the cluster at {endpoint} can be imported, because the operator does not contact that "
+                $"whether the cluster at {endpoint} can be imported, because the operator does not contact that "
                     + "address until this pull request is merged. To run the check before merging, add the address to "
                     + "repositories.allow.importFrom in the operator's configuration",
             ],

@@ -19,6 +19,9 @@ internal static class QuorumFigures
         ];
     }
 
+    public static IEnumerable<string> ListServices(EtcdLive live) =>
+        CountVoters(live) is { Voters: > 0 } counts && counts.Healthy >= counts.Quorum ? ["reads and writes fail without a quorum"] : [];
+
     private static VoterCounts CountVoters(EtcdLive live)
     {
         var voterCount = live.Voters.Count() + live.ForeignVoters.Length;

@@ -259,7 +259,7 @@ public sealed class ImportTests
 
         Assert.Equal(PlanVerdict.Changes, plan.Verdict);
         Assert.Contains(EtcdTestStates.Shop.Endpoint, Assert.Single(plan.Steps).Sentence, StringComparison.Ordinal);
-        Assert.Contains("repositories.allow.importFrom", Assert.Single(plan.Warnings), StringComparison.Ordinal);
+        Assert.Contains("repositories.allow.importFrom", Assert.Single(plan.NotChecked), StringComparison.Ordinal);
     }
 
     [Fact]

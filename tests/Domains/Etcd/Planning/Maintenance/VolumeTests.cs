@@ -2,6 +2,7 @@ using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Planning;
 using GitOpsOperator.Domains.Etcd.Rendering;
 using GitOpsOperator.Domains.Etcd.Steps;
+using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Members;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Restarts;
@@ -261,9 +262,9 @@ public sealed class VolumeTests
     [Fact]
     public void Manifest_waits_for_a_check_without_a_result()
     {
-        var plan = EtcdForecast.ComputePlan(Of("2Gi"), Running with { PodCheck = PodCheck.CreatePending("timeout") }, EtcdHashes.Rendered);
+        var choice = EtcdPlanner.Create(Of("2Gi"), EtcdHashes.Rendered).Next(Running with { PodCheck = PodCheck.CreatePending("timeout") });
 
-        Assert.Equal((PlanVerdict.Waits, 0), (plan.Verdict, plan.Steps.Length));
+        Assert.Equal(WaitKind.Check, Assert.IsType<Decision<EtcdStep>.Progress>(choice.Decision).Kind);
     }
 
     private static EtcdLive Refusing(EtcdLive live, string size) =>

@@ -1,0 +1,49 @@
+using GitOpsOperator.Reconcile.Admission;
+using GitOpsOperator.Reconcile.Deciding;
+
+namespace GitOpsOperator.Reconcile.Plans;
+
+/// <summary>The results of one check of a simulated change. The properties match those of <see cref="PlanForecast"/>.</summary>
+public sealed record PlanFindings
+{
+    public static readonly PlanFindings None = new();
+
+    public ImmutableArray<PlanEffect> Effects { get; init; } = [];
+
+    public ImmutableArray<string> NotChecked { get; init; } = [];
+
+    public ImmutableArray<string> Warnings { get; init; } = [];
+
+    public ImmutableArray<string> Assumptions { get; init; } = [];
+
+    public ImmutableArray<QuotaDemand> QuotaDemands { get; init; } = [];
+
+    public ImmutableArray<string> RefusalKeys { get; init; } = [];
+
+    public bool HasPrerequisites { get; init; }
+
+    public static PlanFindings FromNote(string? note) => new() { Assumptions = note is null ? [] : [note] };
+
+    /// <summary>Judges whether a change can be undone.</summary>
+    /// <param name="revert">The plan for the previous manifest, from the state after the change. Null if nothing can be reverted.</param>
+    public static PlanFindings FromRevert(PlanForecast change, PlanForecast? revert)
+    {
+        // A blocker that also stops the change itself is not a consequence of the change.
+        var isStopped = revert is { IsStopped: true } or { Verdict: PlanVerdict.Unknown };
+        if (!isStopped || revert!.Stop is not { } stop || stop.Kind == change.Stop?.Kind)
+        {
+            return None;
+        }
+
+        if (stop.NeedsApproval())
+        {
+            var reason = stop.Reason.Replace(ReconcileBlockers.DataLossPrefix, "", StringComparison.Ordinal);
+            return new() { Effects = [new(EffectKind.Irreversible, $"a revert needs an approval: {reason}")] };
+        }
+
+        var isUndecided = revert.Verdict == PlanVerdict.Unknown || stop.Kind == ReconcileBlockers.Waiting;
+        return isUndecided
+            ? new() { NotChecked = [$"whether the change to {change.Cluster} can be reverted: {stop.Reason}"] }
+            : new() { Effects = [new(EffectKind.Irreversible, $"a revert is refused: {stop.Reason}")] };
+    }
+}

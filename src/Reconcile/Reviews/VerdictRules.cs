@@ -1,0 +1,40 @@
+using GitOpsOperator.Reconcile.Plans;
+
+namespace GitOpsOperator.Reconcile.Reviews;
+
+/// <summary>Decides the verdict on one cluster: first by how its plan ends, then by its effects, and then by its evidence.</summary>
+public static class VerdictRules
+{
+    public static ReviewVerdict Decide(ClusterReview review) =>
+        review switch
+        {
+            { Change: ManifestChangeKind.Removed } => ReviewVerdict.LetsGo,
+            { Skipped.IsEmpty: false } or { IsForbidden: true } => ReviewVerdict.Refused,
+            { Error: not null } or { Plan.Verdict: PlanVerdict.Unknown } => ReviewVerdict.Unknown,
+            { Plan: null } => ReviewVerdict.Unplanned,
+            { NeedsApproval: true } => ReviewVerdict.NeedsApproval,
+            { Plan: { Verdict: PlanVerdict.Waits, StopsAtExistingBlocker: false } } => ReviewVerdict.Waits,
+            { Plan: var plan } => plan.Effects.Max(effect => (ReviewVerdict?)Decide(effect)) ?? DecideWithoutEffects(plan),
+        };
+
+    public static ReviewVerdict Decide(PlanEffect effect) =>
+        effect.Kind switch
+        {
+            EffectKind.Outage => ReviewVerdict.Outage,
+            EffectKind.AtRisk => ReviewVerdict.AtRisk,
+            EffectKind.Irreversible or EffectKind.DataLoss => ReviewVerdict.Irreversible,
+            _ => ReviewVerdict.Unknown,
+        };
+
+    private static ReviewVerdict DecideWithoutEffects(PlanForecast plan) =>
+        plan switch
+        {
+            { Verdict: PlanVerdict.Suspended } => ReviewVerdict.Suspended,
+            { Verdict: PlanVerdict.ReportOnly, Steps.IsEmpty: true } => ReviewVerdict.ReportOnly,
+            { Verdict: PlanVerdict.NothingToDo } or { StopsAtExistingBlocker: true, Steps.IsEmpty: true } => ReviewVerdict.NothingToDo,
+            { Verdict: PlanVerdict.Changes or PlanVerdict.ReportOnly } or { StopsAtExistingBlocker: true } => plan.NotChecked.IsEmpty
+                ? ReviewVerdict.Safe
+                : ReviewVerdict.PartlyChecked,
+            _ => ReviewVerdict.Unknown,
+        };
+}

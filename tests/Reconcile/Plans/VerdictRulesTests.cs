@@ -1,0 +1,89 @@
+using GitOpsOperator.Reconcile.Plans;
+using GitOpsOperator.Reconcile.Reviews;
+using GitOpsOperator.Reconcile.Steps;
+using static GitOpsOperator.Reconcile.Tests.SamplePlans;
+
+namespace GitOpsOperator.Reconcile.Tests;
+
+public sealed class VerdictRulesTests
+{
+    [Theory]
+    [InlineData(ReviewVerdict.Safe)]
+    [InlineData(ReviewVerdict.Outage, EffectKind.Outage)]
+    [InlineData(ReviewVerdict.AtRisk, EffectKind.Outage, EffectKind.AtRisk)]
+    [InlineData(ReviewVerdict.Irreversible, EffectKind.Irreversible, EffectKind.AtRisk)]
+    [InlineData(ReviewVerdict.Irreversible, EffectKind.DataLoss)]
+    [InlineData(ReviewVerdict.Unknown, (EffectKind)99)]
+    public void Most_severe_effect_decides_the_verdict(ReviewVerdict verdict, params EffectKind[] kinds) =>
+        Assert.Equal(verdict, CreateReview(WithEffects(Change, kinds)).Verdict);
+
+    [Fact]
+    public void Step_has_the_effects_that_it_declares_and_those_that_the_simulation_shows()
+    {
+        var step = Restart with { Risk = RiskClass.Data, InterruptsService = true };
+
+        Assert.Equal([EffectKind.DataLoss, EffectKind.Outage], step.ListEffects().Select(effect => effect.Kind));
+        Assert.Equal(EffectKind.Irreversible, Assert.Single((Restart with { Rollback = null }).ListEffects()).Kind);
+    }
+
+    [Fact]
+    public void Skipped_check_of_a_plan_or_a_review_rules_out_safe()
+    {
+        Assert.Equal(ReviewVerdict.PartlyChecked, CreateReview(Change with { NotChecked = ["nodes"] }).Clusters[0].Verdict);
+        Assert.Equal(ReviewVerdict.PartlyChecked, (CreateReview(Change) with { SkippedChecks = ["shards"] }).Verdict);
+    }
+
+    [Fact]
+    public void Advice_keeps_a_change_safe() =>
+        Assert.Equal(ReviewVerdict.Safe, CreateReview(Change with { Warnings = ["set minReadySeconds"] }).Verdict);
+
+    [Fact]
+    public void Unrecognized_ending_is_unknown() =>
+        Assert.Equal(ReviewVerdict.Unknown, CreateReview(Change with { Verdict = (PlanVerdict)99 }).Verdict);
+
+    [Fact]
+    public void Stop_takes_precedence_over_effects() =>
+        Assert.Equal(ReviewVerdict.NeedsApproval, CreateReview(WithEffects(StopAt(Approval), EffectKind.DataLoss)).Verdict);
+
+    [Fact]
+    public void Risk_without_a_step_passes_and_names_the_cluster()
+    {
+        var review = CreateReview(WithEffects(Idle, EffectKind.AtRisk));
+
+        Assert.Equal(MergeAdvice.MergeWithCare, review.Advice);
+        Assert.Equal("At risk: etcd/shop/orders", ReviewMessages.DescribeVerdict(review));
+        Assert.Contains("- at risk: the cause", ReviewMarkdown.Render(review, 10_000).Split("<details")[0], StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Limited_author_needs_the_name_of_every_effect()
+    {
+        var plan = WithEffects(Change, EffectKind.Outage, EffectKind.AtRisk, EffectKind.DataLoss);
+
+        Assert.Equal(["atRisk", "cannotBeUndone", "outage"], PassingVerdicts.ListRequired(CreateReview(plan)).Order());
+        Assert.Equal(["safe", "partlyChecked"], PassingVerdicts.ListRequired(CreateReview(Change with { NotChecked = ["nodes"] })));
+    }
+
+    [Fact]
+    public void Headline_and_summary_count_the_same_steps()
+    {
+        var plan = Change with { Steps = [Restart with { Minor = true }, Restart, Restart with { Minor = true }] };
+
+        Assert.StartsWith("Safe: 1 step ", ReviewMessages.DescribeVerdict(CreateReview(plan)), StringComparison.Ordinal);
+        Assert.StartsWith("Plan: 1 step,", PlanText.FormatSummary(plan), StringComparison.Ordinal);
+    }
+
+    private static PlanForecast WithEffects(PlanForecast plan, params EffectKind[] kinds) =>
+        plan with
+        {
+            ChangeEffects = [.. kinds.Select(kind => new PlanEffect(kind, "the cause"))],
+        };
+
+    private static Review CreateReview(PlanForecast plan) =>
+        new()
+        {
+            Head = "c0ffee",
+            TotalClusterCount = 1,
+            Clusters = [new(Cluster, ManifestChangeKind.Changed, [], plan)],
+        };
+}
