@@ -15,6 +15,7 @@ using GitOpsOperator.Monitoring.Upstream;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Drifts;
 using GitOpsOperator.Reconcile.Health;
+using GitOpsOperator.Reconcile.Members;
 using GitOpsOperator.Reconcile.Modules;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Reporting;
@@ -179,6 +180,11 @@ public abstract class ServerDomain<TDesired, TLive, TContext>(
         live = Output.Mask(await RenderWithProposedObjectsAsync(desired, live, cancellationToken));
         live = await ObserveHealthAsync(desired, live, cancellationToken);
         var context = Compare(desired, live);
+        if (live.Shards.Any(shard => shard.Set?.Claim is { } claim && claim.StorageClass != context.Pods.DesiredClaim?.StorageClass))
+        {
+            live = live with { DefaultStorageClass = await DefaultStorageClass.FindAsync(Services.Kubernetes, cancellationToken) };
+        }
+
         var stateDrift = CreateDriftDetection(context);
         var objectDrifts = await DriftDetector.DetectAsync(ListExpectedObjects(context), cancellationToken);
         live = live with { Drifts = stateDrift.Detect(objectDrifts) };

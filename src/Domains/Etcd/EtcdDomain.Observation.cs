@@ -4,6 +4,7 @@ using GitOpsOperator.Domains.Etcd.Rendering;
 using GitOpsOperator.Domains.Etcd.Steps;
 using GitOpsOperator.Reconcile.Commands;
 using GitOpsOperator.Reconcile.Drifts;
+using GitOpsOperator.Reconcile.Members;
 
 namespace GitOpsOperator.Domains.Etcd;
 
@@ -21,7 +22,33 @@ public sealed partial class EtcdDomain
             mayStartImport: desired.Tombstone is null
         );
         EnsureSecretAccess(desired, hasTls: live.Members.Any(member => member.Pod is { ServesTls: true }));
+        live = await MarkDefaultClassAsync(desired, live, cancellationToken);
         return await AddManifestFactsAsync(desired, HistoryChoice.MaskDiscardedMembers(desired, live), cancellationToken);
+    }
+
+    private async Task<EtcdLive> MarkDefaultClassAsync(EtcdDesired desired, EtcdLive live, CancellationToken cancellationToken)
+    {
+        MemberStorage?[] storages =
+        [
+            desired.Spec.Storage,
+            live.Record?.Accepted?.Spec.Storage,
+            live.Record?.Waiting?.Previous.Spec.Storage,
+        ];
+        var knownStorages = storages.Concat(live.Members.Select(member => member.StatefulSet?.Storage)).OfType<MemberStorage>();
+        if (knownStorages.DistinctBy(storage => storage.FindClassName()).Count() == 1)
+        {
+            return live;
+        }
+
+        var defaultClass = await DefaultStorageClass.FindAsync(Services.Kubernetes, cancellationToken);
+        MemberLive Mark(MemberLive member) =>
+            member.Claim is { StorageClass: { } name } claim
+                ? member with
+                {
+                    Claim = claim with { HasDefaultClass = name == defaultClass },
+                }
+                : member;
+        return live with { Members = [.. live.Members.Select(Mark)] };
     }
 
     private async Task<EtcdLive> AddManifestFactsAsync(EtcdDesired desired, EtcdLive live, CancellationToken cancellationToken)

@@ -11,6 +11,7 @@ using GitOpsOperator.Drift.Comparison;
 using GitOpsOperator.Drift.Ledger;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Drifts;
+using GitOpsOperator.Reconcile.Members;
 using GitOpsOperator.Reconcile.Modules;
 using GitOpsOperator.Reconcile.Planning;
 using GitOpsOperator.Reconcile.Plans;
@@ -121,7 +122,9 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
     protected override async Task<ValkeyLive> ObserveAsync(ValkeyDesired desired, CancellationToken cancellationToken)
     {
         var live = BackupRunner.RejectIfRestoreImageIsMissing(desired, await ObserveWithDriftAsync(desired, cancellationToken));
-        return live with { Backup = _backups.Observe(live) };
+        var changesClass = live.Record is { } record && record.Spec.Storage.FindClassName() != desired.Spec.Storage.FindClassName();
+        var defaultClass = changesClass ? await DefaultStorageClass.FindAsync(Services.Kubernetes, cancellationToken) : null;
+        return live with { Backup = _backups.Observe(live), DefaultStorageClass = defaultClass };
     }
 
     private async Task<ValkeyLive> ObserveWithDriftAsync(ValkeyDesired desired, CancellationToken cancellationToken)

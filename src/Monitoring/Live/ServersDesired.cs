@@ -41,6 +41,16 @@ public abstract record ServersDesired(ClusterKey Cluster, OwnerId Owner, string 
     /// </summary>
     public abstract FileLayout Layout { get; init; }
 
+    /// <summary>True if the immutable PVC templates stay without a class, because all needed PVCs exist and have the named one.</summary>
+    public bool OmitsStorageClass { get; init; }
+
+    protected bool MayOmitStorageClass(ServersLive live) =>
+        Spec["storage"]["volumeClaimTemplate"]["spec"]["storageClassName"].Text is { } name
+        && Enumerable
+            .Range(0, Shards)
+            .Select(live.FindShard)
+            .All(shard => shard is { Set.Claim.StorageClass: null } && shard.Claims.Length >= Replicas && shard.HasOnlyClaimsOf(name));
+
     /// <summary>The number of shards, which is at least 1.</summary>
     public virtual int Shards => 1;
 

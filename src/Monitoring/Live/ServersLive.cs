@@ -54,6 +54,9 @@ public abstract record ServersLive : LiveState
     /// <summary>Whether the API server serves policy/v1 PodDisruptionBudgets, which require Kubernetes 1.21 or later.</summary>
     public bool ServesDisruptionBudgets { get; init; } = true;
 
+    /// <summary>Observed only while the manifest changes the StorageClass.</summary>
+    public string? DefaultStorageClass { get; init; }
+
     /// <summary>The shards that have at least one Kubernetes object, ordered by index.</summary>
     public ImmutableArray<ShardLive> Shards { get; init; } = [];
 

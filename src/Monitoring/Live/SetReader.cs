@@ -73,6 +73,7 @@ public static class SetReader
     private static ReplicaClaimLive ReadClaim(V1PersistentVolumeClaim claim, int ordinal) =>
         new(ordinal, claim.Metadata.Uid, ClaimTemplate.GetSize(claim))
         {
+            StorageClass = claim.Spec?.StorageClassName ?? "",
             Capacity = ClaimRequest.GetCapacity(claim),
             ExpansionError = ClaimRequest.FindExpansionError(claim),
         };

@@ -33,6 +33,9 @@ public sealed record ShardLive(int Index)
     /// <summary>The shard's PVCs, including the PVCs of replicas that no longer exist.</summary>
     public ImmutableArray<ReplicaClaimLive> Claims { get; init; } = [];
 
+    public bool HasOnlyClaimsOf(string? storageClass) =>
+        Claims.Select(claim => claim.StorageClass).OfType<string>().Distinct().SequenceEqual([storageClass]);
+
     /// <summary>The hash of the shard's PodDisruptionBudget, or null if the shard has no budget.</summary>
     public string? DisruptionBudgetHash { get; init; }
 
@@ -47,6 +50,9 @@ public sealed record AdditionalFilesLive(string Digest, string? Generation);
 /// <param name="Size">The requested size.</param>
 public sealed record ReplicaClaimLive(int Ordinal, string Uid, Quantity Size)
 {
+    /// <summary>Empty if the PVC has no class, and null if a plan has only simulated the PVC.</summary>
+    public string? StorageClass { get; init; }
+
     /// <summary>The actual size of the volume, or null if Kubernetes does not report it.</summary>
     public Quantity? Capacity { get; init; }
 

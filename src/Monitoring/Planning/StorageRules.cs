@@ -23,7 +23,10 @@ internal static class StorageRules
                 continue;
             }
 
-            if (liveClaim.Name != desiredClaim?.Name || liveClaim.Kind != desiredClaim.Kind)
+            var keepsClass =
+                liveClaim.StorageClass == desiredClaim?.StorageClass
+                || shard.HasOnlyClaimsOf(desiredClaim?.StorageClass ?? context.Live.DefaultStorageClass);
+            if (liveClaim.Name != desiredClaim?.Name || liveClaim.Kind != desiredClaim.Kind || !keepsClass)
             {
                 return CreateRefusal(
                     context,
@@ -177,7 +180,7 @@ internal static class StorageRules
 
         // A webhook may add labels to every new StatefulSet, so compare labels only if the StatefulSet needs an update anyway.
         var hasOtherClaimMetadata =
-            set.Claim?.Metadata != context.Pods.DesiredClaim?.Metadata
+            (set.Claim?.Metadata, set.Claim?.StorageClass) != (context.Pods.DesiredClaim?.Metadata, context.Pods.DesiredClaim?.StorageClass)
             && !context.Pods.IsRolledOut
             && set.Hash != context.Pods.GetSetHash(shard.Index);
         var hasOtherClaimSize = set.Claim?.Size != context.Pods.DesiredClaim?.Size;
@@ -202,5 +205,7 @@ internal static class StorageRules
         + "recreated from the manifest in Git";
 
     private static string DescribeClaim(ClaimTemplate? claim) =>
-        claim is null ? "no PVCs" : $"{claim.Size} {claim.Kind} (named {claim.Name})";
+        claim is null
+            ? "no PVCs"
+            : $"{claim.Size} {claim.Kind} of {(claim.StorageClass is { } name ? $"class {name}" : "the default class")} (named {claim.Name})";
 }

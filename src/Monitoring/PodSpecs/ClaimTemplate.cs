@@ -5,7 +5,7 @@ using k8s.Models;
 namespace GitOpsOperator.Monitoring.PodSpecs;
 
 /// <param name="Name">The name of the template. A pod's PVC is named <c>NAME-POD</c>.</param>
-/// <param name="Kind">The volume's properties other than its size, as canonical text for comparison.</param>
+/// <param name="Kind">The volume's properties other than its size and class, as canonical text for comparison.</param>
 public sealed record ClaimTemplate(string Name, Quantity Size, string Kind)
 {
     /// <summary>
@@ -13,6 +13,9 @@ public sealed record ClaimTemplate(string Name, Quantity Size, string Kind)
     /// new volume.
     /// </summary>
     public string Metadata { get; init; } = "";
+
+    /// <summary>Null for the default class.</summary>
+    public string? StorageClass { get; init; }
 
     /// <param name="template">The rendered or live template. Defaults that the API server added do not affect the result.</param>
     public static ClaimTemplate? FromClaim(V1PersistentVolumeClaim? template)
@@ -23,10 +26,10 @@ public sealed record ClaimTemplate(string Name, Quantity Size, string Kind)
         }
 
         var selector = spec.Selector is { } labelSelector ? $", selector {KubernetesJson.Serialize(labelSelector)}" : "";
-        var storageClass = spec.StorageClassName is { } name ? $"class {name}" : "the default class";
-        var volumeDescription = $"{string.Join(",", spec.AccessModes ?? [])} {spec.VolumeMode ?? "Filesystem"} of {storageClass}{selector}";
+        var volumeDescription = $"{string.Join(",", spec.AccessModes ?? [])} {spec.VolumeMode ?? "Filesystem"}{selector}";
         return new(template.Metadata.Name, GetSize(template), volumeDescription)
         {
+            StorageClass = spec.StorageClassName,
             Metadata = FormatEntries("label", template.Metadata.Labels) + FormatEntries("annotation", template.Metadata.Annotations),
         };
     }

@@ -20,7 +20,7 @@ public static class StorageFields
 
     /// <summary>Renders the volume claim template. Returns null if the pod uses ephemeral storage, such as an emptyDir.</summary>
     /// <param name="defaultName">The template name to use if the manifest does not specify one.</param>
-    public static V1PersistentVolumeClaim? RenderClaim(SpecNode storage, string defaultName)
+    public static V1PersistentVolumeClaim? RenderClaim(SpecNode storage, string defaultName, bool omitsClass)
     {
         if (!HasClaim(storage))
         {
@@ -42,7 +42,7 @@ public static class StorageFields
             Spec = new V1PersistentVolumeClaimSpec
             {
                 AccessModes = spec["accessModes"].Exists ? [.. spec["accessModes"].Texts] : ["ReadWriteOnce"],
-                StorageClassName = spec["storageClassName"].Text,
+                StorageClassName = omitsClass ? null : spec["storageClassName"].Text,
                 VolumeMode = spec["volumeMode"].NonEmptyText,
                 Selector = ReadAs<V1LabelSelector>(spec["selector"]),
                 DataSource = ReadAs<V1TypedLocalObjectReference>(spec["dataSource"]),

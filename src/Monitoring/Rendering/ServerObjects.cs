@@ -35,7 +35,7 @@ public static class ServerObjects
 
     /// <summary>Returns the PVC template for the replicas, or null if they use ephemeral storage such as an emptyDir.</summary>
     public static ClaimTemplate? GetClaimTemplate(ServersDesired desired) =>
-        ClaimTemplate.FromClaim(StorageFields.RenderClaim(desired.Spec["storage"], desired.Names.ClaimTemplate));
+        ClaimTemplate.FromClaim(StorageFields.RenderClaim(desired.Spec["storage"], desired.Names.ClaimTemplate, desired.OmitsStorageClass));
 
     public static string GetServiceName(ServersDesired desired) =>
         desired.Spec["serviceName"].NonEmptyText ?? desired.Names.GoverningService;

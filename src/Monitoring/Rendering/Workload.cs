@@ -99,7 +99,7 @@ public sealed class Workload(ServersDesired desired, int shard, Dictionary<strin
 
     private List<V1PersistentVolumeClaim>? RenderClaimTemplates()
     {
-        var claimTemplate = StorageFields.RenderClaim(desired.Spec["storage"], desired.Names.ClaimTemplate);
+        var claimTemplate = StorageFields.RenderClaim(desired.Spec["storage"], desired.Names.ClaimTemplate, desired.OmitsStorageClass);
         return claimTemplate is null ? null : [claimTemplate];
     }
 

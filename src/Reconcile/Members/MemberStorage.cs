@@ -7,6 +7,8 @@ namespace GitOpsOperator.Reconcile.Members;
 [JsonDerivedType(typeof(Ephemeral), "ephemeral")]
 public abstract record MemberStorage
 {
+    public string? FindClassName() => (this as Persistent)?.StorageClassName;
+
     /// <summary>A PVC for each member, which outlives the member's pod.</summary>
     public sealed record Persistent(
         [property: JsonPropertyName("Size")] Quantity Size,

@@ -16,6 +16,28 @@ public sealed class PlanTests
     private static readonly ValkeyLive Healthy = ValkeyTestStates.Converge(Desired);
 
     [Theory]
+    [InlineData(null, "standard", true)]
+    [InlineData("standard", null, true)]
+    [InlineData(null, "fast", false)]
+    [InlineData("fast", null, false)]
+    public void Class_name_can_change_if_the_PVCs_have_that_class(string? before, string? after, bool isAllowed)
+    {
+        static ValkeyDesired Desire(string? name) =>
+            ValkeyTestStates.Desire(name is null ? "size: 3" : $"storage: {{size: 2Gi, storageClassName: {name}}}");
+
+        var live = ValkeyTestStates.Converge(Desire(before)) with { DefaultStorageClass = "standard" };
+        foreach (var member in live.Members)
+        {
+            live = live.WithMember(member.Index, _ => member with { Claim = member.Claim! with { StorageClass = before ?? "standard" } });
+        }
+
+        var plan = ValkeyForecast.ComputePlan(Desire(after), live);
+
+        Assert.Equal(isAllowed, plan.Stop is null);
+        Assert.All(plan.Steps, step => Assert.True(step.Minor));
+    }
+
+    [Theory]
     [InlineData("size: 3", "")]
     [InlineData("size: 4", "AddReplica")]
     [InlineData("size: 2", "RemoveReplica SetFence DeleteClaim")]

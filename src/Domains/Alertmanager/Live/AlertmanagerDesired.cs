@@ -28,6 +28,7 @@ public sealed record AlertmanagerDesired(
         {
             Layout = Layout with { UsesSeparateFileNames = live.UsesSeparateFileNames },
             Manifest = Manifest with { RunningVersion = live.KeptVersion ?? live.Version },
+            OmitsStorageClass = MayOmitStorageClass(live),
         };
 
     public override ClusterManifest Source => Manifest;

@@ -27,6 +27,7 @@ public sealed record PrometheusDesired(
         WithMountsAndNodeCountFor(live) with
         {
             RunningVersion = live.EffectiveVersion,
+            OmitsStorageClass = MayOmitStorageClass(live),
         };
 
     public PrometheusDesired WithMountsAndNodeCountFor(PrometheusLive live)

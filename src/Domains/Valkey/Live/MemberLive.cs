@@ -118,6 +118,9 @@ internal sealed record ClaimLive(string Uid, Quantity? Size)
 
     public bool IsUnbound { get; init; }
 
+    /// <summary>Empty if the PVC has no class, and null if a plan has only simulated the PVC.</summary>
+    public string? StorageClass { get; init; }
+
     /// <summary>True if the PVC lacks the operator's labels, so the operator must not delete it.</summary>
     public bool IsForeign { get; init; }
 

@@ -76,6 +76,9 @@ internal sealed record ValkeyLive(ClusterKey Cluster) : LiveState
     /// <summary>Null if the cluster has no backup schedule, no backup pod and no request for one.</summary>
     public BackupLive? Backup { get; init; }
 
+    /// <summary>Observed only while the manifest changes the StorageClass.</summary>
+    public string? DefaultStorageClass { get; init; }
+
     /// <summary>The UID in the last record that this process has observed, which outlasts a deleted namespace.</summary>
     public string? LastUid { get; init; }
 

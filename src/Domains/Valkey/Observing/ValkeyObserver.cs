@@ -314,6 +314,7 @@ internal sealed class ValkeyObserver(DomainServices services, KubernetesView vie
         {
             IsTerminating = claim.DeletionTimestamp() is not null,
             IsForeign = !Ownership.IsOwned(claim.Metadata, services.Owner),
+            StorageClass = claim.Spec?.StorageClassName ?? "",
             IsUnbound = claim.Status?.Phase != "Bound",
             SizeBeforeExpansion = capacity is not null && capacity < requestedSize ? capacity : null,
             ExpansionError = ClaimRequest.FindExpansionError(claim) ?? FindStuckResizeError(claim),

@@ -224,7 +224,9 @@ internal static class AcceptanceRules
         {
             bool AreAllClaimsLarger() => context.Live.Members.Min(member => member.Claim?.Capacity?.Units) > newVolume.Size.Units;
             var avoidsShrinking = newVolume.Size >= oldVolume.Size || !AreAllClaimsLarger();
-            return oldVolume.StorageClassName == newVolume.StorageClassName && avoidsShrinking;
+            var liveClasses = context.Live.Members.Select(member => member.Claim?.StorageClass).OfType<string>().Distinct();
+            var namesLiveClass = liveClasses.SequenceEqual([newVolume.StorageClassName ?? context.Live.DefaultStorageClass]);
+            return (oldVolume.StorageClassName == newVolume.StorageClassName || namesLiveClass) && avoidsShrinking;
         }
 
         return oldStorage == newStorage;

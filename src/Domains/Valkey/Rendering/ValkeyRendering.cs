@@ -87,10 +87,11 @@ internal sealed class ValkeyRendering(ValkeyDesired desired, ValkeyRecord record
         return AddMetadata(id, new V1StatefulSet { Spec = spec });
     }
 
-    /// <summary>A claim template is immutable, so it keeps its size and the operator expands the PVC instead.</summary>
+    /// <summary>A claim template is immutable, so it keeps its class and size. The operator expands the PVC instead.</summary>
     private V1PersistentVolumeClaim RenderClaim(MemberStorage.Persistent storage, V1StatefulSet? existing)
     {
-        var size = ClaimRequest.GetSize(existing?.Spec?.VolumeClaimTemplates?.FirstOrDefault()) ?? storage.Size;
+        var liveTemplate = existing?.Spec?.VolumeClaimTemplates?.FirstOrDefault();
+        var size = ClaimRequest.GetSize(liveTemplate) ?? storage.Size;
         return new()
         {
             Metadata = new()
@@ -102,7 +103,7 @@ internal sealed class ValkeyRendering(ValkeyDesired desired, ValkeyRecord record
             Spec = new()
             {
                 AccessModes = ["ReadWriteOnce"],
-                StorageClassName = storage.StorageClassName,
+                StorageClassName = liveTemplate is null ? storage.StorageClassName : liveTemplate.Spec.StorageClassName,
                 Resources = new() { Requests = new Dictionary<string, ResourceQuantity> { ["storage"] = new($"{size}") } },
             },
         };

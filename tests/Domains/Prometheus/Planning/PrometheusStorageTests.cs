@@ -51,6 +51,37 @@ public sealed class PrometheusStorageTests
         Assert.Equal([(0, true), (1, true)], steps.OfType<ServerStep.ApplySet>().Select(step => (step.Shard, step.IsNew)));
     }
 
+    [Theory]
+    [InlineData(null, "standard", 2, true, 0)]
+    [InlineData(null, "standard", 3, true, 1)]
+    [InlineData("standard", null, 2, true, 1)]
+    [InlineData(null, "fast", 2, false, 0)]
+    [InlineData("fast", null, 2, false, 0)]
+    public async Task Class_name_can_change_if_the_PVCs_have_that_class(
+        string? before,
+        string? after,
+        int replicas,
+        bool isAllowed,
+        int recreations
+    )
+    {
+        static string Storage(string? name) =>
+            "storage: {volumeClaimTemplate: {spec: {resources: {requests: {storage: 1Gi}}"
+            + (name is null ? "}}}" : $", storageClassName: {name}}}}}}}");
+
+        var running = await RunningAsync(Desired(Storage(before)));
+        var shard = running.Shards[0];
+        shard = shard with { Claims = [.. shard.Claims.Select(claim => claim with { StorageClass = before ?? "standard" })] };
+        var desired = Desired($"{Storage(after)}\nreplicas: {replicas}");
+        var live = await (running with { Shards = [shard], DefaultStorageClass = "standard" }).SeenByAsync(desired);
+
+        var plan = PrometheusForecast.ComputeForecast(desired.AdjustTo(live), live);
+
+        Assert.Equal((isAllowed, 0), (plan.Stop is null, plan.Summary.Restart));
+        Assert.Equal(recreations, plan.Steps.Count(step => step.Kind == nameof(ServerStep.OrphanStatefulSet)));
+        Assert.Equal(recreations == 0, plan.Steps.All(step => step.Minor));
+    }
+
     [Fact]
     public async Task Blocked_storage_class_change_has_a_working_remediation()
     {

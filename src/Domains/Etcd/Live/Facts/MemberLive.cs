@@ -234,6 +234,10 @@ public sealed record ClaimLive(string Uid, bool Terminating)
     /// <summary>The volume's immutable storage class, or null if it has no class.</summary>
     public string? StorageClass { get; init; }
 
+    /// <summary>Observed only while the manifest changes the StorageClass.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool HasDefaultClass { get; init; }
+
     /// <summary>The reason why the volume cannot be expanded, or null if there is no known error.</summary>
     [JsonPropertyName("GrowthFault")]
     public ExpansionError? ExpansionError { get; init; }

@@ -38,6 +38,6 @@ public static class EtcdVolume
             return liveClass == desiredClass;
         }
 
-        return originalVolume.StorageClassName == desiredVolume.StorageClassName;
+        return originalVolume.StorageClassName == desiredVolume.StorageClassName || claim is { HasDefaultClass: true };
     }
 }

@@ -109,6 +109,26 @@ public sealed class VolumeTests
         Assert.All(end.Members, member => Assert.Equal((Size("2Gi"), "fast"), (member.Claim!.Size, member.StatefulSet!.StorageClass)));
     }
 
+    [Theory]
+    [InlineData(null, "standard", true, 0)]
+    [InlineData("standard", null, true, 0)]
+    [InlineData("standard", null, false, 3)]
+    public void Members_are_kept_if_only_the_name_of_their_class_changes(string? before, string? after, bool isDefault, int replacements)
+    {
+        var live = EtcdTestStates.AtRestAsRendered(Of("1Gi", before));
+        MemberLive Observe(MemberLive member) =>
+            member with
+            {
+                Claim = member.Claim! with { StorageClass = "standard", HasDefaultClass = isDefault },
+            };
+
+        var plan = EtcdForecast.ComputePlan(Of("1Gi", after), live with { Members = [.. live.Members.Select(Observe)] });
+
+        Assert.Null(plan.Stop);
+        Assert.Equal(new(Add: 0, Remove: 0, replacements, Restart: 0), plan.Summary);
+        Assert.Equal(replacements == 0, plan.Steps.All(step => step.Minor));
+    }
+
     /// <summary>
     /// The operator reads the current storage class from the PVC, because a recreated StatefulSet may already specify the new class.
     /// </summary>
