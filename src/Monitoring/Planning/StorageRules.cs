@@ -205,7 +205,5 @@ internal static class StorageRules
         + "recreated from the manifest in Git";
 
     private static string DescribeClaim(ClaimTemplate? claim) =>
-        claim is null
-            ? "no PVCs"
-            : $"{claim.Size} {claim.Kind} of {(claim.StorageClass is { } name ? $"class {name}" : "the default class")} (named {claim.Name})";
+        claim is null ? "no PVCs" : $"{claim.Size} {claim.Kind} of class {claim.StorageClass ?? "(default)"} (named {claim.Name})";
 }

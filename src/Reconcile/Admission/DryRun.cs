@@ -63,6 +63,28 @@ internal sealed partial class DryRun(Surroundings surroundings)
         return PatchAsync(operation, rendered, ApplyPatch.Create(payload), $"{live?.Uid()} {live?.Generation()}");
     }
 
+    /// <summary>Without public content, an existing object keeps its data, and a new one gets an entry for policies that read it.</summary>
+    public Task<DryRunResult<object>> StoreAsync(ObjectWrite.Store store, IKubernetesObject<V1ObjectMeta>? live)
+    {
+        IKubernetesObject<V1ObjectMeta> item =
+            store.Kind == V1Secret.KubeKind
+                ? new V1Secret
+                {
+                    Metadata = store.Metadata,
+                    Data = new Dictionary<string, byte[]> { ["placeholder"] = [0] },
+                }.Initialize()
+                : new V1ConfigMap
+                {
+                    Metadata = store.Metadata,
+                    Data = store.PublicData ?? new Dictionary<string, string> { ["placeholder"] = "" },
+                }.Initialize();
+        var patch =
+            live is null || store.PublicData is not null
+                ? ApplyPatch.Create(item)
+                : new(KubernetesJson.Serialize(new { metadata = store.Metadata }), V1Patch.PatchType.MergePatch);
+        return PatchAsync($"apply {item.Kind}/{ObjectKey.From(item)}", item, patch, $"{live?.Uid()}");
+    }
+
     /// <summary>Uses another name, because the current workload still exists.</summary>
     public Task<DryRunResult<object>> RecreateAsync<T>(T workload)
         where T : IKubernetesObject<V1ObjectMeta>
@@ -99,8 +121,10 @@ internal sealed partial class DryRun(Surroundings surroundings)
             operation,
             $"{liveVersion} {patch.Content}",
             item,
-            () =>
-                surroundings.Client.CustomObjects.PatchNamespacedCustomObjectAsync(
+            async () =>
+            {
+                // The response is not cached, because it may contain the data of a Secret.
+                await surroundings.Client.CustomObjects.PatchNamespacedCustomObjectAsync(
                     patch,
                     type.Group,
                     type.ApiVersion,
@@ -110,7 +134,9 @@ internal sealed partial class DryRun(Surroundings surroundings)
                     All,
                     ObjectLabels.FieldManager,
                     force: force
-                ),
+                );
+                return new object();
+            },
             isOwnWrite: true
         );
     }

@@ -37,7 +37,8 @@ internal sealed class WriteRehearsal(KubernetesView view, Surroundings surroundi
             case ObjectWrite.Apply apply:
                 await ApplyAsync(apply);
                 break;
-            case ObjectWrite.Store:
+            case ObjectWrite.Store store:
+                Record(RefusedWrites, write, await _dryRun.StoreAsync(store, Objects.FindLive(write.Kind, write.Name)));
                 Objects.Write(write, write.Kind, write.Name, write.Kind == V1Secret.KubeKind ? new V1Secret() : new V1ConfigMap());
                 break;
             case ObjectWrite.Expand expansion

@@ -96,8 +96,7 @@ public static partial class EtcdRendering
         TrustHistory history
     )
     {
-        var labels = member is { } memberIndex ? GetMemberLabels(desired, memberIndex) : GetClusterLabels(desired);
-        var secret = RenderSecret(desired, name, labels);
+        var secret = RenderSecret(desired, name, member);
         secret.Metadata.Annotations[EtcdNames.TrustHistoryAnnotation] = history.ToString();
         secret.Data = CertificateSecret.CreateData(keyPair, trustBundle);
         return secret;
@@ -116,7 +115,7 @@ public static partial class EtcdRendering
         string? rotationToken
     )
     {
-        var secret = RenderSecret(desired, new EtcdNames(desired.Cluster).Authority, GetClusterLabels(desired));
+        var secret = RenderSecret(desired, new EtcdNames(desired.Cluster).Authority, member: null);
         secret.Data = CertificateSecret.CreateData(keyPair, trustBundle, previousCa);
         if (rotationToken is not null)
         {
@@ -126,12 +125,12 @@ public static partial class EtcdRendering
         return secret;
     }
 
-    private static V1Secret RenderSecret(EtcdTarget desired, string name, Dictionary<string, string> labels) =>
+    internal static V1Secret RenderSecret(EtcdTarget desired, string name, int? member) =>
         new()
         {
             ApiVersion = "v1",
             Kind = "Secret",
-            Metadata = RenderMetadata(desired, name, labels),
+            Metadata = RenderMetadata(desired, name, member is { } index ? GetMemberLabels(desired, index) : GetClusterLabels(desired)),
             Type = CertificateSecret.Type,
         };
 

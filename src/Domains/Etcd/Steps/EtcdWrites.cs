@@ -13,7 +13,13 @@ internal sealed class EtcdWrites(EtcdTarget accepted, EtcdLive live, EtcdHashes 
     public IEnumerable<ObjectWrite> List(EtcdStep step) =>
         step switch
         {
-            EtcdStep.WriteRecord when live.Record is null => [new ObjectWrite.Store(V1ConfigMap.KubeKind, _names.Record)],
+            EtcdStep.WriteRecord(var record, _) when live.Record is null || record.Accepted?.Spec != live.Record.Accepted?.Spec =>
+            [
+                new ObjectWrite.Store(
+                    V1ConfigMap.KubeKind,
+                    EtcdRecordStore.Render(live.Cluster, accepted.Owner, record, writer: "").Metadata
+                ),
+            ],
             // An announced restart holds back other work, so it is refused together with its StatefulSet.
             EtcdStep.WriteRecord { Record.Intent: EtcdIntent.Update restart } when live.Record!.Intent is not EtcdIntent.Update =>
                 ListRestartWrites(restart.Index, restart.IsRepair).OfType<ObjectWrite.Apply>(),
@@ -45,10 +51,13 @@ internal sealed class EtcdWrites(EtcdTarget accepted, EtcdLive live, EtcdHashes 
             EtcdStep.IssueCertificate(var holder) when accepted.Spec.Tls?.ExternalSecret is { } source =>
             [
                 new ObjectWrite.UseSecret(source),
-                new ObjectWrite.Store(V1Secret.KubeKind, holder.GetSecretName(_names)),
+                StoreSecret(holder.GetSecretName(_names), (holder as CertificateHolder.Member)?.Index),
             ],
-            EtcdStep.CreateAuthority => [new ObjectWrite.Store(V1Secret.KubeKind, _names.Authority)],
-            EtcdStep.IssueCertificate(var holder) => [new ObjectWrite.Store(V1Secret.KubeKind, holder.GetSecretName(_names))],
+            EtcdStep.CreateAuthority => [StoreSecret(_names.Authority, member: null)],
+            EtcdStep.IssueCertificate(var holder) =>
+            [
+                StoreSecret(holder.GetSecretName(_names), (holder as CertificateHolder.Member)?.Index),
+            ],
             EtcdStep.DeleteCertificate(var holder) => [new ObjectWrite.Delete(V1Secret.KubeKind, holder.GetSecretName(_names))],
             EtcdStep.TakeSnapshot snapshot when IsPartOfChange(snapshot) => ListSnapshotWrites(snapshot),
             EtcdStep.EndSnapshot => [new ObjectWrite.Delete(V1Pod.KubeKind, _names.SnapshotPod)],
@@ -62,6 +71,9 @@ internal sealed class EtcdWrites(EtcdTarget accepted, EtcdLive live, EtcdHashes 
             ? ListSnapshotWrites(new("backup.db", "backup.db", Index: 0, spec.Version, spec.Image))
             : [];
 
+    private ObjectWrite.Store StoreSecret(string name, int? member) =>
+        new(V1Secret.KubeKind, EtcdRendering.RenderSecret(accepted, name, member).Metadata);
+
     private MemberLive? FindMember(int memberIndex) => live.Members.FirstOrDefault(member => member.Index == memberIndex);
 
     /// <summary>A change does not wait for a backup or for the snapshot of a rescue that fails.</summary>
@@ -71,7 +83,10 @@ internal sealed class EtcdWrites(EtcdTarget accepted, EtcdLive live, EtcdHashes 
     private IEnumerable<ObjectWrite> ListStartWrites(int memberIndex, bool isVoter)
     {
         var target = new MemberTarget(accepted, live, memberIndex, hashes).OnCreation;
-        yield return new ObjectWrite.Store(V1ConfigMap.KubeKind, _names.GetBootName(memberIndex));
+        yield return new ObjectWrite.Store(
+            V1ConfigMap.KubeKind,
+            EtcdRendering.RenderSealedBoot(target, memberIndex, incarnation: "").Metadata
+        );
         yield return new ObjectWrite.Apply(EtcdRendering.RenderStatefulSet(target, memberIndex, isVoter));
     }
 

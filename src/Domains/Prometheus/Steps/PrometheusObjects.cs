@@ -43,15 +43,17 @@ internal sealed class PrometheusObjects(PrometheusDesired desired, PrometheusLiv
     public override IEnumerable<ObjectWrite> ListAdditionalFiles(ServerStep.Publish step)
     {
         var files = (PrometheusFiles)step.Files;
-        return
-        [
-            .. files.Rules.Select((_, index) => new ObjectWrite.Store(V1ConfigMap.KubeKind, desired.Names.GetRuleMap(index))),
-            .. step.Shards.SelectMany(shard =>
-                files
-                    .GetJobs(shard)
-                    .Select((_, index) => new ObjectWrite.Store(V1Secret.KubeKind, desired.Names.GetJobSecret(shard, index)))
-            ),
-        ];
+        var ruleMaps =
+            from index in Enumerable.Range(0, step.Reason == PublishReason.NewShards ? 0 : files.Rules.Length)
+            where step.NeedsWrite(live.RuleDigests.ElementAtOrDefault(index), files.Rules[index].Digest)
+            let ruleMap = PrometheusRendering.RenderRules(desired, files, index)
+            select new ObjectWrite.Store(ruleMap.Kind, ruleMap.Metadata, ruleMap.Data);
+        var jobSecrets =
+            from shard in step.Shards
+            from job in files.GetJobs(shard).Index()
+            let name = desired.Names.GetJobSecret(shard, job.Index)
+            select new ObjectWrite.Store(V1Secret.KubeKind, ServerObjects.RenderMetadata(desired, name, job.Item.Digest));
+        return ruleMaps.Concat(jobSecrets);
     }
 
     private IEnumerable<MountedFiles> ListJobSecrets(ShardLive shard)

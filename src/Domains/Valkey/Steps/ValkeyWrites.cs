@@ -14,15 +14,18 @@ internal static class ValkeyWrites
     private static ObjectWrite? Render(ValkeyDesired desired, ValkeyLive live, Write write)
     {
         var names = live.Names;
-        if (live.Record is null)
+        if (write is Write.Store(var record) && record.Spec != live.Record?.Spec)
         {
-            return new ObjectWrite.Store(V1ConfigMap.KubeKind, names.Record);
+            return new ObjectWrite.Store(V1ConfigMap.KubeKind, new ValkeyRendering(desired, record).RenderRecord().Metadata);
         }
 
-        var rendering = new ValkeyRendering(desired, live.Record);
+        var rendering = new ValkeyRendering(desired, live.Record ?? desired.CreateRecord());
         return write switch
         {
-            Write.Apply({ Kind: V1Secret.KubeKind } id) => new ObjectWrite.Store(id.Kind, id.GetName(names)),
+            Write.Apply({ Kind: V1Secret.KubeKind } id) => new ObjectWrite.Store(
+                id.Kind,
+                rendering.Render(id, live.Routed, existing: null).Metadata
+            ),
             Write.Apply(var id) => new ObjectWrite.Apply(rendering.Render(id, live.Routed, existing: null)),
             Write.Delete(var id) => new ObjectWrite.Delete(id.Kind, id.GetName(names)),
             Write.DeletePod(var index) => new ObjectWrite.Restart(names.GetPod(index), rendering.RenderStatefulSet(index, existing: null)),

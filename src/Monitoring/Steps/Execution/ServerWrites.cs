@@ -1,4 +1,5 @@
 using GitOpsOperator.Monitoring.Live;
+using GitOpsOperator.Monitoring.Rendering;
 using GitOpsOperator.Reconcile.Admission;
 using k8s.Models;
 
@@ -28,13 +29,16 @@ internal sealed class ServerWrites(ServerComparison context, ServerRendering ren
             ServerStep.ApplyDisruptionBudget budget => [new ObjectWrite.Apply(rendering.RenderBudget(budget.Shard))],
             ServerStep.Publish publish =>
             [
-                .. publish.Shards.Select(shard => new ObjectWrite.Store(V1Secret.KubeKind, context.Names.GetSecretName(shard))),
+                .. publish.Shards.Select(shard => StoreSecret(context.Names.GetSecretName(shard))),
                 .. rendering.ListAdditionalFiles(publish),
             ],
-            ServerStep.Confirm => [new ObjectWrite.Store(V1Secret.KubeKind, context.Names.ConfirmedSecret)],
+            ServerStep.Confirm => [StoreSecret(context.Names.ConfirmedSecret)],
             ServerStep.DeleteObject { Target: var target } => [new ObjectWrite.Delete(target.Kind, target.Name)],
             _ => [],
         };
+
+    private ObjectWrite.Store StoreSecret(string name) =>
+        new(V1Secret.KubeKind, ServerObjects.RenderMetadata(context.Desired, name, digest: ""));
 
     private ObjectWrite.Apply ApplyWorkload(int shard, int replicas)
     {
