@@ -1,6 +1,6 @@
 namespace GitOpsOperator.Preview;
 
-/// <summary>The effect of a change on alerts. A preview is advisory, so no plan or approval depends on it.</summary>
+/// <summary>The effect of a change on alerts. A preview is advisory, so only its failure affects a verdict.</summary>
 /// <param name="Rules">The new, changed and removed alerting rules. Their order does not depend on any count.</param>
 /// <param name="Rerouted">The unchanged alerting rules whose receivers change.</param>
 /// <param name="Notes">The remarks that apply to the whole preview, as sentences without periods.</param>
@@ -16,6 +16,9 @@ public sealed record AlertPreview(ImmutableArray<RulePreview> Rules, ImmutableAr
 
     /// <summary>The first reason why a server could not be queried, or null.</summary>
     public string? ServerError { get; init; }
+
+    /// <summary>The reason why the preview is incomplete, such as a missing tool or an unreachable server, or null.</summary>
+    public string? Failure { get; init; }
 
     public ImmutableArray<(string Metric, string Warning)> RecordingWarnings { get; init; } = [];
 

@@ -43,5 +43,8 @@ public interface IAlertRoutes
 /// <param name="message">The cause, as a sentence without a period. It must not quote the configuration.</param>
 public sealed class AlertRoutingException(string message) : Exception(message)
 {
+    /// <summary>True if no preview could know the route, so that nothing has failed.</summary>
+    public bool IsUnknowable { get; init; }
+
     public AlertRoute ToRoute() => AlertRoute.CreateUnknown($"receivers are unknown, because {Message}");
 }

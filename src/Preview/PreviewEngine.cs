@@ -8,6 +8,7 @@ public sealed class PreviewEngine(Func<AlertDestination, IReadOnlyList<RouteChan
     private bool _hasUnreplayedUnchangedRules;
     private bool _hasSkippedChecks;
     private string? _serverError;
+    private string? _routingError;
 
     /// <summary>Receives the number of the current rule and the number of all rules.</summary>
     public Action<int, int>? ReportProgress { get; init; }
@@ -51,6 +52,7 @@ public sealed class PreviewEngine(Func<AlertDestination, IReadOnlyList<RouteChan
             Reworded = [.. unaffectedRules.Where(rule => rule.Pair.IsChanged).Select(DescribeRewordedRule)],
             History = limits.History,
             ServerError = _serverError,
+            Failure = _routingError ?? _serverError,
             RecordingWarnings = [.. recordingWarnings],
             HasSkippedChecks = _hasSkippedChecks,
         };
@@ -339,6 +341,7 @@ public sealed class PreviewEngine(Func<AlertDestination, IReadOnlyList<RouteChan
         }
         catch (AlertRoutingException failure)
         {
+            _routingError ??= failure.IsUnknowable ? null : failure.Message;
             alertRoutes.Add(failure.ToRoute());
         }
 

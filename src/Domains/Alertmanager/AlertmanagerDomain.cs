@@ -49,7 +49,11 @@ public sealed class AlertmanagerDomain : ServerDomain<AlertmanagerDesired, Alert
         _endpoints = new(services.Time, services.Connections);
         _health = new(new AlertmanagerProbe(_endpoints), services.Time);
         _amtool = new(options.Amtool, options.AmtoolOnPath);
-        _routes = new(new(options.Amtool, "alertmanager.amtool"), services.Kubernetes, View);
+        _routes = new(
+            new(_amtool.FindProgram, "Set alertmanager.amtool to a directory that contains VERSION/amtool"),
+            services.Kubernetes,
+            View
+        );
         _assembly = new(_amtool, Referenced, services.Time, Selectable);
         var replicas = new ReplicaObserver(View, _endpoints, ServerCertificates.FromReferences(Referenced), services.Time);
         Observer = new(services.Kubernetes, View, new AlertmanagerCodec(), replicas, services.Time);

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.ComponentModel;
 using System.Text;
 using System.Text.RegularExpressions;
 using GitOpsOperator.Reconcile.Checking;
@@ -104,9 +105,19 @@ public static partial class ConfigurationTool
         CancellationToken cancellationToken
     )
     {
-        var (isDone, error, _) = await QueueRunAsync(program, texts, command, limits, cancellationToken);
-        return (isDone, error);
+        try
+        {
+            var (isDone, error, _) = await QueueRunAsync(program, texts, command, limits, cancellationToken);
+            return (isDone, error);
+        }
+        catch (Win32Exception error)
+        {
+            return (IsDone: false, DescribeStartError(program, error));
+        }
     }
+
+    public static string DescribeStartError(string program, Win32Exception error) =>
+        $"cannot start {program}: {new Win32Exception(error.NativeErrorCode).Message}";
 
     /// <summary>Runs a program on one configuration, with the same limits as a validation.</summary>
     /// <param name="command">The arguments that precede the path of the configuration file.</param>

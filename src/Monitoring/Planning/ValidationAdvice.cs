@@ -22,6 +22,14 @@ internal static class ValidationAdvice
 
     public static IEnumerable<string> ListSkippedChecks(ServerComparison context)
     {
+        var loadsNewFiles =
+            context.FilePlan.DesiredFiles?.Digest != context.Live.Confirmed?.Digest
+            || context.Pods.ShardsWithWorkload.Any(shard => shard.Set!.Version != context.Pods.DesiredVersion);
+        if (context.Live.Outcome.Validation is ToolResult.NotChecked skipped && loadsNewFiles && !context.IsBeingDeleted)
+        {
+            yield return $"the configuration of {context.Live.Cluster}: {skipped.Reason}";
+        }
+
         foreach (var item in context.Live.AssumedObjects.Where(item => item.HasPlaceholders))
         {
             yield return $"the values of {item.Name}: they are unknown until it is applied, so the plan uses placeholders";

@@ -20,7 +20,7 @@ public static class StorageFields
 
     /// <summary>Renders the volume claim template. Returns null if the pod uses ephemeral storage, such as an emptyDir.</summary>
     /// <param name="defaultName">The template name to use if the manifest does not specify one.</param>
-    public static V1PersistentVolumeClaim? RenderClaim(SpecNode storage, string defaultName, bool omitsClass)
+    public static V1PersistentVolumeClaim? RenderClaim(SpecNode storage, string defaultName, bool omitsClass = false)
     {
         if (!HasClaim(storage))
         {

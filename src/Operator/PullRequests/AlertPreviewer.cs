@@ -9,7 +9,7 @@ namespace GitOpsOperator.Operator.PullRequests;
 /// <param name="RefreshInterval">How long the preview of an unchanged pull request is reused.</param>
 internal sealed record AlertPreviewSettings(bool IsEnabled, PreviewLimits Limits, TimeSpan RefreshInterval);
 
-/// <summary>Previews the effect of manifests on alerts. A failure becomes a note in the preview, so it cannot affect a verdict.</summary>
+/// <summary>Previews the effect of manifests on alerts. A failure is reported in the preview instead of being thrown.</summary>
 internal sealed partial class AlertPreviewer(
     IEnumerable<IClusterDomain> domains,
     AlertPreviewSettings settings,
@@ -43,7 +43,7 @@ internal sealed partial class AlertPreviewer(
             var cause = error is StaleViewException or KubernetesCallException or MissingSpecException
                 ? error.Message.TrimEnd('.')
                 : $"internal error ({error.GetType().Name}). See the log for details";
-            return AlertPreview.Empty with { Notes = [$"the preview is not available: {cause}"] };
+            return AlertPreview.Empty with { Notes = [$"the preview is not available: {cause}"], Failure = cause };
         }
     }
 

@@ -66,20 +66,13 @@ internal sealed class PullRequestReviewer(
     {
         var untrustedReason = settings.FindUntrustedReason(pull);
         var undatedReview = await reviewer.ReviewAsync(proposal, untrustedReason, cancellationToken);
-        var review = settings.ApplyVerdictRules(undatedReview, pull.Author) with
+        var review = undatedReview with { Environment = settings.Environment, AsOf = untrustedReason is null ? time.GetUtcNow() : null };
+        if (previewer is not null && review.MissingLiveStateReason is null)
         {
-            Environment = settings.Environment,
-            AsOf = untrustedReason is null ? time.GetUtcNow() : null,
-        };
-        if (previewer is null || review.MissingLiveStateReason is not null)
-        {
-            return review;
+            review = review with { Alerts = await previewer.PreviewAsync(proposal, review, cache, time.GetUtcNow(), cancellationToken) };
         }
 
-        return review with
-        {
-            Alerts = await previewer.PreviewAsync(proposal, review, cache, time.GetUtcNow(), cancellationToken),
-        };
+        return settings.ApplyVerdictRules(review, pull.Author);
     }
 
     /// <returns>Null if the head commit has changed in the meantime.</returns>

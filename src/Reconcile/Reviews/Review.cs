@@ -56,13 +56,17 @@ public sealed record Review
     /// <summary>The checks that the review could not perform, as sentences without periods.</summary>
     public ImmutableArray<string> SkippedChecks { get; init; } = [];
 
-    /// <summary>The skipped checks of the review and of its plans.</summary>
-    public ImmutableArray<string> NotChecked => [.. SkippedChecks.Union(Clusters.SelectMany(cluster => cluster.Plan?.NotChecked ?? []))];
+    /// <summary>The skipped checks of the review, of its plans and of the alert preview.</summary>
+    public ImmutableArray<string> NotChecked =>
+        [
+            .. SkippedChecks.Union(Clusters.SelectMany(cluster => cluster.Plan?.NotChecked ?? [])),
+            .. Alerts.Failure is { } cause ? [$"the effect on alerts: {cause}"] : Array.Empty<string>(),
+        ];
 
     /// <summary>The changed Helm releases. They affect the verdict only through the clusters that they supply.</summary>
     public ImmutableArray<ReleaseReview> Releases { get; init; } = [];
 
-    /// <summary>The effect of the merge on alerts. It has no influence on the verdict.</summary>
+    /// <summary>The effect of the merge on alerts. Only a failure of the preview affects the verdict.</summary>
     public AlertPreview Alerts { get; init; } = AlertPreview.Empty;
 
     /// <summary>The time when the live state was observed, or null if it was not observed.</summary>

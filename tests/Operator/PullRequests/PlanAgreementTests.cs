@@ -99,6 +99,45 @@ public sealed class PlanAgreementTests
         await AssertPlanAsync(world, ExitCode.Blocked, "is missing", world.Repository);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Tool_that_cannot_start_makes_a_review_partly_checked(bool isPreviewEnabled)
+    {
+        await using var world = await OperatorWorld.StartAsync();
+        Directory.CreateDirectory($"{world.Folder}/tools/0.28.1");
+        var amtool = world.Write("tools/0.28.1/amtool", "not a program");
+        Propose(
+            world,
+            Resource("Prometheus", $"ruleSelector: {{}}, {Preview.PreviewManifests.Alerting}")
+                + Resource("PrometheusRule", "groups: [{name: a, rules: [{alert: Down, expr: up == 0}]}]")
+                + Resource("Alertmanager", "replicas: 1")
+        );
+        var commands = new ToyCommands(world);
+        var config = commands.Configure(
+            settings: $"prometheus: {{enabled: true}}\nalertmanager: {{enabled: true, amtool: {world.Folder}/tools}}\n"
+                + $"alertPreview: {{enabled: {(isPreviewEnabled ? "true" : "false")}}}"
+        );
+
+        var (_, output, _) = await commands.RunAsync(
+            "plan",
+            "--config",
+            config,
+            "--server",
+            LoopbackPorts.RefusingUrl,
+            "--revision",
+            "change"
+        );
+
+        Assert.Contains("Partly checked", output);
+        Assert.Contains($"Not checked: the configuration of alertmanager/default/main: cannot start {amtool}", output);
+        Assert.Equal(
+            isPreviewEnabled,
+            output.Contains("Not checked: the effect on alerts: the preview cannot start", StringComparison.Ordinal)
+        );
+        Assert.DoesNotContain("internal error", output);
+    }
+
     [Fact]
     public async Task Lost_cluster_is_not_planned_as_new_in_a_review()
     {

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.ComponentModel;
 using GitOpsOperator.Domains.Alertmanager.Spec;
 using GitOpsOperator.Monitoring.Checking;
 using GitOpsOperator.Preview;
@@ -44,17 +45,18 @@ internal sealed class AmtoolRouting(Func<AlertmanagerVersion?, string?> findProg
             return ParseReceiverNames(cachedOutput);
         }
 
-        // Do not report amtool's error, because it can quote a configuration that is stored in a Secret.
-        var output =
-            await ConfigurationTool.ReadOutputAsync(
-                program,
-                configuration,
-                ["config", "routes", "test", .. labels, "--config.file"],
-                Limits,
-                cancellationToken
-            ) ?? throw new AlertRoutingException("amtool cannot evaluate the routes");
-        CacheOutput(cacheKey, output);
-        return ParseReceiverNames(output);
+        try
+        {
+            // Do not report amtool's error, because it can quote a configuration that is stored in a Secret.
+            string[] command = ["config", "routes", "test", .. labels, "--config.file"];
+            var output = await ConfigurationTool.ReadOutputAsync(program, configuration, command, Limits, cancellationToken);
+            CacheOutput(cacheKey, output ?? throw new AlertRoutingException("amtool cannot evaluate the routes"));
+            return ParseReceiverNames(output);
+        }
+        catch (Win32Exception error)
+        {
+            throw new AlertRoutingException($"the preview {ConfigurationTool.DescribeStartError(program, error)}");
+        }
     }
 
     private static string[] ParseReceiverNames(string output) => output.Trim().Split(',');

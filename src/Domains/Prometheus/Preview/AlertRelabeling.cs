@@ -144,7 +144,7 @@ internal sealed partial class AlertRelabeling(ConfigMapping rule)
     }
 
     private static AlertRoutingException CreateUnknownLabelError() =>
-        new("alert relabeling depends on labels that only a firing alert has");
+        new("alert relabeling depends on labels that only a firing alert has") { IsUnknowable = true };
 
     private static AlertRoutingException CreateUnsupportedRuleError() => new("the preview cannot evaluate an alert relabeling rule");
 

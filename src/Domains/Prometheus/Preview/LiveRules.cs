@@ -41,6 +41,11 @@ internal sealed class LiveRules(TimeProvider time, PodConnections? connections) 
             return new UnavailableReplayer($"{manifest.Key} listens only on localhost (spec.listenLocal)");
         }
 
+        if (activeSpec["replicas"].WholeNumber == 0)
+        {
+            return new UnavailableReplayer($"{manifest.Key} has no replicas");
+        }
+
         // A shard that is retained after a scale-down has a higher index and scrapes nothing.
         var shardCount = (int)Math.Clamp(activeSpec["shards"].WholeNumber ?? 1, min: 1, max: 1000);
         var addressesByShard = Enumerable.Range(0, shardCount).Select(shardIndex => ListReadyAddresses(live, shardIndex));

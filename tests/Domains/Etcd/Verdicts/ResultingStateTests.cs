@@ -128,6 +128,21 @@ public sealed class ResultingStateTests : IDisposable
         Assert.Equal(warns, Plan.Warnings.Any(warning => warning.StartsWith("scheduled backups will fail", StringComparison.Ordinal)));
     }
 
+    [Theory]
+    [Tier(Tier.Test)]
+    [InlineData("orders-record", "{backup: null}")]
+    [InlineData("orders-1-boot", "{size: 3}")]
+    [InlineData("orders-ca", "{tls: {client: {mode: Allowed}}}")]
+    public void Plan_stops_at_a_stored_object_that_a_policy_rejects(string name, string change)
+    {
+        Run("{}");
+        Day.Refused = $"\"name\":\"{name}\"";
+
+        _cluster.Commit(new(change));
+
+        Assert.Equal("write-refused", Plan.Stop?.Rule);
+    }
+
     [Fact]
     public void Policy_that_rejects_every_dry_run_stops_the_plan_and_the_restart_at_the_same_approval()
     {
