@@ -15,7 +15,8 @@ public static class DefaultStorageClass
             var classes = await client.StorageV1.ListStorageClassAsync(cancellationToken: cancellationToken);
             return classes.Items.Where(IsDefault).MaxBy(item => item.CreationTimestamp())?.Name();
         }
-        catch (HttpOperationException error) when (error.Response.StatusCode is HttpStatusCode.Forbidden or HttpStatusCode.NotFound)
+        catch (HttpOperationException error)
+            when (error.Response.StatusCode is HttpStatusCode.Forbidden or HttpStatusCode.NotFound or HttpStatusCode.NotImplemented)
         {
             return null;
         }

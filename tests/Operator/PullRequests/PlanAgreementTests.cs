@@ -126,11 +126,13 @@ public sealed class PlanAgreementTests
             "--server",
             LoopbackPorts.RefusingUrl,
             "--revision",
-            "change"
+            "change",
+            "--output",
+            "markdown"
         );
 
         Assert.Contains("Partly checked", output);
-        Assert.Contains($"Not checked: the configuration of alertmanager/default/main: cannot start {amtool}", output);
+        Assert.Contains($"Not checked: the configuration of alertmanager/main: cannot start {amtool}", output);
         Assert.Equal(
             isPreviewEnabled,
             output.Contains("Not checked: the effect on alerts: the preview cannot start", StringComparison.Ordinal)

@@ -180,7 +180,10 @@ internal sealed class EtcdExpectedObjects(EtcdTarget acceptedTarget, EtcdLive li
             && EtcdVolume.CanKeepVolume(member.Claim, runningStorage, storage)
             ? pod with
             {
-                GrowingClaim = new(_names.GetClaimName(member.Index), storage.Size),
+                GrowingClaim =
+                    (runningStorage as MemberStorage.Persistent)?.Size == storage.Size
+                        ? null
+                        : new(_names.GetClaimName(member.Index), storage.Size),
             }
             : pod with
             {

@@ -235,6 +235,14 @@ internal sealed partial class SimulatedKubernetes
             )
             : [];
 
+    /// <summary>Sets the class of a member's PVC, as Kubernetes does if there is a default class.</summary>
+    public void AssignClass(int index, string name)
+    {
+        var claim = Store.Get(Claims, Namespace, _names.GetClaimName(index))!.ToNode();
+        claim["spec"]!["storageClassName"] = name;
+        Store.Put(Claims, claim);
+    }
+
     /// <summary>Marks a PVC as bound, with the capacity that it requests.</summary>
     private void Bind(V1PersistentVolumeClaim claim)
     {

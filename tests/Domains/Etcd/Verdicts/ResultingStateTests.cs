@@ -36,6 +36,28 @@ public sealed class ResultingStateTests : IDisposable
         Assert.Equal(["orders-3", "orders-4"], preferences[^1].PodAffinityTerm.LabelSelector.MatchExpressions[0].Values);
     }
 
+    [Fact]
+    [Tier(Tier.Test)]
+    public void Naming_the_class_of_the_PVCs_keeps_the_pods_until_another_change()
+    {
+        List<string> ListPods() => [.. Day.Kubernetes.Pods.Select(pod => pod.Uid()).Order(StringComparer.Ordinal)];
+
+        Day.Kubernetes.ReportsRevisions = true;
+        Run("{size: 3, backup: null}");
+        Array.ForEach([0, 1, 2], index => Day.Kubernetes.AssignClass(index, "standard"));
+        var pods = ListPods();
+        _cluster.Pass(seconds: 5);
+
+        Run("{storage: {storageClassName: standard}}");
+        _cluster.Pass(seconds: 60);
+
+        Assert.Equal(new(Add: 0, Remove: 0, Replace: 0, Restart: 0), Plan.Summary);
+        Assert.Equal(pods, ListPods());
+        Assert.DoesNotContain(Day.Report!.Drifts, drift => drift.Fact.IsDrift);
+        Run("{resources: {requests: {cpu: 200m}}}");
+        Assert.Equal(new(Add: 0, Remove: 0, Replace: 0, Restart: 3), Plan.Summary);
+    }
+
     [Theory]
     [InlineData("aabbc")]
     [InlineData("abcab")]
@@ -140,7 +162,7 @@ public sealed class ResultingStateTests : IDisposable
 
         _cluster.Commit(new(change));
 
-        Assert.Equal("write-refused", Plan.Stop?.Rule);
+        Assert.Equal("write-forbidden", Plan.Stop?.Rule);
     }
 
     [Fact]

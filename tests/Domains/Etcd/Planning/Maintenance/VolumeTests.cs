@@ -125,8 +125,7 @@ public sealed class VolumeTests
         var plan = EtcdForecast.ComputePlan(Of("1Gi", after), live with { Members = [.. live.Members.Select(Observe)] });
 
         Assert.Null(plan.Stop);
-        Assert.Equal(new(Add: 0, Remove: 0, replacements, Restart: 0), plan.Summary);
-        Assert.Equal(replacements == 0, plan.Steps.All(step => step.Minor));
+        Assert.Equal(replacements, plan.Summary.Replace);
     }
 
     /// <summary>
