@@ -384,10 +384,10 @@ internal sealed class SandboxEnvironment : IAsyncDisposable
     public Task InjectFaultAsync(string injectedFault, string target, CancellationToken cancellationToken) =>
         ProgramRun.OutputAsync([_programs.Sandbox, "fault", injectedFault, target, "--directory", SandboxFolder], null, cancellationToken);
 
-    /// <summary>Delays the start of new pods on a node by the given number of seconds.</summary>
-    public Task SlowStartAsync(string node, int seconds, CancellationToken cancellationToken) =>
+    /// <summary>Injects a fault that delays a node's new pods or PVCs by the given number of seconds.</summary>
+    public Task DelayAsync(string injectedFault, string node, int seconds, CancellationToken cancellationToken) =>
         ProgramRun.OutputAsync(
-            [_programs.Sandbox, "fault", "slow-start", node, "--seconds", $"{seconds}", "--directory", SandboxFolder],
+            [_programs.Sandbox, "fault", injectedFault, node, "--seconds", $"{seconds}", "--directory", SandboxFolder],
             null,
             cancellationToken
         );

@@ -45,7 +45,9 @@ public sealed class KeptEditTests
         await run.Sandbox.Environment.KillOperatorAsync();
         var commit = await CommitAsync();
         var plan = await RunAsync("plan");
-        Assert.DoesNotMatch(@"\((drift|domain|immutable)\)|To keep", await RunAsync("diff", cluster));
+        var diff = await RunAsync("diff", cluster);
+        Assert.DoesNotMatch(@"\((drift|domain|immutable)\)|To keep", diff);
+        Assert.DoesNotMatch($@"\.args \(intent\)\n  - Git:  (?!.*{flag})", diff);
         await SetStopAsync("-");
         run.Sandbox.Environment.StartOperator();
         await WaitAsync(commit, "Converged");

@@ -31,7 +31,7 @@ internal static class EtcdRunFaults
 
     /// <summary>Delays every later pod start on a node.</summary>
     public static Task SlowStartAsync(this EtcdRun run, string node, int seconds, CancellationToken cancellationToken) =>
-        Disturb(run).SlowStartAsync(node, seconds, cancellationToken);
+        Disturb(run).DelayAsync("slow-start", node, seconds, cancellationToken);
 
     /// <summary>Drops the packets that the operator's pod sends to an address.</summary>
     /// <param name="from">The address, optionally with a port.</param>
