@@ -70,6 +70,23 @@ public sealed class UserTests
         );
 
     [Theory]
+    [InlineData("+get", "+get +set", false)]
+    [InlineData("+get +set", "+set +get", false)]
+    [InlineData("+@read -keys", "+@read", false)]
+    [InlineData("+get", "+@all", false)]
+    [InlineData("+get +set", "+get", true)]
+    [InlineData("+@read", "+@read -keys", true)]
+    [InlineData("+@all", "+@read", true)]
+    [InlineData("-@read +get", "+get -@read", true)]
+    [InlineData("&news +@all", "+@all", true)]
+    public void New_rules_are_an_outage_only_if_they_withdraw_a_permission(string oldRules, string newRules, bool isOutage)
+    {
+        var plan = ValkeyForecast.ComputePlan(Desire(WriteUser("shop", newRules)), Converge(Desire(WriteUser("shop", oldRules))));
+
+        Assert.Equal(isOutage, plan.ListTexts(EffectKind.Outage).Any());
+    }
+
+    [Theory]
     [InlineData("{defaultUser: {mode: NoPassword}}", true, "spec.networkPolicy.clients")]
     [InlineData("{defaultUser: {mode: Disabled}}", true, "no application can connect")]
     [InlineData("{defaultUser: {mode: Disabled, rules: '~* +get'}}", false, "a disabled user can run no command")]

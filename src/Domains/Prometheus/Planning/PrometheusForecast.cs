@@ -20,7 +20,7 @@ public static class PrometheusForecast
             desired.Kind,
             () => ConfigurationChanges.ListChanges(live.Confirmed!, live.Rendered.Files!),
             steps => ListWarnings(desired, live, hashes, steps),
-            ShardingAdvice.ListScrapeGaps(desired, live)
+            [.. ShardingAdvice.ListScrapeGaps(desired, live), .. ReceiverAdvice.ListLostSenders(desired, live)]
         );
     }
 

@@ -31,9 +31,18 @@ internal static class ClientEffects
             yield return lostAccess;
         }
 
-        if (accepted.Tls is { } oldTls && desired.Tls is { } newTls && oldTls.MemberSecret != newTls.MemberSecret)
+        if (AllowedClients.ListRefusedClients(accepted.Clients, desired.Clients) is [_, ..] refusedClients)
         {
-            yield return "clients that do not trust the CA of the new certificate can no longer connect";
+            yield return $"these clients lose access: {string.Join("; ", refusedClients)}";
+        }
+
+        if (
+            accepted.Tls is { } oldTls
+            && desired.Tls is { } newTls
+            && DescribeFailedVerification(oldTls, newTls, live.Names) is { } failure
+        )
+        {
+            yield return failure;
         }
 
         if (live.Primary.Server?.ClientCounts is { } clients && desired.TlsMode != TlsMode.Allowed)
@@ -44,6 +53,17 @@ internal static class ClientEffects
                 yield return $"this change closes port {port}, on which the primary still has {Plural.Format(count, "client connection")}";
             }
         }
+    }
+
+    private static string? DescribeFailedVerification(ValkeyTls accepted, ValkeyTls desired, ValkeyNames names)
+    {
+        if (accepted.MemberSecret != desired.MemberSecret)
+        {
+            return "clients that do not trust the CA of the new certificate can no longer connect";
+        }
+
+        var lostNames = accepted.ListCertificateNames(names).Except(desired.ListCertificateNames(names)).ToList();
+        return lostNames.Count > 0 ? $"certificate verification fails for clients that connect to {string.Join(", ", lostNames)}" : null;
     }
 
     private static IEnumerable<string> ListLostLogins(ValkeySpec accepted, ValkeySpec desired)
@@ -64,18 +84,31 @@ internal static class ClientEffects
             };
         }
 
-        var changesRules = desired.DefaultUser is { } user && user.Rules != (accepted.DefaultUser ?? DefaultUser.Standard).Rules;
-        if (loginMode != LoginMode.Disabled && changesRules)
+        var (oldDefault, newDefault) = (accepted.DefaultUser ?? DefaultUser.Standard, desired.DefaultUser ?? DefaultUser.Standard);
+        if (loginMode != LoginMode.Disabled && AccessRules.MayWithdrawPermission(oldDefault.Rules, newDefault.Rules))
         {
             yield return "the new rules of the default user also apply to its open connections, so other commands fail with NOPERM";
         }
 
-        var oldUserNames = (accepted.Users ?? []).Select(oldUser => oldUser.Name);
-        foreach (var deletedUserName in oldUserNames.Except((desired.Users ?? []).Select(newUser => newUser.Name)))
+        foreach (var user in accepted.Users ?? [])
         {
-            yield return $"user {deletedUserName} is deleted, and its connections are closed";
+            if (DescribeLostAccess(user, desired.Users?.FirstOrDefault(newUser => newUser.Name == user.Name)) is { } lostAccess)
+            {
+                yield return lostAccess;
+            }
         }
     }
+
+    private static string? DescribeLostAccess(ValkeyUser accepted, ValkeyUser? desired) =>
+        desired switch
+        {
+            null => $"user {accepted.Name} is deleted, and its connections are closed",
+            _ when AccessRules.MayWithdrawPermission(accepted.Rules, desired.Rules) =>
+                $"the new rules of user {accepted.Name} also apply to its open connections, so other commands fail with NOPERM",
+            _ when (accepted.Secret, accepted.Key) != (desired.Secret, desired.Key) =>
+                $"new connections of user {accepted.Name} need the password in key {desired.Key} of Secret {desired.Secret}",
+            _ => null,
+        };
 
     private static IEnumerable<PlanEffect> ListMemoryEffects(ServerSettings settings, ValkeyLive live, ImmutableArray<ValkeyStep> steps)
     {

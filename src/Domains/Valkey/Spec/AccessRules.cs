@@ -64,6 +64,28 @@ internal static partial class AccessRules
         return string.Join(' ', [.. keyRules, .. channelRules, .. RemoveOverriddenRules([.. commandRules, "-@admin", .. diagnosticRules])]);
     }
 
+    /// <summary>Compares normalized rules. Only a wildcard counts as covering another grant, so the result errs toward true.</summary>
+    public static bool MayWithdrawPermission(string oldRules, string newRules)
+    {
+        var (oldWords, newWords) = (ListWords(oldRules), ListWords(newRules));
+        bool IsCovered(string grant) => newWords.Contains(grant) || newWords.Contains(GetWildcard(grant));
+
+        // The last matching rule decides, so a denial must not move behind a grant.
+        bool DeniesMore(string denial) =>
+            !oldWords.Contains(denial)
+            || oldWords.SkipWhile(word => word != denial).Except(newWords.SkipWhile(word => word != denial)).Any(word => word[0] == '+');
+
+        return !oldWords.Where(word => word[0] != '-').All(IsCovered) || newWords.Where(word => word[0] == '-').Any(DeniesMore);
+    }
+
+    private static string GetWildcard(string grant) =>
+        grant[0] switch
+        {
+            '+' => "+@all",
+            '&' => "&*",
+            _ => "~*",
+        };
+
     private static string? FindWordError(string word)
     {
         if (word[0] is not ('+' or '-'))

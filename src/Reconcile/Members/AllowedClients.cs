@@ -1,10 +1,10 @@
 using System.Net;
 using System.Text.Json.Nodes;
 
-namespace GitOpsOperator.Domains.Etcd.Planning;
+namespace GitOpsOperator.Reconcile.Members;
 
 /// <summary>Compares the NetworkPolicy peers before and after a change to find the clients that lose access.</summary>
-internal static class AllowedClients
+public static class AllowedClients
 {
     private const string UnlistedClients = "all clients that are not listed in spec.networkPolicy.clients";
 
@@ -49,7 +49,7 @@ internal static class AllowedClients
     }
 
     /// <summary>
-    /// Compares two namespace selectors. A NetworkPolicy peer without a namespace selector matches only the etcd cluster's namespace.
+    /// Compares two namespace selectors. A NetworkPolicy peer without a namespace selector matches only the cluster's namespace.
     /// </summary>
     private static bool CoversNamespaces(JsonNode? wideSelector, JsonNode? narrowSelector)
     {
