@@ -58,6 +58,17 @@ public sealed class ManifestFields(IReadOnlyDictionary<string, ImmutableArray<Fi
         }
     }
 
+    /// <summary>Lists the paths of the fields of a type. A field that has a Kubernetes type, such as an affinity, counts as one.</summary>
+    public static IEnumerable<string> ListPaths(FieldTable table, string type, string prefix = "") =>
+        table
+            .GetFields(type)
+            .SelectMany(field =>
+                (field.Type is FieldType.ListType list ? list.Item : field.Type) is FieldType.Structure inner
+                && !FieldTable.Kubernetes.HasType(inner.Name)
+                    ? ListPaths(table, inner.Name, $"{prefix}{field.Name}.")
+                    : [$"{prefix}{field.Name}"]
+            );
+
     private static Dictionary<string, ImmutableArray<FieldDefinition>> Structures(FieldTable table) =>
         table.Names.ToDictionary(name => name, table.GetFields, StringComparer.Ordinal);
 }

@@ -5,7 +5,7 @@ using GitOpsOperator.Domains.Etcd.Rendering;
 using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Domains.Etcd.Steps;
 using GitOpsOperator.Reconcile.Deciding;
-using GitOpsOperator.Specs.Kubernetes;
+using GitOpsOperator.TestKit.Manifests;
 using Microsoft.Extensions.Time.Testing;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Verdicts;
@@ -32,7 +32,11 @@ public sealed class PlanVerdictTests
 
     [Fact]
     public void Every_manifest_field_has_a_change() =>
-        Assert.Empty(ListFields(EtcdFieldTable.Spec, "").Except(FieldChanges.All.Values.SelectMany(FieldChanges.ListPaths)));
+        Assert.Empty(
+            ManifestFields
+                .ListPaths(EtcdFieldTable.Table, EtcdFieldTable.Spec)
+                .Except(FieldChanges.All.Values.SelectMany(FieldChanges.ListPaths))
+        );
 
     [Theory]
     [MemberData(nameof(Product))]
@@ -142,17 +146,4 @@ public sealed class PlanVerdictTests
             .Faults!;
         return string.Join('\n', faults.Details.Prepend(faults.Verdict));
     }
-
-    /// <summary>
-    /// Lists the paths of the fields of a type. A field that has a Kubernetes type, such as an affinity, counts as one field.
-    /// </summary>
-    private static IEnumerable<string> ListFields(string type, string prefix) =>
-        EtcdFieldTable
-            .Table.GetFields(type)
-            .SelectMany(field =>
-                (field.Type is FieldType.ListType list ? list.Item : field.Type) is FieldType.Structure inner
-                && !FieldTable.Kubernetes.HasType(inner.Name)
-                    ? ListFields(inner.Name, $"{prefix}{field.Name}.")
-                    : [$"{prefix}{field.Name}"]
-            );
 }

@@ -19,7 +19,7 @@ using GitOpsOperator.Specs.Tests;
 namespace GitOpsOperator.Domains.Prometheus.Tests.ModelChecks;
 
 /// <summary>Connects the simulation of servers with the Prometheus domain.</summary>
-internal sealed class PrometheusDomainAdapter : ServerDomainAdapter
+internal sealed class PrometheusDomainAdapter(bool isAgent = false) : ServerDomainAdapter
 {
     private const int Targets = 10;
 
@@ -40,14 +40,22 @@ internal sealed class PrometheusDomainAdapter : ServerDomainAdapter
     };
 
     public override string Manifest =>
-        """
-            apiVersion: monitoring.coreos.com/v1
-            kind: Prometheus
-            metadata: {name: main, namespace: monitoring}
-            spec: {version: v3.5.3, replicas: 2, retention: 15d, serviceMonitorSelector: {}}
-            """;
+        isAgent
+            ? """
+                apiVersion: monitoring.coreos.com/v1alpha1
+                kind: PrometheusAgent
+                metadata: {name: main, namespace: monitoring}
+                spec: {version: v3.5.3, replicas: 2, serviceMonitorSelector: {}, remoteWrite: [{url: "https://store.example/write"}]}
+                """
+            : """
+                apiVersion: monitoring.coreos.com/v1
+                kind: Prometheus
+                metadata: {name: main, namespace: monitoring}
+                spec: {version: v3.5.3, replicas: 2, retention: 15d, serviceMonitorSelector: {}}
+                """;
 
-    public override IEnumerable<FieldPath> Fields { get; } = [.. FieldPath.Of(MonitoringFieldTable.Table, "PrometheusSpec")];
+    public override IEnumerable<FieldPath> Fields { get; } =
+    [.. FieldPath.Of(MonitoringFieldTable.Table, isAgent ? "PrometheusAgentSpec" : "PrometheusSpec")];
 
     public override ServersDesired? Read(JsonObject manifest)
     {
@@ -55,6 +63,9 @@ internal sealed class PrometheusDomainAdapter : ServerDomainAdapter
         var state = new ManifestReader(MonitoringKind.All).Read([new SourceFile("clusters/main.yaml", "blob", text)]);
         return state.Manifests is [PrometheusManifest document] && !state.Findings.Any(finding => finding.Severity == FindingSeverity.Error)
             ? new PrometheusDesired(document.Key, new OwnerId("default"), "https://git.example", "c0ffee05", document, DriftMode.Correct)
+            {
+                Nodes = 2,
+            }
             : null;
     }
 
