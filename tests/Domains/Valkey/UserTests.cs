@@ -83,7 +83,7 @@ public sealed class UserTests
     {
         var plan = ValkeyForecast.ComputePlan(Desire(WriteUser("shop", newRules)), Converge(Desire(WriteUser("shop", oldRules))));
 
-        Assert.Equal(isOutage, plan.ListTexts(EffectKind.Outage).Any());
+        Assert.Equal(isOutage, plan.ListTexts(EffectKind.Outage).Length > 0);
     }
 
     [Theory]
