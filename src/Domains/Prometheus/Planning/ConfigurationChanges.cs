@@ -1,5 +1,4 @@
 using GitOpsOperator.Domains.Prometheus.Live;
-using GitOpsOperator.Domains.Prometheus.Live.Access;
 
 namespace GitOpsOperator.Domains.Prometheus.Planning;
 
