@@ -6,15 +6,16 @@ namespace GitOpsOperator.EndToEnd.Tests;
 
 /// <summary>
 /// Compares the verdict on a pull request with the result of its merge, under the quotas and the admission of a real kube-apiserver. A
-/// passing change must converge with the planned steps, and a refused change must not stop a pod.
+/// passing change must converge with the planned steps, and a refused change must not stop a pod. A safe change must also serve clients
+/// throughout, keep their data, and be reverted without an approval.
 /// </summary>
 public sealed class PullRequestVerdictTests
 {
     /// <summary>The servers of a finished case keep running, so a new sandbox limits the load.</summary>
     private const int CasesPerSandbox = 7;
 
-    /// <summary>The seeded cases need half an hour of CPU time. Each part has its own time limit, and can run in another job.</summary>
-    private const int PartCount = 7;
+    /// <summary>The seeded cases need about an hour of CPU time. Each part has its own time limit, and can run in another job.</summary>
+    private const int PartCount = 12;
 
     private static readonly string[] QuickCases =
     [

@@ -6,24 +6,20 @@ using k8s;
 
 namespace GitOpsOperator.EndToEnd.Tests;
 
-/// <param name="State">The state of the commit status.</param>
-internal sealed record MergedReview(string Head, string State, string Comment, CommandPlan Revision, CommandPlan Folder);
-
-/// <summary>The result of a <c>plan</c> command for one cluster.</summary>
-internal sealed record CommandPlan(int ExitCode, JsonNode Json)
-{
-    public JsonNode? Cluster => Json["clusters"]!.AsArray().SingleOrDefault();
-
-    public IEnumerable<string> Steps =>
-        (Cluster?["steps"]?.AsArray() ?? []).Where(step => !(bool)step!["minor"]!).Select(step => $"{step!["sentence"]}");
-}
+/// <param name="Text">The content, or null to delete the file.</param>
+/// <param name="IsPrerequisite">True if another tool than the operator applies the file.</param>
+internal sealed record RepositoryFile(string Name, string? Text, bool IsPrerequisite = false);
 
 /// <summary>A real API server, a repository and an operator that reviews pull requests. Several cases share them.</summary>
 internal sealed class VerdictRun(SandboxRun sandbox, FakeGitHub forge) : IAsyncDisposable
 {
     /// <summary>Only one pull request is open at a time, because each merge makes the operator review all others again.</summary>
     private readonly SemaphoreSlim _cloneLock = new(1);
-    private int _pullCount;
+    private string[] _namespaces = [];
+    private int _branchCount;
+
+    /// <summary>Each change replaces the commits of this pull request, until one is merged.</summary>
+    private int _pullNumber = 1;
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
@@ -48,17 +44,20 @@ internal sealed class VerdictRun(SandboxRun sandbox, FakeGitHub forge) : IAsyncD
     }
 
     /// <summary>Creates the namespaces, commits the initial clusters and starts the operator.</summary>
-    public async Task PrepareAsync(IEnumerable<VerdictCase> cases)
+    public Task PrepareAsync(IReadOnlyList<VerdictCase> cases)
+    {
+        _namespaces = [.. cases.Select(item => item.Name)];
+        return PrepareAsync(cases.SelectMany(item => item.ListFiles([item.Initial, item.Neighbor], item.Restrictions)));
+    }
+
+    /// <summary>Commits the files and starts the operator.</summary>
+    public async Task PrepareAsync(IEnumerable<RepositoryFile> files)
     {
         var version = await Client.Version.GetCodeAsync(Token);
         Assert.SkipWhen(Version.Parse($"{version.Major}.{version.Minor}") < new Version(1, 30), "Admission policies need Kubernetes 1.30");
-        List<string> files = [await WriteAsync("shared.yaml", VerdictCase.SharedObjects)];
-        foreach (var item in cases)
-        {
-            files.AddRange(await WriteCaseAsync(item, item.Initial, item.Quota));
-        }
-
-        await ApplyAsync(files);
+        RepositoryFile[] initialFiles = [new("shared.yaml", VerdictCase.SharedObjects, IsPrerequisite: true), .. files];
+        await WriteAsync(initialFiles);
+        await ApplyPrerequisitesAsync(initialFiles);
 
         // The plan command runs inside the sandbox, and recognizes a clone by its URL.
         await GitAsync("config", "remote.origin.url", sandbox.Environment.GitInside);
@@ -74,24 +73,41 @@ internal sealed class VerdictRun(SandboxRun sandbox, FakeGitHub forge) : IAsyncD
         sandbox.Environment.StartOperator();
     }
 
-    /// <summary>Opens a pull request, collects its three plans, and merges it regardless of the verdict.</summary>
-    public async Task<MergedReview> ReviewAndMergeAsync(VerdictCase item, ProposedShape pull)
+    /// <summary>Collects the review and the plans of a pull request, and merges it regardless of the verdict.</summary>
+    public Task<ReviewedPull> ReviewAndMergeAsync(string folder, RepositoryFile[] files, PlanCommands commands) =>
+        ProposeAsync(folder, files, commands, merges: true);
+
+    /// <summary>Collects the review and the plan of a pull request, and leaves it open.</summary>
+    public Task<ReviewedPull> ReviewAsync(string folder, RepositoryFile[] files) =>
+        ProposeAsync(folder, files, PlanCommands.Revision, merges: false);
+
+    /// <summary>Waits for a review of the open pull request that meets a condition.</summary>
+    public async Task<PostedReview> WaitForReviewAsync(string head, Func<PostedReview, bool> holds)
     {
-        await _cloneLock.WaitAsync(Token);
-        try
-        {
-            var number = ++_pullCount;
-            await GitAsync("switch", "--create", $"pull-{number}", "main");
-            var prerequisites = await WriteCaseAsync(item, pull.Shape, pull.Quota);
-            var review = await ReviewAsync(item, number, await sandbox.Clone.PushAsync($"Change {item.Name}", Token));
-            forge.Merge(number, await sandbox.Clone.MergeAsync($"pull-{number}", Token));
-            await ApplyAsync(prerequisites);
-            return review;
-        }
-        finally
-        {
-            _cloneLock.Release();
-        }
+        // A comment is updated before its status.
+        bool IsComplete(PostedReview review) =>
+            review.Headline.Length > 0 && review.Mentions($"**{review.Headline.Split(':')[0]}") && review.Mentions($"(at {head[..7]}");
+
+        return await sandbox.Watchdog.PollAsync(
+            "the review",
+            _ =>
+            {
+                var status = forge.Statuses.LastOrDefault(status => status.Commit == head);
+                return Task.FromResult(
+                    new PostedReview(status.State ?? "", status.Description ?? "", string.Concat(forge.OwnComments(_pullNumber)))
+                );
+            },
+            review => IsComplete(review) && holds(review),
+            Token
+        );
+    }
+
+    /// <summary>Reads the bare repository, because concurrent fetches into the shared clone would conflict.</summary>
+    public async Task<StatusFile> ReadStatusAsync(string path, CancellationToken cancellationToken)
+    {
+        string[] command = ["git", "show", $"{GitContext.StatusBranch}:status/{path}"];
+        var result = await ProgramRun.RunAsync(command, sandbox.Environment.Repository, cancellationToken);
+        return result.ExitCode == 0 ? StatusFile.Parse(result.Output) : new() { Summary = result.Error };
     }
 
     public ValueTask DisposeAsync()
@@ -101,38 +117,52 @@ internal sealed class VerdictRun(SandboxRun sandbox, FakeGitHub forge) : IAsyncD
         return sandbox.DisposeAsync();
     }
 
-    private async Task<MergedReview> ReviewAsync(VerdictCase item, int number, string head)
+    private async Task<ReviewedPull> ProposeAsync(string folder, RepositoryFile[] files, PlanCommands commands, bool merges)
     {
-        await sandbox.Clone.PushAsAsync(forge.HeadRef(number), Token);
-        forge.Open(number, head);
-        var plans = await Task.WhenAll(PlanAsync("--revision", $"refs/heads/pull-{number}"), PlanAsync(GetPath(item.Name)));
+        await _cloneLock.WaitAsync(Token);
+        try
+        {
+            var branch = $"pull-{++_branchCount}";
+            await GitAsync("switch", "--create", branch, "main");
+            await WriteAsync(files);
+            var pull = await OpenAsync(folder, branch, commands);
+            if (merges)
+            {
+                forge.Merge(_pullNumber++, await sandbox.Clone.MergeAsync(branch, Token));
+                await ApplyPrerequisitesAsync(files);
+            }
 
-        // An early review can include the previous merge, and a comment is updated before its status.
-        var (comment, state, _) = await sandbox.Watchdog.PollAsync(
-            "the review",
-            _ =>
-                Task.FromResult(
-                    (
-                        Comment: string.Concat(forge.OwnComments(number)),
-                        forge.Statuses.LastOrDefault(status => status.Commit == head).State,
-                        Headline: forge.Statuses.LastOrDefault(status => status.Commit == head).Description
-                    )
-                ),
-            review =>
-                review.Headline is { } headline
-                && review.Comment.Contains($"**{headline.Split(':')[0]}", StringComparison.Ordinal)
-                && review.Comment.Split("\n| [").Length == 2,
-            Token
-        );
-        await File.WriteAllLinesAsync(
-            Path.Combine(sandbox.Folder, $"{item.Name}-{number}.txt"),
-            [state, comment, .. plans.Select(plan => $"{plan.Json}")],
-            Token
-        );
-        return new(head, state, comment, plans[0], plans[1]);
+            return pull;
+        }
+        finally
+        {
+            _cloneLock.Release();
+        }
     }
 
-    private async Task<CommandPlan> PlanAsync(params string[] arguments)
+    private async Task<ReviewedPull> OpenAsync(string folder, string branch, PlanCommands commands)
+    {
+        var head = await sandbox.Clone.PushAsync($"Change {folder}", Token);
+        await sandbox.Clone.PushAsAsync(forge.HeadRef(_pullNumber), Token);
+        forge.Open(_pullNumber, head);
+        string[][] arguments =
+        [
+            ["--revision", $"refs/heads/{branch}"],
+            [GetPath(folder)],
+        ];
+        var plans = await Task.WhenAll(arguments.Take((int)commands).Select(PlanAsync));
+
+        // An early review can include the previous merge, which belongs to another case.
+        var review = await WaitForReviewAsync(head, review => !_namespaces.Any(name => name != folder && review.Mentions($"/{name}/")));
+        await File.WriteAllLinesAsync(
+            Path.Combine(sandbox.Folder, $"{folder}-{branch}.txt"),
+            [review.State, review.Comment, .. plans.Select(plan => $"{plan.Json}")],
+            Token
+        );
+        return new(head, review, plans);
+    }
+
+    private async Task<CommandPlan> PlanAsync(string[] arguments)
     {
         var result = await sandbox.Environment.PlanAsync([.. arguments, "--output", "json"], Token);
         Assert.True(result.Output.Length > 0, result.Error);
@@ -140,39 +170,41 @@ internal sealed class VerdictRun(SandboxRun sandbox, FakeGitHub forge) : IAsyncD
     }
 
     /// <summary>Applies files as Flux or Argo CD would. A new quota rejects all pods until its controller has computed the usage.</summary>
-    private async Task ApplyAsync(List<string> files)
+    private async Task ApplyPrerequisitesAsync(RepositoryFile[] files)
     {
-        if (files.Count == 0)
+        var paths = files.Where(file => file.IsPrerequisite).Select(file => $"--filename={GetPath(file.Name)}").ToList();
+        if (paths.Count == 0)
         {
             return;
         }
 
-        await sandbox.KubectlAsync(["apply", "--validate=false", .. files.Select(file => $"--filename={file}")], Token);
+        await sandbox.KubectlAsync(["apply", "--validate=false", .. paths], Token);
         await sandbox.Watchdog.PollAsync(
             "the usage of each quota",
             token => Client.CoreV1.ListResourceQuotaForAllNamespacesAsync(cancellationToken: token),
-            quotas => quotas.Items.All(quota => quota.Status?.Used?.Count == quota.Spec.Hard.Count),
+            quotas =>
+                quotas.Items.All(quota =>
+                    quota.Status?.Used?.Count == quota.Spec.Hard.Count
+                    && quota.Spec.Hard.All(limit => quota.Status.Hard[limit.Key].ToDecimal() == limit.Value.ToDecimal())
+                ),
             Token
         );
     }
 
-    /// <returns>The files that the operator does not apply.</returns>
-    private async Task<List<string>> WriteCaseAsync(VerdictCase item, ClusterShape? shape, Dictionary<string, decimal>? quota)
+    private async Task WriteAsync(RepositoryFile[] files)
     {
-        if (shape is not null)
+        foreach (var file in files)
         {
-            await WriteAsync($"{item.Name}/cluster.yaml", shape.WriteManifest(item.Name));
+            var path = GetPath(file.Name);
+            if (file.Text is null)
+            {
+                File.Delete(path);
+                continue;
+            }
+
+            Directory.CreateDirectory(Path.GetDirectoryName(path)!);
+            await File.WriteAllTextAsync(path, file.Text, Token);
         }
-
-        return quota is null ? [] : [await WriteAsync($"{item.Name}/namespace.yaml", item.WriteNamespace(quota))];
-    }
-
-    private async Task<string> WriteAsync(string name, string text)
-    {
-        var file = GetPath(name);
-        Directory.CreateDirectory(Path.GetDirectoryName(file)!);
-        await File.WriteAllTextAsync(file, text, Token);
-        return file;
     }
 
     private string GetPath(string name) => Path.Combine(sandbox.Clone.Folder, "clusters", name);
