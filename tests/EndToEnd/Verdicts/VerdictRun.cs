@@ -153,7 +153,7 @@ internal sealed class VerdictRun(SandboxRun sandbox, FakeGitHub forge) : IAsyncD
         var plans = await Task.WhenAll(arguments.Take((int)commands).Select(PlanAsync));
 
         // An early review can include the previous merge, which belongs to another case.
-        var review = await WaitForReviewAsync(head, review => !_namespaces.Any(name => name != folder && review.Mentions($"/{name}/")));
+        var review = await WaitForReviewAsync(head, review => !_namespaces.Any(name => name != folder && review.Mentions($"{name}/")));
         await File.WriteAllLinesAsync(
             Path.Combine(sandbox.Folder, $"{folder}-{branch}.txt"),
             [review.State, review.Comment, .. plans.Select(plan => $"{plan.Json}")],
