@@ -67,7 +67,7 @@ public sealed partial class EverydayChangeTests
     [GeneratedRegex(@"\bwarning|\*\*Findings\*\*|Not checked", RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]
     private static partial Regex Alarm();
 
-    /// <summary>The sandbox's newest etcd release can have a known bug. A new warning would also appear under "Findings".</summary>
-    [GeneratedRegex(@"existing warnings?</summary>|\[etcd-release\]")]
+    /// <summary>The sandbox's newest etcd release can have known bugs. A new warning would also appear under "Findings".</summary>
+    [GeneratedRegex(@"existing warnings?</summary>|\[(etcd-release|auth)\]")]
     private static partial Regex ExistingReleaseWarning();
 }

@@ -1,3 +1,5 @@
+using GitOpsOperator.Domains.Etcd.Spec;
+
 namespace GitOpsOperator.EndToEnd.Tests;
 
 internal sealed record EverydayChange(string Name, RepositoryFile File);
@@ -23,7 +25,11 @@ internal static class EverydayChanges
         kind: Namespace
         metadata: {name: {{Namespace}} }
         ---
-        {{VerdictCase.WriteDiscoveryAccess(Namespace)}}
+        apiVersion: v1
+        kind: ServiceAccount
+        metadata: {name: prometheus, namespace: {{Namespace}} }
+        ---
+        {{VerdictCase.WriteDiscoveryAccess(Namespace, "prometheus")}}
         ---
         apiVersion: v1
         kind: ResourceQuota
@@ -63,6 +69,7 @@ internal static class EverydayChanges
         Monitoring,
         "Prometheus",
         "prometheus",
+        "serviceAccountName: prometheus",
         "retention: 15d",
         "serviceMonitorSelector: {}",
         "ruleSelector: {}",
@@ -73,6 +80,7 @@ internal static class EverydayChanges
         MonitoringAlpha,
         "PrometheusAgent",
         "prometheus",
+        "serviceAccountName: prometheus",
         "podMonitorSelector: {}",
         "remoteWrite: [{url: 'http://127.0.0.1:9201/write'}]"
     );
@@ -155,7 +163,11 @@ internal static class EverydayChanges
     {
         var field = cluster.Text!.Split('\n').Single(line => line.StartsWith("  version: ", StringComparison.Ordinal));
         var version = Version.Parse(field.Split(' ')[^1].TrimStart('v'));
-        return Replace("patch upgrade", cluster, $"{version}\n", $"{version.Major}.{version.Minor}.{version.Build + 1}\n");
+
+        // The next etcd patch can have a known bug, which deserves a warning.
+        var recommended = cluster == Etcd ? EtcdReleases.Find(new(version.Major, version.Minor, version.Build))!.Latest.Patch : 0;
+        var patch = Math.Max(version.Build + 1, recommended);
+        return Replace("patch upgrade", cluster, $"{version}\n", $"{version.Major}.{version.Minor}.{patch}\n");
     }
 
     private static EverydayChange Add(string name, RepositoryFile file, string field) =>

@@ -132,8 +132,8 @@ internal sealed record VerdictCase(string Scenario, ClusterShape? Initial, Dicti
 
     public Restrictions? Restrictions => Quota is null ? null : new(Quota);
 
-    /// <summary>Lets the pods of a namespace discover targets and Alertmanagers in it.</summary>
-    public static string WriteDiscoveryAccess(string namespaceName) =>
+    /// <summary>Lets a ServiceAccount discover the targets and Alertmanagers of its namespace.</summary>
+    public static string WriteDiscoveryAccess(string namespaceName, string account = "default") =>
         $$"""
             apiVersion: rbac.authorization.k8s.io/v1
             kind: Role
@@ -145,7 +145,7 @@ internal sealed record VerdictCase(string Scenario, ClusterShape? Initial, Dicti
             kind: RoleBinding
             metadata: {name: discovery, namespace: {{namespaceName}} }
             roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: discovery}
-            subjects: [{kind: ServiceAccount, name: default, namespace: {{namespaceName}} }]
+            subjects: [{kind: ServiceAccount, name: {{account}}, namespace: {{namespaceName}} }]
             """;
 
     /// <summary>Lists the files for the arguments that are not null.</summary>
