@@ -84,9 +84,10 @@ internal sealed class VerdictRun(SandboxRun sandbox, FakeGitHub forge) : IAsyncD
     /// <summary>Waits for a review of the open pull request that meets a condition.</summary>
     public async Task<PostedReview> WaitForReviewAsync(string head, Func<PostedReview, bool> holds)
     {
-        // A comment is updated before its status.
+        // A comment is updated before its status. A pull request that affects no cluster gets only the status.
         bool IsComplete(PostedReview review) =>
-            review.Headline.Length > 0 && review.Mentions($"**{review.Headline.Split(':')[0]}") && review.Mentions($"(at {head[..7]}");
+            review is { Comment: "", Headline: "No clusters are affected" }
+            || (review.Headline.Length > 0 && review.Mentions($"**{review.Headline.Split(':')[0]}") && review.Mentions($"(at {head[..7]}"));
 
         return await sandbox.Watchdog.PollAsync(
             "the review",
