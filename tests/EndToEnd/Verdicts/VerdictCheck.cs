@@ -24,7 +24,8 @@ internal sealed partial class VerdictCheck(VerdictRun run, VerdictCase item)
 
     public List<string> Failures { get; } = [];
 
-    private string StatusText => $"{_status.Phase} ({_status.Summary}) {_status.Blocked?.Rule} {_status.Blocked?.Reason}";
+    private string StatusText =>
+        $"{_status.Phase} ({_status.Summary}) {_status.CurrentStep} {_status.Blocked?.Rule} {_status.Blocked?.Reason}";
 
     public async Task RunAsync()
     {
