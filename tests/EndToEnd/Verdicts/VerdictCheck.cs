@@ -268,7 +268,10 @@ internal sealed partial class VerdictCheck(VerdictRun run, VerdictCase item)
     {
         var review = merged.Review;
         var hasSameVerdict = (review.State, plan.ExitCode) is ("success", 0 or 1) or ("pending", 3) or ("failure", 4);
-        var hasSameSteps = plan.Steps.SequenceEqual(merged.Plans[0].Steps) && plan.Steps.All(review.Mentions);
+
+        // If two clusters have the same plan, the comment lists the steps of only the first.
+        var listedSteps = plan.Steps.Where(step => item.Neighbor is null || !step.Contains(item.Neighbor.Name, StringComparison.Ordinal));
+        var hasSameSteps = plan.Steps.SequenceEqual(merged.Plans[0].Steps) && listedSteps.All(review.Mentions);
         if (!plan.ListEntries("notChecked").Exists(RelevantCheck().IsMatch))
         {
             Expect(hasSameVerdict, $"{command} exits with {plan.ExitCode}, but the check is {review.State}");
