@@ -65,7 +65,7 @@ internal sealed class ModeledLiveClusters : ILiveClusters
         if (manifestRevision.ChecksOnlyRestrictions)
         {
             var idle = new PlanForecast(manifest.Key, "", "", [], [], default, [], PlanVerdict.NothingToDo, Stop: null) { Noun = "pod" };
-            return Task.FromResult(new PlanDraft(Amend(manifest, idle), Findings: []));
+            return Task.FromResult(new PlanDraft(idle, [new() { Effects = Amend(manifest, idle).ChangeEffects }]));
         }
 
         var desired = EtcdDomain.CreateDesired(new OwnerId("default"), (EtcdClusterManifest)manifest, manifestRevision);

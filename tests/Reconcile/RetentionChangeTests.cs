@@ -43,15 +43,17 @@ public sealed class RetentionChangeTests
         Assert.NotNull(new RetentionChange(Daily(10), Week, Week with { Folder = "backups/" }).FindLoss());
 
     [Fact]
-    public void Revert_of_a_raise_is_harmless_until_the_next_backup()
+    public void Revert_of_a_raise_is_harmless_until_the_second_backup()
     {
         var month = Week with { Keep = 30 };
         var catalog = new BackupCatalog(new RetentionChange(Daily(7), Week, month).MarkNewestBackup()!);
         Assert.Null(new RetentionChange(catalog, month, Week).FindLoss());
         Assert.NotNull(new RetentionChange(catalog, month, Week with { Keep = 6 }).FindLoss());
 
-        catalog = catalog.Add(new("new", null) { TakenAt = Now.AddDays(1) }, month.Keep, retention: null);
+        catalog = catalog.Add(new("immediate", null) { TakenAt = Now.AddHours(1) }, month.Keep, retention: null);
+        Assert.Null(new RetentionChange(catalog, month, Week).FindLoss());
 
+        catalog = catalog.Add(new("new", null) { TakenAt = Now.AddDays(1) }, month.Keep, retention: null);
         Assert.NotNull(new RetentionChange(catalog, month, Week).FindLoss());
     }
 

@@ -36,7 +36,7 @@ internal static class ValkeyReport
             Cluster = desired.Cluster,
             Uid = uid,
             Revision = desired.Commit,
-            CompletedRevision = live.Record is { IsApplied: true, Held: not null } ? live.Record.Commit : null,
+            CompletedRevision = live.Record is { IsApplied: true } && live.Record.Spec != desired.Spec ? live.Record.Commit : null,
             Path = desired.Manifest.Entry.Path,
             Desired = isDeleted ? "deleted" : $"{Plural.Format(desired.Spec.Size, "member")} of {desired.Spec.Version}",
             Spec = desired.Manifest.WrittenSpec,

@@ -111,7 +111,7 @@ public sealed class ServerForecast<TLive>(ServerModel<TLive> model, TLive observ
             warnings.Add($"the operator also restarts {Plural.Format(omittedRestartCount, "more agent")} in sequence");
         }
 
-        return [.. warnings, .. Desired.SpecOrigin?.Warnings ?? [], .. observedState.Outcome.Warnings];
+        return [.. warnings, .. Desired.SpecOrigin?.Warnings ?? [], .. observedState.Outcome.Notes];
     }
 
     /// <param name="describeLoaded">Identifies the configuration that a responsive replica has loaded.</param>

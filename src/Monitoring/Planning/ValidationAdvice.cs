@@ -22,6 +22,11 @@ internal static class ValidationAdvice
 
     public static IEnumerable<string> ListSkippedChecks(ServerComparison context)
     {
+        if (context.Live.OtherOperator is not null)
+        {
+            yield return "whether the takeover can be undone: the operator has no previous manifest to compare with";
+        }
+
         var loadsNewFiles =
             context.FilePlan.DesiredFiles?.Digest != context.Live.Confirmed?.Digest
             || context.Pods.ShardsWithWorkload.Any(shard => shard.Set!.Version != context.Pods.DesiredVersion);

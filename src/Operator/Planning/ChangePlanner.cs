@@ -12,7 +12,7 @@ internal sealed record PlanRequest(ClusterManifest Manifest, ManifestRevision So
 
 /// <summary>
 /// Plans all clusters of one change, for a pull request or for the <c>plan</c> command. It first drafts each plan alone, then relates the
-/// drafts to each other and to the target branch, and concludes each plan once.
+/// drafts to each other and to the target branch, and concludes the plans with those findings.
 /// </summary>
 /// <param name="reportError">Returns the message for an error that affects only one cluster, or null if the error is fatal.</param>
 internal sealed class ChangePlanner(
@@ -97,13 +97,20 @@ internal sealed class ChangePlanner(
 
         var relatedDraft = draft with
         {
-            Findings = [request.Inputs.Check(ownPlan), .. draft.Findings, SharedQuotas.Check(draft, drafts)],
+            Findings = [request.Inputs.Check(request.Manifest, ownPlan), .. draft.Findings, SharedQuotas.Check(draft, drafts)],
             StopsAtExistingBlocker = baselinePlan is not null && ExistingBlocker.IsUnrelated(ownPlan, baselinePlan, baseline!.Changes),
         };
         return review with
         {
             Plan = relatedDraft.Conclude(),
-            PlanAfterApproval = approved?.Draft?.Conclude(),
+            PlanAfterApproval = approved?.Draft is { } approvedDraft
+                ? (
+                    approvedDraft with
+                    {
+                        Findings = approvedDraft.Findings.Add(request.Inputs.Check(request.Manifest, approvedDraft.Simulation)),
+                    }
+                ).Conclude()
+                : null,
             Skipped = baselinePlan is null
                 ? ownPlan.Skipped
                 : SkippedByChange.FindNewlySkippedResources(baseline!.Changes, baselinePlan.Skipped, ownPlan.Skipped),

@@ -48,8 +48,8 @@ internal sealed record PlanInputs
             Note = revision.Note ?? Windows.Value?.FindDenial(cluster)?.Reason,
         };
 
-    /// <summary>Reports the halts, the effects on other clusters, and each missing input that could have changed the plan.</summary>
-    public PlanFindings Check(PlanForecast plan)
+    /// <summary>Reports the halts, the lost links and references, and each missing input that could have changed the plan.</summary>
+    public PlanFindings Check(ClusterManifest manifest, PlanForecast plan)
     {
         var hasSteps = !plan.Steps.IsEmpty;
         var isHeld = plan.IsStopped || !plan.Skipped.IsEmpty;
@@ -67,7 +67,11 @@ internal sealed record PlanInputs
         var halts = (Halts.Value ?? []).Select(reason => $"no change is applied until this is resolved: {reason}");
         return new()
         {
-            Effects = [.. Links.Where(link => IsInterrupted(link, plan)).Select(link => PlanEffect.Outage(link.Loss))],
+            Effects =
+            [
+                .. Links.Where(link => IsInterrupted(link, plan)).Select(link => PlanEffect.Outage(link.Loss)),
+                .. LostReferences.List(manifest, Objects.Value ?? ProposedObjects.None).Select(PlanEffect.AtRisk),
+            ],
             Warnings = [.. halts],
             NotChecked = [.. skippedChecks, .. Objects.Value?.NotChecked ?? []],
         };

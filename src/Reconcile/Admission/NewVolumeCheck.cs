@@ -11,7 +11,11 @@ internal sealed class NewVolumeCheck(Surroundings surroundings)
     private readonly HashSet<string> _reservedVolumes = [];
 
     public async Task<string?> FindDefaultClassAsync() =>
-        (await surroundings.ListAfterChangeAsync<V1StorageClass>(Subject))?.Find(IsDefault)?.Name();
+        FindDefault(await surroundings.ListAfterChangeAsync<V1StorageClass>(Subject) ?? []);
+
+    /// <summary>Kubernetes uses the newest default class. A proposed class has no creation time yet.</summary>
+    public static string? FindDefault(IEnumerable<V1StorageClass> classes) =>
+        classes.Where(IsDefault).MaxBy(storageClass => storageClass.CreationTimestamp() ?? DateTime.MaxValue)?.Name();
 
     /// <param name="className">Null for the default class. An empty name requests a volume without a class.</param>
     public async Task<PodProblem?> ReserveOrFindProblemAsync(string? className, IDictionary<string, ResourceQuantity>? requests = null)

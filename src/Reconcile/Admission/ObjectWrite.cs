@@ -24,7 +24,10 @@ public abstract record ObjectWrite(string Kind, string Name)
     /// <summary>Stores a Secret or ConfigMap with credentials, files or the operator's state.</summary>
     /// <param name="PublicData">The content of a ConfigMap, if plans may send it.</param>
     public sealed record Store(string Kind, V1ObjectMeta Metadata, IDictionary<string, string>? PublicData = null)
-        : ObjectWrite(Kind, Metadata.Name);
+        : ObjectWrite(Kind, Metadata.Name)
+    {
+        public override string ComputeKey() => $"{Target} {ContentDigest.Compute(PublicData?.Values ?? [])}";
+    }
 
     public sealed record Expand(string Name, Quantity Size) : ObjectWrite(V1PersistentVolumeClaim.KubeKind, Name)
     {

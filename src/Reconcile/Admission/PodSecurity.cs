@@ -1,3 +1,5 @@
+using GitOpsOperator.Reconcile.Deciding;
+using GitOpsOperator.Reconcile.Restarts;
 using GitOpsOperator.Specs.Kubernetes;
 using k8s;
 using k8s.Models;
@@ -25,6 +27,21 @@ internal static class PodSecurity
         "projected",
         "secret",
     ];
+
+    public static IEnumerable<PodProblem> ListViolations(string? level, V1Pod pod)
+    {
+        if (ListRequirements(level, pod.Spec).ToList() is [_, ..] requirements)
+        {
+            yield return new(
+                PodVerdict.Fails,
+                $"pod {pod.Name()} violates the Pod Security level {level}: it needs {string.Join(", ", requirements)}",
+                "Change the pod settings in the manifest before you enforce that level"
+            )
+            {
+                Rule = ReconcileBlockers.WriteRefused,
+            };
+        }
+    }
 
     /// <summary>Lists what the level forbids or requires, in words that follow "it needs".</summary>
     public static IEnumerable<string> ListRequirements(string? level, V1PodSpec pod)
@@ -54,7 +71,7 @@ internal static class PodSecurity
     {
         (bool IsMet, string Requirement)[] rules =
         [
-            ((container?.RunAsNonRoot ?? pod?.RunAsNonRoot) == true, "runAsNonRoot: true"),
+            ((container?.RunAsNonRoot ?? pod?.RunAsNonRoot) == true && pod?.RunAsNonRoot != false, "runAsNonRoot: true"),
             (container?.RunAsUser != 0 && pod?.RunAsUser != 0, "a runAsUser other than 0"),
             ((container?.SeccompProfile ?? pod?.SeccompProfile) is not null, "a seccompProfile"),
             (container?.AllowPrivilegeEscalation == false, "allowPrivilegeEscalation: false"),

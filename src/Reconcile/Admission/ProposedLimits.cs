@@ -37,48 +37,15 @@ internal static class ProposedLimits
             );
         var violations = rangeViolations
             .Concat<(string Reason, string Fix)>(quotaViolations)
-            .Concat(ListRequestsAboveLimits(item as V1Pod))
-            .Concat(ListPodSecurityViolations(surroundings, item as V1Pod));
+            .Concat(ListRequestsAboveLimits(item as V1Pod));
         return
         [
             .. violations.Select(violation => new PodProblem(PodVerdict.Fails, violation.Reason, violation.Fix)
             {
                 Rule = ReconcileBlockers.WriteRefused,
             }),
+            .. item is V1Pod newPod ? PodSecurity.ListViolations(surroundings.ProposedSecurityLevel, newPod) : [],
         ];
-    }
-
-    /// <summary>Returns the problem of a pod that needs an object which the change removes from Git.</summary>
-    public static PodProblem? FindRemovedObject(Surroundings surroundings, V1Pod pod)
-    {
-        (string Kind, string Name)[] requiredObjects =
-        [
-            (V1Namespace.KubeKind, surroundings.Namespace),
-            (V1ServiceAccount.KubeKind, pod.Spec.ServiceAccountName),
-            (V1PriorityClass.KubeKind, pod.Spec.PriorityClassName),
-            .. PodReference.List(pod.Spec).Select(reference => (reference.KubeKind, reference.Name)),
-        ];
-        return (
-            from item in surroundings.Proposed.Removed
-            where item.AppliesTo(surroundings.Namespace) && requiredObjects.Contains((item.Kind, item.Name))
-            select new PodProblem(
-                PodVerdict.Fails,
-                $"it needs {item.Kind} {item.Name}, which this change removes from Git",
-                "Keep that manifest, or make sure that the object is not pruned"
-            )
-        ).FirstOrDefault();
-    }
-
-    private static IEnumerable<(string Reason, string Fix)> ListPodSecurityViolations(Surroundings surroundings, V1Pod? pod)
-    {
-        if (pod is not null && PodSecurity.ListRequirements(surroundings.ProposedSecurityLevel, pod.Spec).ToList() is [_, ..] requirements)
-        {
-            yield return (
-                $"pod {pod.Name()} violates the Pod Security level {surroundings.ProposedSecurityLevel}: "
-                    + $"it needs {string.Join(", ", requirements)}",
-                "Change the pod settings in the manifest before you enforce that level"
-            );
-        }
     }
 
     /// <summary>A default limit applies even if the container requests more.</summary>

@@ -55,7 +55,7 @@ internal sealed class RequiredObjects(Surroundings surroundings)
         var target = new ReferencedObject(IsSecret: kind == PodReference.Secret, namespaceName, name);
         if (
             references.All(reference => surroundings.Proposed.MayHaveKey(target, reference.Key))
-            && surroundings.TryAssume(references[0].KubeKind, name)
+            && surroundings.TryAssume(kind == PodReference.Claim ? V1PersistentVolumeClaim.KubeKind : kind, name)
         )
         {
             return null;

@@ -85,7 +85,7 @@ internal sealed class Surroundings(IKubernetes client, string namespaceName, Req
                 Status = liveQuotas.FirstOrDefault(liveQuota => liveQuota.Name() == quota.Name())?.Status,
             });
         var unchangedQuotas = liveQuotas.Where(quota => !Proposed.Contains(V1ResourceQuota.KubeKind, namespaceName, quota.Name()));
-        return [.. proposedQuotas.Concat(unchangedQuotas).Where(quota => quota.Spec?.Hard is not null)];
+        return [.. proposedQuotas.Concat(unchangedQuotas).Where(quota => quota.Spec?.Hard is not null && !IsRemoved(quota))];
     }
 
     /// <summary>A folder proposes all its objects, so only a LimitRange with other values than the live one counts as changed.</summary>
@@ -93,17 +93,13 @@ internal sealed class Surroundings(IKubernetes client, string namespaceName, Req
     {
         var liveRanges = await ListAsync<V1LimitRange>(subject: null) ?? [];
         return ListProposed<V1LimitRange>()
-            .FirstOrDefault(range => !liveRanges.Any(live => live.Name() == range.Name() && LimitRanges.AreEquivalent(live, range)));
+                .FirstOrDefault(range => !liveRanges.Any(live => live.Name() == range.Name() && LimitRanges.AreEquivalent(live, range)))
+            ?? liveRanges.FirstOrDefault(IsRemoved);
     }
 
-    /// <summary>Returns true if the change may keep the running pods from returning.</summary>
-    public async Task<bool> ChangesRestrictionsAsync()
+    /// <summary>Returns true if the change adds or edits a quota, or changes the LimitRanges.</summary>
+    public async Task<bool> ChangesLimitsAsync()
     {
-        if (Proposed.Removed.Any(item => item.AppliesTo(namespaceName)) || ProposedSecurityLevel is not null)
-        {
-            return true;
-        }
-
         // A folder proposes all its objects, so only other limits than the live ones count.
         foreach (var quota in ListProposed<V1ResourceQuota>())
         {
@@ -118,13 +114,16 @@ internal sealed class Surroundings(IKubernetes client, string namespaceName, Req
             }
         }
 
-        return ListProposed<V1LimitRange>().Any() && await FindChangedLimitRangeAsync() is not null;
+        var mayChangeRanges = ListProposed<V1LimitRange>().Any() || Proposed.Removed.Any(item => item.Kind == V1LimitRange.KubeKind);
+        return mayChangeRanges && await FindChangedLimitRangeAsync() is not null;
     }
 
     /// <summary>Like <see cref="ListAsync"/>, but the proposed objects replace the live ones.</summary>
     public async Task<List<T>?> ListAfterChangeAsync<T>(string? subject)
         where T : IKubernetesObject<V1ObjectMeta> =>
-        await ListAsync<T>(subject) is { } items ? [.. ListProposed<T>().UnionBy(items, item => item.Name())] : null;
+        await ListAsync<T>(subject) is { } items
+            ? [.. ListProposed<T>().UnionBy(items.Where(item => !IsRemoved(item)), item => item.Name())]
+            : null;
 
     /// <summary>Returns null if the objects cannot be read, or if the API server does not have their kind.</summary>
     /// <param name="subject">The check to report as a gap if the request fails, or null if no check depends on the list.</param>
@@ -199,6 +198,10 @@ internal sealed class Surroundings(IKubernetes client, string namespaceName, Req
             result => getLifetime(result.Error)
         );
     }
+
+    private bool IsRemoved<T>(T item)
+        where T : IKubernetesObject<V1ObjectMeta> =>
+        !Proposed.Removed.IsEmpty && Proposed.Removes(typeof(T).GetKubernetesTypeMetadata().Kind, namespaceName, item.Name());
 
     private static async Task<Reading<T>> SendAsync<T>(string operation, Func<Task<T>> requestAsync)
         where T : class

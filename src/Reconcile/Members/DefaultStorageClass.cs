@@ -1,7 +1,7 @@
 using System.Net;
+using GitOpsOperator.Reconcile.Admission;
 using k8s;
 using k8s.Autorest;
-using k8s.Models;
 
 namespace GitOpsOperator.Reconcile.Members;
 
@@ -13,7 +13,7 @@ public static class DefaultStorageClass
         try
         {
             var classes = await client.StorageV1.ListStorageClassAsync(cancellationToken: cancellationToken);
-            return classes.Items.Where(IsDefault).MaxBy(item => item.CreationTimestamp())?.Name();
+            return NewVolumeCheck.FindDefault(classes.Items);
         }
         catch (HttpOperationException error)
             when (error.Response.StatusCode is HttpStatusCode.Forbidden or HttpStatusCode.NotFound or HttpStatusCode.NotImplemented)
@@ -21,11 +21,4 @@ public static class DefaultStorageClass
             return null;
         }
     }
-
-    /// <summary>Kubernetes also accepts the annotation with the prefix storageclass.beta.</summary>
-    private static bool IsDefault(V1StorageClass item) =>
-        (
-            item.GetAnnotation("storageclass.kubernetes.io/is-default-class")
-            ?? item.GetAnnotation("storageclass.beta.kubernetes.io/is-default-class")
-        ) == "true";
 }

@@ -35,7 +35,7 @@ public sealed record PlanDraft(PlanForecast Simulation, ImmutableArray<PlanFindi
             StopsAtExistingBlocker = StopsAtExistingBlocker,
             Steps = runsSteps ? Simulation.Steps : [],
             Summary = runsSteps ? Simulation.Summary : default,
-            ChangeEffects = Collect(Simulation.ChangeEffects, findings => findings.Effects),
+            ChangeEffects = Collect(hasSteps ? Simulation.ChangeEffects : [], findings => findings.Effects),
             NotChecked = Collect(Simulation.NotChecked, findings => findings.NotChecked),
             Warnings = Collect([.. ListStopWarnings(stop), .. Simulation.Warnings], findings => findings.Warnings),
             Assumptions = hasSteps ? Collect(Simulation.Assumptions, findings => findings.Assumptions) : [],

@@ -75,6 +75,9 @@ public sealed record ProposedObjects
         }
     }
 
+    public bool Removes(string kind, string namespaceName, string name) =>
+        Removed.Any(item => item.Kind == kind && item.Name == name && item.AppliesTo(namespaceName));
+
     /// <summary>Returns false if the change lists the keys of the object, and omits this key.</summary>
     public bool MayHaveKey(ReferencedObject reference, string? key) =>
         key is null || DeclaredData.GetValueOrDefault(reference)?.ContainsKey(key) != false;

@@ -10,8 +10,6 @@ internal sealed record PodReference(string Kind, string Name, string? Key = null
     public const string ConfigMap = "ConfigMap";
     public const string Claim = "PVC";
 
-    public string KubeKind => Kind == Claim ? V1PersistentVolumeClaim.KubeKind : Kind;
-
     public static IEnumerable<PodReference> List(V1PodSpec pod) =>
         [.. (pod.Volumes ?? []).SelectMany(List), .. (pod.Containers ?? []).Concat(pod.InitContainers ?? []).SelectMany(List)];
 

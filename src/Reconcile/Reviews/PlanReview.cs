@@ -1,5 +1,4 @@
 using GitOpsOperator.Reconcile.Plans;
-using GitOpsOperator.Reconcile.Steps;
 
 namespace GitOpsOperator.Reconcile.Reviews;
 
@@ -18,14 +17,14 @@ public static class PlanReview
             reviewedIn,
             Completes: ReachesDesiredState(plan),
             ToleratedFailureCount: GetLowestTolerance(plan),
-            LosesData: plan.Steps.Any(step => step.Risk == RiskClass.Data),
+            LosesData: plan.Effects.Any(effect => effect.Kind == EffectKind.DataLoss),
             IrreversibleStepCount: plan.Steps.Count(step => !step.Reversible),
             plan.Summary.Remove,
             plan.Summary.Replace,
             plan.Summary.Restart
         )
         {
-            HasOutage = plan.Steps.Any(step => step.Risk == RiskClass.Outage),
+            HasOutage = plan.Effects.Any(effect => effect.Kind == EffectKind.Outage),
         };
 
     /// <summary>

@@ -1,7 +1,5 @@
-using GitOpsOperator.Demo;
 using GitOpsOperator.Demo.Environments;
 using GitOpsOperator.EndToEnd.Tests.Valkey;
-using GitOpsOperator.TestKit.Manifests;
 
 namespace GitOpsOperator.EndToEnd.Tests;
 

@@ -1,3 +1,4 @@
+using GitOpsOperator.Domains.Alertmanager.Configuration;
 using GitOpsOperator.Domains.Alertmanager.Preview;
 using GitOpsOperator.Domains.Alertmanager.Spec;
 using GitOpsOperator.Domains.Prometheus.Live;

@@ -1,4 +1,5 @@
 using GitOpsOperator.Cli;
+using GitOpsOperator.Domains.Alertmanager.Configuration;
 using GitOpsOperator.Domains.Alertmanager.Preview;
 using GitOpsOperator.Domains.Alertmanager.Spec;
 using GitOpsOperator.Domains.Prometheus.Preview;

@@ -111,6 +111,15 @@ public sealed class QuotaTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Quota_that_the_change_removes_no_longer_counts()
+    {
+        _api.Lists["resourcequotas"] = CreateQuota("3Gi");
+        var proposed = ProposedObjects.None with { Removed = [new(V1ResourceQuota.KubeKind, "default", "team", Digest: "")] };
+
+        Assert.Empty(await RehearseAsync(CreateSet("memory: 2Gi"), proposed));
+    }
+
+    [Fact]
     public async Task Room_that_one_cluster_frees_is_available_to_another()
     {
         _api.Lists["resourcequotas"] = CreateQuota("3Gi");

@@ -39,8 +39,19 @@ public sealed record ConfigurationFiles(string Text, ImmutableSortedDictionary<s
 
     public override string Digest { get; } = ComputeDigest(Text);
 
-    public override IEnumerable<string> ListDuties() =>
-        Text.Contains("_configs", StringComparison.Ordinal) ? ["no receiver sends notifications after this change"] : [];
+    public override IEnumerable<string> ListDuties()
+    {
+        var root = RouteNode.ReadRoot(ConfigParser.Parse(Text));
+        if (root?.SelfAndDescendants.Any(route => route.Receiver.HasIntegrations) == true)
+        {
+            yield return "no route sends notifications after this change";
+        }
+
+        if (root?.Receiver.HasIntegrations == true)
+        {
+            yield return "alerts that match no child route are discarded after this change";
+        }
+    }
 
     /// <summary>
     /// The value of the <c>alertmanager_config_hash</c> metric after Alertmanager loads this text. The value is 48 bits of the text's MD5

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Text.Json;
+using GitOpsOperator.Domains.Alertmanager.Configuration;
 using GitOpsOperator.Domains.Alertmanager.Spec;
 using GitOpsOperator.Monitoring.Access;
 using GitOpsOperator.Monitoring.Checking;

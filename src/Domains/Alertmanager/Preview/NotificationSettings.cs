@@ -1,4 +1,5 @@
 using System.Text.Json;
+using GitOpsOperator.Domains.Alertmanager.Configuration;
 using GitOpsOperator.Specs.Configuration;
 
 namespace GitOpsOperator.Domains.Alertmanager.Preview;

@@ -1,3 +1,4 @@
+using GitOpsOperator.Domains.Alertmanager.Configuration;
 using GitOpsOperator.Preview;
 using GitOpsOperator.Reconcile.Approvals;
 

@@ -1,4 +1,5 @@
 using System.IO.Enumeration;
+using GitOpsOperator.Domains.Alertmanager.Configuration;
 using GitOpsOperator.Preview;
 using GitOpsOperator.Specs.Configuration;
 

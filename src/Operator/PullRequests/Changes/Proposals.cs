@@ -1,5 +1,5 @@
 using GitOpsOperator.Operator.Repositories;
-using GitOpsOperator.Specs.Kubernetes;
+using GitOpsOperator.Reconcile.References;
 using GitOpsOperator.Sync.Files;
 using GitOpsOperator.Sync.Git.Mirror;
 using GitOpsOperator.Sync.Rendering;
@@ -128,14 +128,15 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<ManifestKind> k
     private static ImmutableArray<ClusterManifest> ListRestrictedManifests(Proposal proposal, IEnumerable<ClusterManifest> manifests)
     {
         var restrictions = proposal
-            .Prerequisites.Where(item => item.Kind is "ResourceQuota" or "LimitRange" or "Namespace")
-            .Concat(proposal.RemovedPrerequisites)
+            .Prerequisites.Concat(proposal.RemovedPrerequisites)
+            .Where(item => item.Kind is "ResourceQuota" or "LimitRange" or "Namespace")
             .ToList();
+        var objects = ProposedObjects.None.With(proposal.Prerequisites) with { Removed = proposal.RemovedPrerequisites };
         return
         [
-            .. manifests
-                .ExceptBy(proposal.Changes.Select(change => change.Cluster), manifest => manifest.Key)
-                .Where(manifest => restrictions.Exists(item => item.AppliesTo(manifest.Key.Namespace))),
+            .. from manifest in manifests.ExceptBy(proposal.Changes.Select(change => change.Cluster), manifest => manifest.Key)
+            where restrictions.Exists(item => item.AppliesTo(manifest.Key.Namespace)) || LostReferences.List(manifest, objects).Any()
+            select manifest,
         ];
     }
 

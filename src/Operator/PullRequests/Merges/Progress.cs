@@ -23,6 +23,8 @@ internal sealed class Progress(
     /// <summary>Many blockers clear within this time, for example after an election or when another tool creates a Secret.</summary>
     private static readonly TimeSpan BlockerPatience = TimeSpan.FromMinutes(1);
 
+    private static readonly TimeSpan UsualStartTime = TimeSpan.FromMinutes(1);
+
     private static readonly TimeSpan HealthPatience = TimeSpan.FromMinutes(10);
 
     private static readonly TimeSpan LongTaskPatience = TimeSpan.FromHours(2);
@@ -147,8 +149,10 @@ internal sealed class Progress(
 
     private void RecordProblems(ClusterProgress progress)
     {
-        var hasFailingPod = clusters.FindReport(progress.Cluster) is { Wait.HasFailingPod: true };
-        if (hasFailingPod || progress.Stage is ProgressStage.Stopped or ProgressStage.Failed)
+        // A pod that stays unready reports no failure, but a later commit may still be its fix.
+        var report = clusters.FindReport(progress.Cluster);
+        var hasSlowMember = report?.Members.Any(member => !member.Healthy && now - member.Since > UsualStartTime) == true;
+        if (report is { Wait.HasFailingPod: true } || hasSlowMember || progress.Stage is ProgressStage.Stopped or ProgressStage.Failed)
         {
             history.RanWell[progress.Cluster] = false;
         }
@@ -161,7 +165,9 @@ internal sealed class Progress(
     /// <param name="progress">The progress of the later commit that has changed the cluster again.</param>
     private ClusterProgress EvaluateOvertaken(ClusterProgress progress, string mergeCommit, ManifestFiles files, bool isFullyInEffect)
     {
-        if (progress.Blocker?.Kind == ReconcileBlockers.WorseThanReviewed && progress.Stage != ProgressStage.Underway)
+        var isLaterCommitHeld =
+            progress.Blocker is { } blocker && (blocker.Kind == ReconcileBlockers.WorseThanReviewed || blocker.NeedsApproval());
+        if (isLaterCommitHeld && progress.Stage != ProgressStage.Underway)
         {
             var ownRevision = mirror.FindLastChanges(mergeCommit, [files]).GetValueOrDefault(files, mergeCommit);
             var hasCompleted = clusters.FindReport(progress.Cluster)?.CompletedRevision == ownRevision;

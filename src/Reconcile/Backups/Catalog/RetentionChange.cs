@@ -34,13 +34,14 @@ public sealed class RetentionChange(BackupCatalog catalog, RetentionPolicy previ
     /// <summary>Returns null if the change is harmless. The digest of the effect does not depend on the backups.</summary>
     public DataEffect? FindLoss()
     {
-        if (previous == desired || _existing is not [var newest, ..])
+        if (previous == desired || _existing.Count == 0)
         {
             return null;
         }
 
-        // Until the next backup, a higher retention has kept nothing more, so a return to the former settings loses nothing.
-        var lostBackups = ListLostBackups(previous).Intersect(ListLostBackups(newest.TakenUnder ?? previous)).ToList();
+        // An edit takes one backup at once. Until the one after it, a return to the former settings deletes only what they would have.
+        var formerPolicy = _existing.Take(2).Select(backup => backup.TakenUnder).FirstOrDefault(policy => policy is not null);
+        var lostBackups = ListLostBackups(previous).Intersect(ListLostBackups(formerPolicy ?? previous)).ToList();
         var loss = $"the new backup settings delete {lostBackups.Count} of the {Plural.Format(_existing.Count, "existing backup")}";
         return lostBackups is [.., var oldest] ? new(desired.Key, previous.Key, $"{loss} earlier, including {oldest.Describe()}") : null;
     }

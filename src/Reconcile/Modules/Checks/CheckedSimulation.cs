@@ -96,15 +96,18 @@ internal sealed class CheckedSimulation<TDesired, TLive, TStep>(
     /// <summary>Finds what would fail after the last step: the return of a lost pod, and the next backup.</summary>
     private async Task FindLaterRisksAsync(PlanRehearsal rehearsal, TLive observed)
     {
-        var changesRestrictions = await surroundings.ChangesRestrictionsAsync();
-        if (changesRestrictions && await rehearsal.FindReturnProblemAsync(domain.Application, surroundings) is { } returnProblem)
+        var changesLimits = await surroundings.ChangesLimitsAsync();
+        if (
+            await rehearsal.FindReturnProblemAsync(domain.Application, surroundings.ProposedSecurityLevel, changesLimits) is
+            { } returnProblem
+        )
         {
             _risks.Add($"a lost pod could not return: {returnProblem}");
             return;
         }
 
         var backupWrites = domain.CreatePlanner(desired, observed).ListBackupWrites(observed);
-        var mayAffectBackups = changesRestrictions || !rehearsal.Plan.Steps.IsEmpty;
+        var mayAffectBackups = changesLimits || !rehearsal.Plan.Steps.IsEmpty;
         if (mayAffectBackups && await rehearsal.FindBackupProblemAsync(backupWrites) is { } backupProblem)
         {
             _risks.Add($"scheduled backups will fail after this change: {backupProblem}");

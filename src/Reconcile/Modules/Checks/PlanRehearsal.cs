@@ -129,25 +129,31 @@ internal sealed class PlanRehearsal
             ?? (shortages.Count == 0 ? null : QuotaDemand.Describe(shortages, "the cluster"));
     }
 
-    /// <summary>Rehearses the loss of one pod of each workload after the last step, and returns why a pod could not return.</summary>
-    public async Task<PodProblem?> FindReturnProblemAsync(string application, Surroundings surroundings)
+    /// <summary>Returns why a pod that is lost after the last step could not return.</summary>
+    /// <param name="changesLimits">True to rehearse the restart of one pod of each workload, which needs dry runs.</param>
+    public async Task<PodProblem?> FindReturnProblemAsync(string application, string? securityLevel, bool changesLimits)
     {
-        var pods = _writes.Objects.Pods.Where(pod =>
-            (pod.GetLabel(ObjectLabels.Application), pod.GetLabel(ObjectLabels.Cluster)) == (application, Plan.Cluster.Name)
-        );
-        List<ObjectWrite> restarts = [];
-        foreach (var pod in pods.Where(pod => pod.GetController() is not null).DistinctBy(pod => pod.GetController().Name).ToList())
+        var pods = _writes
+            .Objects.Pods.Where(pod => pod.GetLabel(ObjectLabels.Application) == application && pod.GetController() is not null)
+            .Where(pod => pod.GetLabel(ObjectLabels.Cluster) == Plan.Cluster.Name)
+            .DistinctBy(pod => pod.GetController().Name)
+            .ToList();
+        var violation = pods.SelectMany(pod => PodSecurity.ListViolations(securityLevel, pod)).FirstOrDefault();
+        if (violation is not null || !changesLimits)
         {
-            if (FindWorkload(pod.GetController()) is { Spec: not null } workload)
-            {
-                if (ProposedLimits.FindRemovedObject(surroundings, NewPod.Render(workload)) is { } removal)
-                {
-                    return removal;
-                }
+            return violation;
+        }
 
-                restarts.Add(new ObjectWrite.Restart(pod.Name(), workload));
-                await _writes.RunAsync(restarts[^1]);
-            }
+        List<ObjectWrite> restarts =
+        [
+            .. from pod in pods
+            let workload = FindWorkload(pod.GetController())
+            where workload?.Spec is not null
+            select new ObjectWrite.Restart(pod.Name(), workload),
+        ];
+        foreach (var restart in restarts)
+        {
+            await _writes.RunAsync(restart);
         }
 
         var peaks = await _writes.ListPeaksAsync(isIgnored: IsTrial);

@@ -48,13 +48,15 @@ internal sealed partial class SimulatedScenario
     /// <summary>Computes the plan for the current manifest, and remembers the plan until the outcome is known.</summary>
     public void NotePlan()
     {
-        _process.Domain.FaultAnalysisOverride = (desired, live, computed) =>
+        EtcdFacts? inputs = null;
+        _process.Domain.FaultAnalysisOverride = (desired, live, simulation) =>
         {
-            LastPlan = (new(desired, live), computed);
-            return computed;
+            inputs = new(desired, live);
+            return simulation;
         };
-        Plan();
-        var (facts, plan) = LastPlan!.Value;
+        var plan = ComputePlan();
+        var facts = inputs!;
+        LastPlan = (facts, plan);
         if (plan.Verdict == PlanVerdict.Unknown)
         {
             Break("a-plan-terminates", $"{plan.Stop?.Reason}");

@@ -201,7 +201,9 @@ internal sealed partial class SimulatedScenario : SimulatedWorld
     }
 
     /// <summary>Returns the text of the plan for the last valid manifest, or null if the plan has no steps.</summary>
-    public string? Plan()
+    public string? Plan() => ComputePlan() is { Steps.IsEmpty: false } forecast ? PlanText.Render(forecast) : null;
+
+    private PlanForecast ComputePlan()
     {
         var plan = _process.Domain.PlanAsync(Document!, Source(), CancellationToken.None);
         for (var round = 0; round < 10 && !plan.IsCompleted; round++)
@@ -216,7 +218,7 @@ internal sealed partial class SimulatedScenario : SimulatedWorld
             Pump();
         }
 
-        return plan.GetAwaiter().GetResult().Conclude() is { Steps.IsEmpty: false } forecast ? PlanText.Render(forecast) : null;
+        return plan.GetAwaiter().GetResult().Conclude();
     }
 
     /// <summary>Simulates the removal of the manifest from Git. Afterward, the operator no longer reconciles the cluster.</summary>

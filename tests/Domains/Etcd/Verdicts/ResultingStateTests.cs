@@ -6,6 +6,7 @@ using GitOpsOperator.Reconcile.Certificates;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Reporting;
 using GitOpsOperator.Reconcile.Steps;
+using GitOpsOperator.TestKit;
 using k8s.Models;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Verdicts;
@@ -140,14 +141,17 @@ public sealed class ResultingStateTests : IDisposable
     [Tier(Tier.Test)]
     [InlineData("orders-snapshots", true)]
     [InlineData(null, false)]
-    public void Plan_warns_if_Kubernetes_would_reject_the_backups(string? rejectedText, bool warns)
+    public void Plan_is_at_risk_if_Kubernetes_would_reject_the_backups(string? rejectedText, bool warns)
     {
         Run("{backup: null}");
         Day.Refused = rejectedText;
 
         _cluster.Commit(new("{backup: {schedule: '0 3 * * *'}}"));
 
-        Assert.Equal(warns, Plan.Warnings.Any(warning => warning.StartsWith("scheduled backups will fail", StringComparison.Ordinal)));
+        Assert.Equal(
+            warns,
+            Plan.ListTexts(EffectKind.AtRisk).Any(risk => risk.StartsWith("scheduled backups will fail", StringComparison.Ordinal))
+        );
     }
 
     [Theory]

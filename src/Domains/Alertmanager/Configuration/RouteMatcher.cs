@@ -1,8 +1,7 @@
 using System.Text.RegularExpressions;
-using GitOpsOperator.Domains.Alertmanager.Configuration;
 using GitOpsOperator.Specs.Configuration;
 
-namespace GitOpsOperator.Domains.Alertmanager.Preview;
+namespace GitOpsOperator.Domains.Alertmanager.Configuration;
 
 /// <summary>One label matcher of a route. Only amtool evaluates the matcher.</summary>
 /// <param name="Text">The matcher in Alertmanager's syntax.</param>

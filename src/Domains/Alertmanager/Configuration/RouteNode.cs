@@ -1,7 +1,7 @@
 using GitOpsOperator.Preview;
 using GitOpsOperator.Specs.Configuration;
 
-namespace GitOpsOperator.Domains.Alertmanager.Preview;
+namespace GitOpsOperator.Domains.Alertmanager.Configuration;
 
 /// <summary>A route with only the fields that select receivers. It contains none of the configuration's credentials.</summary>
 /// <param name="Receiver">The route's own receiver, or the receiver that it inherits.</param>
