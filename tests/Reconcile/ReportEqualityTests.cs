@@ -92,6 +92,7 @@ public sealed class ReportEqualityTests
             Cluster = new("etcd", "default", "orders"),
             Path = "orders.yaml",
             Revision = "abc",
+            CompletedRevision = "ab",
             Uid = "uid",
             NextMember = "orders-1",
             Spec = "{}",

@@ -59,7 +59,9 @@ internal static class RepairRules
             return CreateRepairAction(orphanStep);
         }
 
-        var replicaCount = Math.Max(set.Replicas, context.Pods.GetReplicaCount(shard));
+        // A repair removes no pod, but it does not wait for a surplus pod that Kubernetes refuses to create.
+        var existingCount = shard.RetainedReplicas.Select(replica => replica.Ordinal + 1).DefaultIfEmpty(0).Max();
+        var replicaCount = Math.Max(set.PodRefusal is null ? set.Replicas : existingCount, context.Pods.GetReplicaCount(shard));
         return SetRules.DecideRolloutStart(context)
             ?? CreateRepairAction(context.Pods.CreateApplyStep(shard.Index, replicaCount, isNew: false));
     }

@@ -100,6 +100,12 @@ public static class ReplicaRules
             return decision;
         }
 
+        // A removed replica covers for no other. Kubernetes may keep it until this replica is ready, so an unready one does not wait.
+        if (ProcessComparison.IsReady(replicaToRestart) && peers.Find(peer => peer.Ordinal >= shard.Set!.Replicas) is { } surplusReplica)
+        {
+            return new Progress(WaitKind.Deletion, $"{context.GetPodName(shard, surplusReplica)} to terminate {delayedAction}");
+        }
+
         var isPeerMissing = peers.Count < CountRequiredPeers(context, shard, replicaToRestart, peers);
         if (isPeerMissing || !peers.TrueForAll(peer => CanServeInPlaceOfPeers(context, shard, peer)))
         {

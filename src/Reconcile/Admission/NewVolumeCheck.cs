@@ -1,3 +1,4 @@
+using GitOpsOperator.Reconcile.Members;
 using GitOpsOperator.Reconcile.Restarts;
 using k8s.Models;
 
@@ -11,11 +12,7 @@ internal sealed class NewVolumeCheck(Surroundings surroundings)
     private readonly HashSet<string> _reservedVolumes = [];
 
     public async Task<string?> FindDefaultClassAsync() =>
-        FindDefault(await surroundings.ListAfterChangeAsync<V1StorageClass>(Subject) ?? []);
-
-    /// <summary>Kubernetes uses the newest default class. A proposed class has no creation time yet.</summary>
-    public static string? FindDefault(IEnumerable<V1StorageClass> classes) =>
-        classes.Where(IsDefault).MaxBy(storageClass => storageClass.CreationTimestamp() ?? DateTime.MaxValue)?.Name();
+        DefaultStorageClass.Choose(await surroundings.ListAfterChangeAsync<V1StorageClass>(Subject) ?? []);
 
     /// <param name="className">Null for the default class. An empty name requests a volume without a class.</param>
     public async Task<PodProblem?> ReserveOrFindProblemAsync(string? className, IDictionary<string, ResourceQuantity>? requests = null)
@@ -83,9 +80,4 @@ internal sealed class NewVolumeCheck(Surroundings surroundings)
         (pod.Volumes ?? [])
             .Where(volume => volume.Ephemeral is not null)
             .Select(volume => volume.Ephemeral.VolumeClaimTemplate?.Spec?.StorageClassName);
-
-    /// <summary>Kubernetes also accepts the annotation with the prefix storageclass.beta.</summary>
-    private static bool IsDefault(V1StorageClass storageClass) =>
-        storageClass.Annotations()?.Any(entry => entry.Key.EndsWith("/is-default-class", StringComparison.Ordinal) && entry.Value == "true")
-        == true;
 }

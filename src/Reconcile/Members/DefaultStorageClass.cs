@@ -1,7 +1,7 @@
 using System.Net;
-using GitOpsOperator.Reconcile.Admission;
 using k8s;
 using k8s.Autorest;
+using k8s.Models;
 
 namespace GitOpsOperator.Reconcile.Members;
 
@@ -13,7 +13,7 @@ public static class DefaultStorageClass
         try
         {
             var classes = await client.StorageV1.ListStorageClassAsync(cancellationToken: cancellationToken);
-            return NewVolumeCheck.FindDefault(classes.Items);
+            return Choose(classes.Items);
         }
         catch (HttpOperationException error)
             when (error.Response.StatusCode is HttpStatusCode.Forbidden or HttpStatusCode.NotFound or HttpStatusCode.NotImplemented)
@@ -21,4 +21,13 @@ public static class DefaultStorageClass
             return null;
         }
     }
+
+    /// <summary>Kubernetes uses the newest default class. A proposed class has no creation time yet.</summary>
+    internal static string? Choose(IEnumerable<V1StorageClass> classes) =>
+        classes.Where(IsDefault).MaxBy(storageClass => storageClass.CreationTimestamp() ?? DateTime.MaxValue)?.Name();
+
+    /// <summary>Kubernetes also accepts the annotation with the prefix storageclass.beta.</summary>
+    private static bool IsDefault(V1StorageClass storageClass) =>
+        storageClass.Annotations()?.Any(entry => entry.Key.EndsWith("/is-default-class", StringComparison.Ordinal) && entry.Value == "true")
+        == true;
 }

@@ -241,7 +241,7 @@ public sealed class AmtoolTests
 
         Assert.Null(plan.Stop);
         Assert.Equal(reason is null, plan.Assumptions.Any(line => line.Contains("amtool", StringComparison.Ordinal)));
-        Assert.Equal(reason is not null, plan.Warnings.Any(line => line.Contains(reason ?? "amtool", StringComparison.Ordinal)));
+        Assert.Equal(reason is not null, plan.NotChecked.Any(line => line.Contains(reason ?? "amtool", StringComparison.Ordinal)));
     }
 
     [Fact]

@@ -41,6 +41,33 @@ public sealed class RestartPlanTests
         Assert.Equal(2, Follow(desired, live, []).Replicas.Length);
     }
 
+    [Theory]
+    [InlineData(3, 2, false)]
+    [InlineData(2, 1, true)]
+    public async Task Removed_replica_does_not_cover_for_a_restart(int from, int to, bool hasOutage)
+    {
+        const string Volumes = "\nstorage: {volumeClaimTemplate: {spec: {resources: {requests: {storage: 1Gi}}}}}";
+        var desired = Desired($"replicas: {to}\nlogLevel: debug{Volumes}");
+        var live = await (await ReachedAsync(Desired($"replicas: {from}{Volumes}"))).SeenByAsync(desired);
+
+        var plan = AlertmanagerForecast.ForecastPlan(desired, live);
+
+        Assert.Equal((1 + to, hasOutage), (plan.MajorSteps.Count(), plan.Effects.Any(effect => effect.Kind == EffectKind.Outage)));
+    }
+
+    [Fact]
+    public async Task Revert_of_a_refused_scale_up_does_not_request_the_missing_replica_again()
+    {
+        var (desired, grown) = (Desired("replicas: 2"), Desired("replicas: 3"));
+        var live = await ReachedAsync(desired);
+        var refusedSet = (await ReachedAsync(grown)).Set! with { PodRefusal = "exceeded quota" };
+        live = await ServerModel.WithShard(live, 0, shard => shard with { Set = refusedSet }).SeenByAsync(desired);
+
+        var steps = AlertmanagerForecast.ForecastPlan(desired, live).Trace.Select(traced => traced.Step);
+
+        Assert.Equal([2], steps.OfType<ServerStep.ApplySet>().Select(step => step.Replicas));
+    }
+
     [Fact]
     public async Task Status_names_the_replica_that_is_down()
     {
