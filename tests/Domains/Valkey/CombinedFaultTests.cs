@@ -137,6 +137,27 @@ public sealed class CombinedFaultTests
     }
 
     [Fact]
+    public void Revert_of_a_refused_pod_restarts_no_working_member()
+    {
+        var larger = Desire("resources: {limits: {memory: 8Gi}}");
+        var steps = Simulate(larger, Healthy).Trace;
+        var restartIndex = steps.ToList().FindIndex(traced => traced.Step is RestartMember);
+        var (before, restart) = ((ValkeyLive)steps[restartIndex].Before, (RestartMember)steps[restartIndex].Step);
+        var live = restart
+            .ListWrites(before)
+            .Aggregate(before, ValkeyModel.PredictAfterWrite)
+            .WithMember(restart.Index, member => new(member.Index) { Claim = member.Claim, IsPodRefused = true });
+
+        var revert = Simulate(Desire(), live);
+
+        Assert.Null(revert.Stop);
+        Assert.DoesNotContain(
+            revert.Trace,
+            traced => ValkeyReplacements.Find(Desire(), (ValkeyLive)traced.Before, (ValkeyStep)traced.Step) is { IsRepair: false }
+        );
+    }
+
+    [Fact]
     public void Maxmemory_just_above_the_data_needs_an_approval() =>
         Assert.NotNull(Simulate(Desire("config: {maxmemory: 310Mi}"), Healthy).Stop?.Approval);
 

@@ -102,9 +102,6 @@ public sealed class TlsTests
             "this change closes port 6379, on which the primary still has 2 client connections",
             ComputePlan(Required, live).ListTexts(EffectKind.Outage)
         );
-        Assert.DoesNotContain(
-            ComputePlan(Desire(), live).ListTexts(EffectKind.Outage),
-            warning => warning.Contains("closes port", StringComparison.Ordinal)
-        );
+        Assert.Equal(["this change closes port 6380"], ComputePlan(Desire(), live).ListTexts(EffectKind.Outage));
     }
 }

@@ -218,7 +218,7 @@ internal sealed partial class VerdictCheck(VerdictRun run, VerdictCase item)
         Expect((review.State == "success") == pull.Passes, $"the check is {review.State}, but the expected outcome is {pull.Outcome}");
         var hasExpectedVerdict = pull.Outcome switch
         {
-            ExpectedOutcome.AtRisk => review.Headline.StartsWith("At risk:", StringComparison.Ordinal),
+            ExpectedOutcome.AtRisk => review.Verdict == "At risk",
             ExpectedOutcome.Unaffected => review.Verdict != "At risk"
                 && !review.Headline.Contains(PostedReview.PartlyChecked, StringComparison.Ordinal),
             ExpectedOutcome.CutsOffNeighbor => review.Verdict is "Outage" or "Cannot be undone",

@@ -15,6 +15,9 @@ internal sealed record MemberLive(int Index)
     /// <summary>The reason why the server's state is unknown.</summary>
     public string? Error { get; init; }
 
+    /// <summary>True if the pod is missing, and an Event reports that Kubernetes has refused to create it.</summary>
+    public bool IsPodRefused { get; init; }
+
     /// <summary>The error with which a running server has answered the query, or null.</summary>
     public ErrorReply? Reply { get; init; }
 

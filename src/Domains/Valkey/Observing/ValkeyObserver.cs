@@ -67,7 +67,7 @@ internal sealed class ValkeyObserver(DomainServices services, KubernetesView vie
                 && await _refusals.ReadLastErrorAsync(live.Cluster.Namespace, statefulSet.Uid(), cancellationToken) is { } refusal
             )
             {
-                live = live.WithMember(member.Index, slot => slot with { Error = refusal });
+                live = live.WithMember(member.Index, slot => slot with { Error = refusal, IsPodRefused = true });
             }
         }
 

@@ -43,13 +43,13 @@ internal static class ClientEffects
             yield return failure;
         }
 
-        if (live.Primary.Server?.ClientCounts is { } clients && desired.TlsMode != TlsMode.Allowed)
+        // A client such as a cron job may not be connected now, so the count is only a detail.
+        if (desired.TlsMode != TlsMode.Allowed && desired.TlsMode != accepted.TlsMode)
         {
-            var (count, port) = desired.Tls is null ? (clients.Tls, ValkeyNames.TlsPort) : (clients.Plaintext, ValkeyNames.Port);
-            if (count > 0)
-            {
-                yield return $"this change closes port {port}, on which the primary still has {Plural.Format(count, "client connection")}";
-            }
+            var clients = live.Primary.Server?.ClientCounts;
+            var (count, port) = desired.Tls is null ? (clients?.Tls, ValkeyNames.TlsPort) : (clients?.Plaintext, ValkeyNames.Port);
+            var detail = count > 0 ? $", on which the primary still has {Plural.Format(count.Value, "client connection")}" : "";
+            yield return $"this change closes port {port}{detail}";
         }
     }
 

@@ -132,7 +132,7 @@ internal static class ValkeyForecast
         }
     }
 
-    /// <summary>A replica that follows the wrong process recovers with the failover.</summary>
+    /// <summary>A follower of the wrong process recovers with the failover. A refused pod will not start in its grace period.</summary>
     private static MemberLive MarkIfStaysUnhealthy(ValkeyLive live, MemberLive member)
     {
         if (live.FollowsOrphanedPrimary(member))
@@ -142,7 +142,8 @@ internal static class ValkeyForecast
 
         return member with
         {
-            StaysUnhealthy = member.IsOverdue || live.IsStalled(member),
+            IsOverdue = member.IsOverdue || member.IsPodRefused,
+            StaysUnhealthy = member.IsOverdue || member.IsPodRefused || live.IsStalled(member),
         };
     }
 
