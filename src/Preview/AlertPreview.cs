@@ -1,6 +1,6 @@
 namespace GitOpsOperator.Preview;
 
-/// <summary>The effect of a change on alerts. A preview is advisory, so only its failure affects a verdict.</summary>
+/// <summary>The effect of a change on alerts.</summary>
 /// <param name="Rules">The new, changed and removed alerting rules. Their order does not depend on any count.</param>
 /// <param name="Rerouted">The unchanged alerting rules whose receivers change.</param>
 /// <param name="Notes">The remarks that apply to the whole preview, as sentences without periods.</param>

@@ -64,16 +64,22 @@ internal sealed record PlanInputs
         var skippedChecks = checks
             .Where(check => check is { Matters: true, Reason: not null })
             .Select(check => $"{check.Subject}: {check.Reason}");
+        var baseline = Baselines.Value?.GetValueOrDefault(manifest.Key);
         var halts = (Halts.Value ?? []).Select(reason => $"no change is applied until this is resolved: {reason}");
         return new()
         {
             Effects =
             [
                 .. Links.Where(link => IsInterrupted(link, plan)).Select(link => PlanEffect.Outage(link.Loss)),
-                .. LostReferences.List(manifest, Objects.Value ?? ProposedObjects.None).Select(PlanEffect.AtRisk),
+                .. ManifestReferences.ListLost(manifest, Objects.Value ?? ProposedObjects.None).Select(PlanEffect.AtRisk),
             ],
             Warnings = [.. halts],
-            NotChecked = [.. skippedChecks, .. Objects.Value?.NotChecked ?? []],
+            NotChecked =
+            [
+                .. skippedChecks,
+                .. baseline is null ? [] : manifest.ListUncheckedEdits(baseline.Manifest),
+                .. Objects.Value?.NotChecked ?? [],
+            ],
         };
     }
 

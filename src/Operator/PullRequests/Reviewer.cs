@@ -4,6 +4,7 @@ using GitOpsOperator.Operator.Charts;
 using GitOpsOperator.Operator.Planning;
 using GitOpsOperator.Operator.Repositories;
 using GitOpsOperator.Reconcile.Commands;
+using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Modules;
 using GitOpsOperator.Reconcile.References;
 using GitOpsOperator.Reconcile.Reviews;
@@ -70,6 +71,8 @@ internal sealed partial class Reviewer(
             SkippedChecks =
             [
                 .. charts.NotChecked,
+                .. proposal.UncheckedEdits,
+                .. restrictedClusters.Select(DescribeReleasedChange).OfType<string>(),
                 .. canUseLiveState ? DescribeOtherShards(proposal) : [],
                 .. restrictedClusters.SelectMany(review => review.Plan?.NotChecked ?? []).Distinct(),
                 .. canUseLiveState || proposal.RestrictedManifests.IsEmpty
@@ -93,6 +96,13 @@ internal sealed partial class Reviewer(
 
         return [.. findings];
     }
+
+    /// <summary>A wider restriction can release a change that was merged earlier, and whose steps this review does not show.</summary>
+    private string? DescribeReleasedChange(ClusterReview review) =>
+        clusters.FindReport(review.Cluster)?.Blocker?.Kind is { } rule
+        && (rule == ReconcileBlockers.WriteForbidden || rule == ReconcileBlockers.WriteRefused)
+            ? $"whether {review.Cluster}, which is blocked by {rule.Id}, continues its earlier change"
+            : null;
 
     private ImmutableArray<string> DescribeOtherShards(Proposal proposal)
     {

@@ -54,4 +54,15 @@ internal static class PodResources
             .SelectMany(amounts => amounts)
             .GroupBy(amount => amount.Key, amount => amount.Value)
             .ToDictionary(resource => resource.Key, resource => combine(resource));
+
+    /// <summary>Finds the memory limits that fall to less than a tenth, which usually means that their unit is mistyped.</summary>
+    public static IEnumerable<string> ListSlashedMemoryLimits(V1PodSpec? current, V1PodSpec next) =>
+        from oldContainer in current?.Containers ?? []
+        join container in next.Containers on oldContainer.Name equals container.Name
+        let limit = ReadMemoryLimit(container)
+        where limit > 0 && limit * 10 < ReadMemoryLimit(oldContainer)
+        select $"the memory limit of container {container.Name} falls to less than a tenth, so it may be OOMKilled. Check the unit";
+
+    private static decimal ReadMemoryLimit(V1Container container) =>
+        Read(container.Resources?.Limits).Where(limit => limit.Key == "memory").Sum(limit => limit.Value);
 }

@@ -28,9 +28,16 @@ public sealed record PlanFindings
     /// <param name="revert">The plan for the previous manifest, from the state after the change. Null if nothing can be reverted.</param>
     public static PlanFindings FromRevert(PlanForecast change, PlanForecast? revert)
     {
-        // A blocker that also stops the change itself is not a consequence of the change.
         var isStopped = revert is { IsStopped: true } or { Verdict: PlanVerdict.Unknown };
-        if (!isStopped || revert!.Stop is not { } stop || stop.Kind == change.Stop?.Kind)
+        var isKnownToBePermanent = change.Effects.Any(effect => effect.Kind is EffectKind.Irreversible or EffectKind.DataLoss);
+        if (!isStopped || isKnownToBePermanent || revert!.Stop is not { } stop)
+        {
+            return None;
+        }
+
+        // A cluster that cannot finish the change usually blocks its revert for the same cause, which is no consequence of the change.
+        var waitsForCluster = change.IsStopped && revert.Verdict == PlanVerdict.Waits && !stop.NeedsApproval();
+        if (waitsForCluster || stop.Kind == change.Stop?.Kind)
         {
             return None;
         }

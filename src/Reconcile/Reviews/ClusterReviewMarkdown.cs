@@ -18,8 +18,8 @@ internal static class ClusterReviewMarkdown
     private const int MaxItemsInRow = 3;
     private const int MaxListedClusters = 200;
 
-    public static string RenderRow(IdenticalChangeGroup group, ReviewLinks links) =>
-        $"| {RenderNames(group, links)} | {DescribeChange(group.First)} | {RiskMessages.Describe(group.First)} |\n";
+    public static string RenderRow(IdenticalChangeGroup group, ReviewLinks links, bool stopsAlerts) =>
+        $"| {RenderNames(group, links)} | {DescribeChange(group.First)} | {RiskMessages.Describe(group.First, stopsAlerts)} |\n";
 
     /// <param name="overallVerdict">The verdict on the whole pull request.</param>
     public static string RenderDetails(IdenticalChangeGroup group, ReviewVerdict overallVerdict)

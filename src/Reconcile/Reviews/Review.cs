@@ -58,15 +58,12 @@ public sealed record Review
 
     /// <summary>The skipped checks of the review, of its plans and of the alert preview.</summary>
     public ImmutableArray<string> NotChecked =>
-        [
-            .. SkippedChecks.Union(Clusters.SelectMany(cluster => cluster.Plan?.NotChecked ?? [])),
-            .. Alerts.Failure is { } cause ? [$"the effect on alerts: {cause}"] : Array.Empty<string>(),
-        ];
+        [.. SkippedChecks.Union(Clusters.SelectMany(cluster => cluster.Plan?.NotChecked ?? [])), .. AlertEffects.ListSkippedChecks(Alerts)];
 
     /// <summary>The changed Helm releases. They affect the verdict only through the clusters that they supply.</summary>
     public ImmutableArray<ReleaseReview> Releases { get; init; } = [];
 
-    /// <summary>The effect of the merge on alerts. Only a failure of the preview affects the verdict.</summary>
+    /// <summary>The effect of the merge on alerts. <see cref="AlertEffects"/> selects the part that affects the verdict.</summary>
     public AlertPreview Alerts { get; init; } = AlertPreview.Empty;
 
     /// <summary>The time when the live state was observed, or null if it was not observed.</summary>
@@ -78,7 +75,7 @@ public sealed record Review
     /// <summary>The monitors, rules and AlertmanagerConfigs that the operator would skip as a result of the pull request.</summary>
     public ImmutableArray<SkippedResource> Skipped => [.. Clusters.SelectMany(cluster => cluster.Skipped).Distinct()];
 
-    public IEnumerable<PlanEffect> Effects => Clusters.SelectMany(cluster => cluster.Plan?.Effects ?? []);
+    public IEnumerable<PlanEffect> Effects => Clusters.SelectMany(cluster => cluster.Plan?.Effects ?? []).Concat(AlertEffects.List(Alerts));
 
     /// <summary>The overall verdict on the pull request. If several verdicts apply, the most severe one is returned.</summary>
     public ReviewVerdict Verdict
@@ -91,7 +88,11 @@ public sealed record Review
             }
 
             var minVerdict = HoldReason is null ? ReviewVerdict.NothingToDo : ReviewVerdict.NeedsApproval;
-            var verdict = Clusters.Select(cluster => cluster.Verdict).Append(minVerdict).Max();
+            var verdict = Clusters
+                .Select(cluster => cluster.Verdict)
+                .Concat(AlertEffects.List(Alerts).Select(VerdictRules.Decide))
+                .Append(minVerdict)
+                .Max();
             return verdict == ReviewVerdict.Safe && !NotChecked.IsEmpty ? ReviewVerdict.PartlyChecked : verdict;
         }
     }

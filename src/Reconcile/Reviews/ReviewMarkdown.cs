@@ -64,7 +64,7 @@ public static class ReviewMarkdown
         {
             var names = string.Join(" or ", review.DisallowedVerdicts.Select(name => $"`{name}`"));
             text.Append($"\nThe check fails, because `pullRequests.passingVerdicts` does not list {names} for this author. ");
-            text.Append("Avoid that risk, or let a permitted author open the pull request.\n");
+            text.Append("Remove the cause, or let a permitted author open the same pull request.\n");
         }
     }
 
@@ -127,7 +127,8 @@ public static class ReviewMarkdown
             text.Append("\n| cluster | change | risk |\n|---|---|---|\n");
         }
 
-        var rows = groups.Select(group => ClusterReviewMarkdown.RenderRow(group, links));
+        var stopsAlerts = AlertEffects.List(review.Alerts).Any();
+        var rows = groups.Select(group => ClusterReviewMarkdown.RenderRow(group, links, stopsAlerts));
         var rowCount = text.AppendWhileFits(maxLength - ReservedLength, rows);
         var verdict = review.DisallowedVerdicts.IsEmpty ? review.Verdict : ReviewVerdict.Refused;
         var details = groups[..rowCount].Select(group => ClusterReviewMarkdown.RenderDetails(group, verdict));

@@ -7,12 +7,14 @@ internal static class RiskMessages
     private const int MaxListedNames = 3;
 
     /// <summary>Renders the risk cell of the review table. Names are the only user-supplied text in the result.</summary>
-    public static string Describe(ClusterReview review)
+    /// <param name="stopsAlerts">True if the alert preview has found an outage, which it cannot attribute to one cluster.</param>
+    public static string Describe(ClusterReview review, bool stopsAlerts = false)
     {
         // The operator runs the steps of a plan even if the plan ends early, so their risks apply under every verdict.
         var stepRisks = ListRisks(review.Plan);
         var risks = GetLabel(review.Verdict) is { } label ? [label, .. stepRisks] : stepRisks;
-        return risks.Length == 0 ? "none" : string.Join("; ", risks);
+        var noRisk = stopsAlerts ? "see the alerts above" : "none";
+        return risks.Length == 0 ? noRisk : string.Join("; ", risks);
     }
 
     /// <summary>Returns null if the effects explain the verdict.</summary>

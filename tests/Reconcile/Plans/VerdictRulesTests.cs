@@ -1,3 +1,4 @@
+using GitOpsOperator.Preview;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Reviews;
 using GitOpsOperator.Reconcile.Steps;
@@ -31,6 +32,35 @@ public sealed class VerdictRulesTests
     {
         Assert.Equal(ReviewVerdict.PartlyChecked, CreateReview(Change with { NotChecked = ["nodes"] }).Clusters[0].Verdict);
         Assert.Equal(ReviewVerdict.PartlyChecked, (CreateReview(Change) with { SkippedChecks = ["shards"] }).Verdict);
+    }
+
+    [Theory]
+    [InlineData(true, true, ReviewVerdict.Safe)]
+    [InlineData(false, false, ReviewVerdict.Safe)]
+    [InlineData(true, false, ReviewVerdict.Outage)]
+    public void Alert_that_loses_its_last_receiver_is_an_outage(bool wasDelivered, bool isDelivered, ReviewVerdict verdict)
+    {
+        var rerouted = new ReroutedAlert(null, "TargetDown", new([new("old", wasDelivered)]), new([new("new", isDelivered)]));
+
+        var review = CreateReview(Change) with { Alerts = AlertPreview.Empty with { Rerouted = [rerouted] } };
+
+        Assert.Equal(verdict, review.Verdict);
+        Assert.Equal(
+            verdict == ReviewVerdict.Outage,
+            ReviewMessages.DescribeVerdict(review) == "Outage: notifications stop for TargetDown"
+        );
+    }
+
+    [Theory]
+    [InlineData(true, ReviewVerdict.Safe)]
+    [InlineData(false, ReviewVerdict.PartlyChecked)]
+    public void Preview_warning_rules_out_safe_only_for_an_existing_alert(bool isNew, ReviewVerdict verdict)
+    {
+        var route = new AlertRoute([new("pager", HasIntegrations: true)]);
+        var before = isNew ? null : new RuleOutcome(new(), route, route);
+        var rule = new RulePreview(null, "Down", before, new(new() { Warnings = ["no series match upp"] }, route, route)) { Name = "Down" };
+
+        Assert.Equal(verdict, (CreateReview(Change) with { Alerts = AlertPreview.Empty with { Rules = [rule] } }).Verdict);
     }
 
     [Fact]

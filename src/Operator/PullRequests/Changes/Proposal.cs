@@ -39,6 +39,9 @@ internal sealed record Proposal(
     /// <summary>The unchanged manifests whose pods are subject to a changed restriction or may need a removed object.</summary>
     public ImmutableArray<ClusterManifest> RestrictedManifests { get; init; } = [];
 
+    /// <inheritdoc cref="Reconcile.References.ManifestReferences.ListUncheckedEdits"/>
+    public ImmutableArray<string> UncheckedEdits { get; init; } = [];
+
     /// <inheritdoc cref="ClusterLink.ListEssential"/>
     public ImmutableArray<ClusterLink> Links { get; init; } = [];
 

@@ -118,26 +118,27 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<ManifestKind> k
             Bytes = mergedState.Bytes,
         };
         proposal = AddPrerequisites(ExistingFindings.AddWarnings(proposal, targetState.Findings, findings), tree, content);
-        return proposal with
+        return AddEffectsOnUnchangedClusters(proposal, targetState.Manifests) with
         {
-            RestrictedManifests = ListRestrictedManifests(proposal, targetState.Manifests),
             Links = ClusterLink.ListEssential(targetState.Manifests, mergedState.Manifests),
         };
     }
 
-    private static ImmutableArray<ClusterManifest> ListRestrictedManifests(Proposal proposal, IEnumerable<ClusterManifest> manifests)
+    private static Proposal AddEffectsOnUnchangedClusters(Proposal proposal, IEnumerable<ClusterManifest> manifests)
     {
         var restrictions = proposal
             .Prerequisites.Concat(proposal.RemovedPrerequisites)
             .Where(item => item.Kind is "ResourceQuota" or "LimitRange" or "Namespace")
             .ToList();
         var objects = ProposedObjects.None.With(proposal.Prerequisites) with { Removed = proposal.RemovedPrerequisites };
-        return
-        [
-            .. from manifest in manifests.ExceptBy(proposal.Changes.Select(change => change.Cluster), manifest => manifest.Key)
-            where restrictions.Exists(item => item.AppliesTo(manifest.Key.Namespace)) || LostReferences.List(manifest, objects).Any()
-            select manifest,
-        ];
+        var unchangedManifests = manifests.ExceptBy(proposal.Changes.Select(change => change.Cluster), manifest => manifest.Key).ToList();
+        bool IsRestricted(ClusterManifest manifest) =>
+            restrictions.Exists(item => item.AppliesTo(manifest.Key.Namespace)) || ManifestReferences.ListLost(manifest, objects).Any();
+        return proposal with
+        {
+            RestrictedManifests = [.. unchangedManifests.Where(IsRestricted)],
+            UncheckedEdits = [.. unchangedManifests.SelectMany(manifest => ManifestReferences.ListUncheckedEdits(manifest, objects))],
+        };
     }
 
     private Proposal AddPrerequisites(Proposal proposal, string mergedTree, RevisionFiles.Read mergedFiles)

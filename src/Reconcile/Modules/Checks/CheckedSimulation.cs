@@ -62,6 +62,7 @@ internal sealed class CheckedSimulation<TDesired, TLive, TStep>(
         var restarts = rehearsal.Restarts.DistinctBy(restart => (restart.Replacement.CheckKey, restart.Replacement.IsLastServing));
         foreach (var (replacement, currentPod) in restarts)
         {
+            _risks.AddRange(PodResources.ListSlashedMemoryLimits(currentPod?.Spec, replacement.Next.Set.Spec.Template.Spec));
             var problems = await new PodPreflight(surroundings).ListProblemsAsync(replacement, currentPod);
             PodProblem?[] demandProblems = [rehearsal.RestartShortage, replacement.IsLastServing ? rehearsal.FindTrialProblem() : null];
             if (replacement.FindBlockingProblem(problems.Concat(demandProblems.OfType<PodProblem>())) is { } problem)

@@ -169,6 +169,18 @@ public sealed class ResultingStateTests : IDisposable
         Assert.Equal("write-forbidden", Plan.Stop?.Rule);
     }
 
+    [Theory]
+    [InlineData("1Gi", false)]
+    [InlineData("20Mi", true)]
+    public void Memory_limit_with_a_mistyped_unit_is_at_risk(string limit, bool isAtRisk)
+    {
+        Run("{resources: {limits: {memory: 2Gi}}}");
+
+        _cluster.Commit(new($"{{resources: {{limits: {{memory: {limit}}}}}}}"));
+
+        Assert.Equal(isAtRisk, Plan.ListTexts(EffectKind.AtRisk) is [var risk] && risk.Contains("OOMKilled", StringComparison.Ordinal));
+    }
+
     [Fact]
     public void Policy_that_rejects_every_dry_run_stops_the_plan_and_the_restart_at_the_same_approval()
     {

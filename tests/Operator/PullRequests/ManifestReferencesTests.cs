@@ -6,7 +6,7 @@ using GitOpsOperator.Specs.Kubernetes;
 
 namespace GitOpsOperator.Operator.Tests.PullRequests;
 
-public sealed class LostReferencesTests
+public sealed class ManifestReferencesTests
 {
     private const string Password =
         "remoteWrite: [{url: 'https://a.example', basicAuth: {username: {name: b, key: b}, password: {name: item, key: password}}}]";
@@ -23,8 +23,8 @@ public sealed class LostReferencesTests
     {
         var proposed = ProposedObjects.None with { Removed = [new(kind, "shop", "item", Digest: "")] };
 
-        Assert.Equal(isLost, LostReferences.List(Read(spec), proposed).Any());
-        Assert.Empty(LostReferences.List(Read(spec), proposed with { Removed = [new(kind, "other", "item", Digest: "")] }));
+        Assert.Equal(isLost, ManifestReferences.ListLost(Read(spec), proposed).Any());
+        Assert.Empty(ManifestReferences.ListLost(Read(spec), proposed with { Removed = [new(kind, "other", "item", Digest: "")] }));
     }
 
     [Theory]
@@ -36,12 +36,33 @@ public sealed class LostReferencesTests
             $$"""{apiVersion: v1, kind: Secret, metadata: {name: item, namespace: shop}, stringData: { {{key}}: a } }"""
         );
 
-        Assert.Equal(isLost, LostReferences.List(Read(Password), ProposedObjects.None.With(secret)).Any());
+        Assert.Equal(isLost, ManifestReferences.ListLost(Read(Password), ProposedObjects.None.With(secret)).Any());
     }
+
+    [Theory]
+    [InlineData("item", true)]
+    [InlineData("other", false)]
+    public void New_content_of_a_Secret_in_use_is_not_checked(string name, bool isUsed)
+    {
+        var secret = Prerequisite.Read($$"""{apiVersion: v1, kind: Secret, metadata: {name: {{name}}, namespace: shop} }""");
+
+        Assert.Equal(isUsed, ManifestReferences.ListUncheckedEdits(Read(Password), ProposedObjects.None.With(secret)).Any());
+    }
+
+    [Theory]
+    [InlineData("registry.example:5000/prometheus:v3.5.3", false)]
+    [InlineData("registry.example:5000/promethues:v3.5.1", true)]
+    public void Another_image_repository_is_not_checked(string image, bool isUnchecked) =>
+        Assert.Equal(
+            isUnchecked,
+            Read($"image: '{image}'").ListUncheckedEdits(Read("image: 'registry.example:5000/prometheus:v3.5.1'")).Any()
+        );
 
     [Fact]
     public void Removed_Namespace_is_reported() =>
-        Assert.Single(LostReferences.List(Read(""), ProposedObjects.None with { Removed = [new("Namespace", null, "shop", Digest: "")] }));
+        Assert.Single(
+            ManifestReferences.ListLost(Read(""), ProposedObjects.None with { Removed = [new("Namespace", null, "shop", Digest: "")] })
+        );
 
     private static ClusterManifest Read(string spec)
     {
