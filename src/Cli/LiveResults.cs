@@ -63,9 +63,9 @@ internal sealed class LiveResults(LiveClusterSession session, CommandResult resu
     private async Task AddPlansAsync(List<PlanRequest> requests, IEnumerable<ClusterReport> reports, CancellationToken cancellationToken)
     {
         var reportsByCluster = reports.DistinctBy(report => report.Cluster).ToDictionary(report => report.Cluster);
-        async Task<PlanDraft> DraftAsync(ClusterManifest manifest, ManifestRevision revision, CancellationToken token)
+        async Task<PlanDraft> DraftAsync(ClusterManifest manifest, ManifestRevision revision, CancellationToken cancellationToken)
         {
-            var draft = await session.DomainsByName[manifest.Key.Domain].PlanAsync(manifest, revision, token);
+            var draft = await session.DomainsByName[manifest.Key.Domain].PlanAsync(manifest, revision, cancellationToken);
             var report = reportsByCluster.GetValueOrDefault(manifest.Key);
             return draft with { ReportedBlocker = FindOperatorOnlyBlocker(draft.Simulation, revision, report) };
         }

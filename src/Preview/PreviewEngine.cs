@@ -306,6 +306,7 @@ public sealed class PreviewEngine(Func<AlertDestination, IReadOnlyList<RouteChan
     {
         if (_routingTime >= limits.Timeout)
         {
+            _hasSkippedChecks = true;
             return AlertRoute.CreateUnknown(
                 $"some receivers are unknown, because the preview reached its time limit ({limits.Settings.Timeout})"
             );

@@ -156,6 +156,9 @@ public abstract record ClusterManifest(
     /// <summary>Returns true for a field that only holds text for people, such as the summary of an alert.</summary>
     public virtual bool IsWording(string path) => false;
 
+    /// <summary>The name of a Secret that the cluster reads although no field names it, or null.</summary>
+    public virtual string? DefaultSecret => null;
+
     /// <summary>True if one of the selected resources is the base into which the others are merged.</summary>
     public virtual bool HasBaseResource => false;
 

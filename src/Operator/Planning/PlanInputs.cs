@@ -70,8 +70,10 @@ internal sealed record PlanInputs
         {
             Effects =
             [
-                .. Links.Where(link => IsInterrupted(link, plan)).Select(link => PlanEffect.Outage(link.Loss)),
-                .. ManifestReferences.ListLost(manifest, Objects.Value ?? ProposedObjects.None).Select(PlanEffect.AtRisk),
+                .. Links
+                    .Where(link => IsInterrupted(link, plan))
+                    .Select(link => PlanEffect.Outage(link.Works ? $"{link.Loss} during this outage" : link.Loss)),
+                .. ListLostObjects(manifest),
             ],
             Warnings = [.. halts],
             NotChecked =
@@ -81,6 +83,14 @@ internal sealed record PlanInputs
                 .. Objects.Value?.NotChecked ?? [],
             ],
         };
+    }
+
+    private IEnumerable<PlanEffect> ListLostObjects(ClusterManifest manifest)
+    {
+        var (objects, namespaceName) = (Objects.Value ?? ProposedObjects.None, manifest.Key.Namespace);
+        return objects.Removes("Namespace", namespaceName, namespaceName)
+            ? [new(EffectKind.DataLoss, $"Namespace {namespaceName} is removed from Git. Pruning it deletes the cluster with its data")]
+            : ManifestReferences.ListLost(manifest, objects).Select(PlanEffect.AtRisk);
     }
 
     private static bool IsInterrupted(ClusterLink link, PlanForecast plan) =>

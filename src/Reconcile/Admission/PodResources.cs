@@ -6,6 +6,9 @@ namespace GitOpsOperator.Reconcile.Admission;
 /// <summary>Computes the totals that the scheduler and quotas charge for a pod, in base units such as cores and bytes.</summary>
 internal static class PodResources
 {
+    /// <summary>A first limit below 16Mi counts as a mistyped unit.</summary>
+    private const decimal MinFirstLimit = 16 << 20;
+
     internal static Dictionary<string, decimal> SumRequests(V1PodSpec pod)
     {
         var containers = SumContainers(pod, resources => Prefer(Read(resources?.Requests), Read(resources?.Limits)));
@@ -60,8 +63,9 @@ internal static class PodResources
         from oldContainer in current?.Containers ?? []
         join container in next.Containers on oldContainer.Name equals container.Name
         let limit = ReadMemoryLimit(container)
-        where limit > 0 && limit * 10 < ReadMemoryLimit(oldContainer)
-        select $"the memory limit of container {container.Name} falls to less than a tenth, so it may be OOMKilled. Check the unit";
+        let oldLimit = ReadMemoryLimit(oldContainer)
+        where limit > 0 && (oldLimit > 0 ? limit * 10 < oldLimit : limit < MinFirstLimit)
+        select $"the memory limit of container {container.Name} falls sharply, so it may be OOMKilled. Check the unit";
 
     private static decimal ReadMemoryLimit(V1Container container) =>
         Read(container.Resources?.Limits).Where(limit => limit.Key == "memory").Sum(limit => limit.Value);

@@ -17,7 +17,7 @@ public static class ApprovalAdvice
 
         var ownerSuffix = manifestPhrase is null ? "" : $" of {manifestPhrase}";
         return $"replace the approval annotation{ownerSuffix} with {approval} "
-            + $"(keep the digests of unfinished changes, separated by commas)";
+            + $"(if a present digest approves another part of this change, keep it, and add the new one after a comma)";
     }
 
     public static string Describe(string digest, ClusterManifest manifest, string? manifestPhrase = null) =>

@@ -35,9 +35,8 @@ public sealed record PlanFindings
             return None;
         }
 
-        // A cluster that cannot finish the change usually blocks its revert for the same cause, which is no consequence of the change.
-        var waitsForCluster = change.IsStopped && revert.Verdict == PlanVerdict.Waits && !stop.NeedsApproval();
-        if (waitsForCluster || stop.Kind == change.Stop?.Kind)
+        // A blocker that also stops the change itself is not a consequence of the change.
+        if (stop.Kind == change.Stop?.Kind)
         {
             return None;
         }
@@ -48,7 +47,8 @@ public sealed record PlanFindings
             return new() { Effects = [new(EffectKind.Irreversible, $"a revert needs an approval: {reason}")] };
         }
 
-        var isUndecided = revert.Verdict == PlanVerdict.Unknown || stop.Kind == ReconcileBlockers.Waiting;
+        var waitsForCluster = revert.Verdict == PlanVerdict.Waits && (change.IsStopped || stop.Kind == ReconcileBlockers.Waiting);
+        var isUndecided = revert.Verdict == PlanVerdict.Unknown || waitsForCluster;
         return isUndecided
             ? new() { NotChecked = [$"whether the change to {change.Cluster} can be reverted: {stop.Reason}"] }
             : new() { Effects = [new(EffectKind.Irreversible, $"a revert is refused: {stop.Reason}")] };

@@ -12,14 +12,8 @@ public static partial class ManifestReferences
     /// <returns>Sentences without periods.</returns>
     public static IEnumerable<string> ListLost(ClusterManifest manifest, ProposedObjects proposed)
     {
-        var namespaceName = manifest.Key.Namespace;
-        if (proposed.Removes(V1Namespace.KubeKind, namespaceName, namespaceName))
-        {
-            yield return $"this change removes Namespace {namespaceName} from Git. Pruning it deletes the cluster with its data";
-        }
-
         var references = proposed.Removed.IsEmpty && proposed.DeclaredData.IsEmpty ? [] : List(manifest);
-        foreach (var (path, kind, name, key) in references)
+        foreach (var (path, kind, namespaceName, name, key) in references.Where(reference => !reference.IsOptional))
         {
             if (proposed.Removes(kind, namespaceName, name))
             {
@@ -32,27 +26,43 @@ public static partial class ManifestReferences
         }
     }
 
-    /// <summary>Lists the Secrets and ConfigMaps that a cluster without a plan uses, and whose content the change sets.</summary>
-    public static IEnumerable<string> ListUncheckedEdits(ClusterManifest manifest, ProposedObjects proposed) =>
-        from reference in proposed.DeclaredData.IsEmpty ? [] : List(manifest).DistinctBy(reference => (reference.Kind, reference.Name))
-        where reference.Kind is V1Secret.KubeKind or V1ConfigMap.KubeKind
-        where proposed.Contains(reference.Kind, manifest.Key.Namespace, reference.Name)
-        select $"the effect of the new content of {reference.Kind} {reference.Name} on {manifest.Key}, which uses it in {reference.Path}";
+    /// <summary>Lists the Secrets and ConfigMaps that a cluster already uses, and whose content the change sets.</summary>
+    public static IEnumerable<string> ListEditedObjects(ClusterManifest manifest, ProposedObjects proposed) =>
+        (
+            from reference in proposed.DeclaredData.IsEmpty ? [] : List(manifest)
+            where reference.Kind is V1Secret.KubeKind or V1ConfigMap.KubeKind
+            where proposed.Contains(reference.Kind, reference.Namespace, reference.Name)
+            select $"the effect of the new content of {reference.Kind} {reference.Name} on {manifest.Key}"
+        ).Distinct();
 
     private static IEnumerable<Reference> List(ClusterManifest manifest)
     {
+        if (manifest.DefaultSecret is { } defaultSecret)
+        {
+            yield return new("the configuration", V1Secret.KubeKind, manifest.Key.Namespace, defaultSecret, Key: null);
+        }
+
         foreach (var (path, name) in manifest.Fields)
         {
-            var key = SelectorName().Match(path) is { Success: true } selector
-                ? manifest.Fields.GetValueOrDefault($"{path[..selector.Index]}.key")
-                : null;
+            var selector = SelectorName().Match(path);
+            string? FindSibling(string field) =>
+                selector.Success ? manifest.Fields.GetValueOrDefault($"{path[..selector.Index]}.{field}") : null;
+            var key = FindSibling("key");
             var kind = ReferenceField().Match(path).Groups.Values.Skip(1).FirstOrDefault(group => group.Success)?.Name;
             if (kind is not null || key is not null)
             {
-                yield return new(path, kind ?? V1Secret.KubeKind, name, key);
+                var namespaceName = ResourceNamespace().Match(path) is { Success: true } resource ? resource.Value : manifest.Key.Namespace;
+                yield return new(path, kind ?? V1Secret.KubeKind, namespaceName, name, key)
+                {
+                    IsOptional = FindSibling("optional") == "true",
+                };
             }
         }
     }
+
+    /// <summary>The path of a selected resource's field starts with <c>KIND NAMESPACE/NAME</c>.</summary>
+    [GeneratedRegex(@"(?<=^\w+ )[^/ ]+(?=/)")]
+    private static partial Regex ResourceNamespace();
 
     [GeneratedRegex(@"\.(?:name|secret|secretName)$")]
     private static partial Regex SelectorName();
@@ -64,5 +74,8 @@ public static partial class ManifestReferences
     )]
     private static partial Regex ReferenceField();
 
-    private sealed record Reference(string Path, string Kind, string Name, string? Key);
+    private sealed record Reference(string Path, string Kind, string Namespace, string Name, string? Key)
+    {
+        public bool IsOptional { get; init; }
+    }
 }

@@ -21,15 +21,25 @@ internal static class AlertEffects
             yield return $"the effect on alerts: {cause}";
         }
 
-        // A new alert often precedes its metrics, so only a new warning about an existing alert counts.
-        var doubtfulRules = preview.Rules.Where(rule =>
-            rule is { Before.History.Warnings.IsEmpty: true, After.History.Warnings.IsEmpty: false }
-        );
+        if (preview is { HasSkippedChecks: true, Failure: null })
+        {
+            yield return "whether every changed rule can fire: the alert preview is incomplete";
+        }
+
+        // A new rule often precedes its metrics, so only the doubts about an existing alert count.
+        var doubtfulRules = preview.Rules.Where(rule => HasNewWarning(rule) || (rule.IsDependent && !preview.RecordingWarnings.IsEmpty));
         if (doubtfulRules.Select(rule => rule.Alert).Distinct().ToArray() is [_, ..] names)
         {
-            yield return $"whether {RiskMessages.JoinNames(names)} can still fire: the alert preview has a new warning";
+            yield return $"whether {RiskMessages.JoinNames(names)} can still fire and notify: the alert preview has a warning";
         }
     }
+
+    private static bool HasNewWarning(RulePreview rule) =>
+        rule is { Before: { } before, After: { } after }
+        && (
+            after.History.Warnings.Except(before.History.Warnings).Any()
+            || (after.Route.LosesAlerts && !before.Route.LosesAlerts && !before.Route.IsUndelivered)
+        );
 
     private static bool StopsDelivery(AlertRoute before, AlertRoute after) =>
         after.IsUndelivered && before.Receivers.Concat(before.ConditionalReceivers).Any(receiver => receiver.HasIntegrations);

@@ -23,6 +23,7 @@ public sealed class ChangePlannerTests
     private const string LostDelivery = "prometheus/a/main cannot deliver its alerts to alertmanager/a/main";
 
     private readonly List<ManifestRevision> _revisions = [];
+    private ProposedObjects _objects = ProposedObjects.None;
 
     [Fact]
     public async Task Harmless_change_is_drafted_once_for_each_cluster()
@@ -38,7 +39,7 @@ public sealed class ChangePlannerTests
     {
         var reviews = await PlanAsync(Read(), (manifest, _) => Draft(manifest, IsAlertmanager(manifest) ? RiskClass.Outage : default));
 
-        Assert.Equal([LostDelivery], reviews.SelectMany(review => review.Plan!.ListTexts(EffectKind.Outage)));
+        Assert.Equal([$"{LostDelivery} during this outage"], reviews.SelectMany(review => review.Plan!.ListTexts(EffectKind.Outage)));
     }
 
     [Theory]
@@ -89,6 +90,7 @@ public sealed class ChangePlannerTests
     [Theory]
     [InlineData("selector: {matchLabels: {app: shop}}, endpoints: [{port: web, interval: 5s}, {port: admin}]", false)]
     [InlineData("selector: {matchLabels: {app: shop}}, endpoints: [{port: wbe}]", true)]
+    [InlineData("selector: {matchLabels: {app: shop}}, endpoints: [{port: web}], labelLimit: 1", true)]
     [InlineData("selector: {matchLabels: {app: shpo}}, endpoints: [{port: web}]", true)]
     public void Monitor_that_may_lose_its_targets_is_not_checked(string spec, bool isUnchecked)
     {
@@ -107,6 +109,16 @@ public sealed class ChangePlannerTests
         var previous = ReadWithMonitor("selector: {matchLabels: {app: shop}}, endpoints: [{port: web}]");
 
         Assert.Equal(isUnchecked, ReadWithMonitor(spec).ListUncheckedEdits(previous).Any());
+    }
+
+    [Fact]
+    public async Task Removed_Namespace_deletes_data()
+    {
+        _objects = ProposedObjects.None with { Removed = [new("Namespace", null, "a", Digest: "")] };
+
+        var reviews = await PlanAsync(Read(), (manifest, _) => Draft(manifest));
+
+        Assert.All(reviews, review => Assert.Single(review.Plan!.ListTexts(EffectKind.DataLoss)));
     }
 
     [Fact]
@@ -152,7 +164,7 @@ public sealed class ChangePlannerTests
         {
             Baselines = new([]),
             Statuses = new(RecordedClusterStatuses.None),
-            Objects = new(ProposedObjects.None),
+            Objects = new(_objects),
             Windows = new(new MaintenanceWindows([], TimeProvider.System)),
             Links = ClusterLink.ListEssential(Read(), manifests),
             Halts = new([]),

@@ -1,4 +1,5 @@
 using System.Text;
+using GitOpsOperator.Domains.Alertmanager.Spec;
 using GitOpsOperator.Domains.Prometheus.Spec;
 using GitOpsOperator.Reconcile.References;
 using GitOpsOperator.Specs;
@@ -18,6 +19,7 @@ public sealed class ManifestReferencesTests
     [InlineData("serviceAccountName: item", "ServiceAccount", true)]
     [InlineData("volumes: [{name: a, secret: {secretName: item}}]", "Secret", true)]
     [InlineData("volumes: [{name: item, emptyDir: {}}]", "Secret", false)]
+    [InlineData("volumes: [{name: a, secret: {secretName: item, optional: true}}]", "Secret", false)]
     [InlineData(Password, "Secret", true)]
     public void Removed_object_is_reported_if_the_manifest_names_it(string spec, string kind, bool isLost)
     {
@@ -46,7 +48,7 @@ public sealed class ManifestReferencesTests
     {
         var secret = Prerequisite.Read($$"""{apiVersion: v1, kind: Secret, metadata: {name: {{name}}, namespace: shop} }""");
 
-        Assert.Equal(isUsed, ManifestReferences.ListUncheckedEdits(Read(Password), ProposedObjects.None.With(secret)).Any());
+        Assert.Equal(isUsed, ManifestReferences.ListEditedObjects(Read(Password), ProposedObjects.None.With(secret)).Any());
     }
 
     [Theory]
@@ -58,11 +60,29 @@ public sealed class ManifestReferencesTests
             Read($"image: '{image}'").ListUncheckedEdits(Read("image: 'registry.example:5000/prometheus:v3.5.1'")).Any()
         );
 
-    [Fact]
-    public void Removed_Namespace_is_reported() =>
-        Assert.Single(
-            ManifestReferences.ListLost(Read(""), ProposedObjects.None with { Removed = [new("Namespace", null, "shop", Digest: "")] })
-        );
+    [Theory]
+    [InlineData("alertmanager-main", "monitoring", true)]
+    [InlineData("pager", "shop", true)]
+    [InlineData("pager", "monitoring", false)]
+    public void Alertmanager_uses_its_default_Secret_and_those_of_its_receivers(string name, string namespaceName, bool isUsed)
+    {
+        const string Text = """
+            apiVersion: monitoring.coreos.com/v1
+            kind: Alertmanager
+            metadata: {name: main, namespace: monitoring}
+            spec: {alertmanagerConfigSelector: {}, alertmanagerConfigNamespaceSelector: {}}
+            ---
+            apiVersion: monitoring.coreos.com/v1alpha1
+            kind: AlertmanagerConfig
+            metadata: {name: shop, namespace: shop}
+            spec: {route: {receiver: a}, receivers: [{name: a, webhookConfigs: [{urlSecret: {name: pager, key: url}}]}]}
+            """;
+        var reader = new ManifestReader([AlertmanagerKind.Instance, .. AlertmanagerConfigKind.All]);
+        var manifest = Assert.Single(reader.Read([new("main.yaml", "blob", Encoding.UTF8.GetBytes(Text))]).Manifests);
+        var proposed = ProposedObjects.None.With([new Prerequisite("Secret", namespaceName, name, Digest: "")]);
+
+        Assert.Equal(isUsed, ManifestReferences.ListEditedObjects(manifest, proposed).Any());
+    }
 
     private static ClusterManifest Read(string spec)
     {

@@ -54,6 +54,8 @@ public sealed record AlertmanagerManifest(
     /// <summary>The name of the Secret that holds the base configuration, unless <see cref="BaseConfigName"/> is set.</summary>
     public string BaseSecretName => Spec["configSecret"].NonEmptyText ?? $"alertmanager-{Key.Name}";
 
+    public override string? DefaultSecret => Spec["configSecret"].NonEmptyText is null && !HasBaseResource ? BaseSecretName : null;
+
     /// <summary>
     /// The fields of this manifest and of every AlertmanagerConfig in Git that the Alertmanager references or may select.
     /// </summary>

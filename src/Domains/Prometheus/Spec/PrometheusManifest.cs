@@ -113,21 +113,8 @@ public sealed partial record PrometheusManifest(
     public override IEnumerable<string> ListUncheckedEdits(ClusterManifest previousManifest) =>
         [
             .. Prometheus.ListUncheckedEdits(((PrometheusManifest)previousManifest).Prometheus),
-            .. from previous in ((PrometheusManifest)previousManifest).Objects
-            join monitor in Objects on (previous.Kind, previous.Key) equals (monitor.Kind, monitor.Key)
-            where ListTargetSettings(previous.Spec).Except(ListTargetSettings(monitor.Spec)).Any()
-            select $"whether {monitor.Kind} {monitor.Key.Namespace}/{monitor.Key.Name} can still scrape its targets: "
-                + "a selector, address or limit changes",
+            .. MonitorEdits.ListUnchecked(((PrometheusManifest)previousManifest).Objects, Objects),
         ];
-
-    /// <summary>Returns one entry for each endpoint, so that an added endpoint changes none of the others.</summary>
-    private static IEnumerable<string> ListTargetSettings(SpecNode monitor)
-    {
-        string[] monitorFields = ["selector", "namespaceSelector", "sampleLimit", "targetLimit"];
-        string[] endpointFields = ["port", "portNumber", "targetPort", "scheme", "path", "relabelings"];
-        return from endpoint in monitor["endpoints"].Items.Concat(monitor["podMetricsEndpoints"].Items)
-            select string.Join(' ', monitorFields.Select(name => monitor[name]).Concat(endpointFields.Select(name => endpoint[name])));
-    }
 
     public override bool IsWording(string path) => AlertWordingRegex().IsMatch(path);
 

@@ -118,26 +118,26 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<ManifestKind> k
             Bytes = mergedState.Bytes,
         };
         proposal = AddPrerequisites(ExistingFindings.AddWarnings(proposal, targetState.Findings, findings), tree, content);
-        return AddEffectsOnUnchangedClusters(proposal, targetState.Manifests) with
+        return AddEffectsOfOtherObjects(proposal, targetState.Manifests) with
         {
             Links = ClusterLink.ListEssential(targetState.Manifests, mergedState.Manifests),
         };
     }
 
-    private static Proposal AddEffectsOnUnchangedClusters(Proposal proposal, IEnumerable<ClusterManifest> manifests)
+    private static Proposal AddEffectsOfOtherObjects(Proposal proposal, ImmutableArray<ClusterManifest> manifests)
     {
         var restrictions = proposal
             .Prerequisites.Concat(proposal.RemovedPrerequisites)
             .Where(item => item.Kind is "ResourceQuota" or "LimitRange" or "Namespace")
             .ToList();
         var objects = ProposedObjects.None.With(proposal.Prerequisites) with { Removed = proposal.RemovedPrerequisites };
-        var unchangedManifests = manifests.ExceptBy(proposal.Changes.Select(change => change.Cluster), manifest => manifest.Key).ToList();
+        var unchangedManifests = manifests.ExceptBy(proposal.Changes.Select(change => change.Cluster), manifest => manifest.Key);
         bool IsRestricted(ClusterManifest manifest) =>
             restrictions.Exists(item => item.AppliesTo(manifest.Key.Namespace)) || ManifestReferences.ListLost(manifest, objects).Any();
         return proposal with
         {
             RestrictedManifests = [.. unchangedManifests.Where(IsRestricted)],
-            UncheckedEdits = [.. unchangedManifests.SelectMany(manifest => ManifestReferences.ListUncheckedEdits(manifest, objects))],
+            UncheckedEdits = [.. manifests.SelectMany(manifest => ManifestReferences.ListEditedObjects(manifest, objects))],
         };
     }
 

@@ -172,7 +172,8 @@ internal sealed class Progress(
             var ownRevision = mirror.FindLastChanges(mergeCommit, [files]).GetValueOrDefault(files, mergeCommit);
             var hasCompleted = clusters.FindReport(progress.Cluster)?.CompletedRevision == ownRevision;
             var waiting = progress with { Stage = ProgressStage.Stopped, WaitCause = "a later commit is on hold" };
-            return hasCompleted ? new(progress.Cluster, ProgressStage.Done, progress.Summary) : waiting;
+            var caveat = history.RanWell.GetValueOrDefault(progress.Cluster, true) ? null : "a later commit may be its fix";
+            return hasCompleted ? new(progress.Cluster, ProgressStage.Done, progress.Summary) { Caveat = caveat } : waiting;
         }
 
         // After a problem, the later commit may be a fix, without which this commit must not be promoted.
