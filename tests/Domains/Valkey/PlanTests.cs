@@ -111,6 +111,7 @@ public sealed class PlanTests
             [(0, 1), (2, 2), (1, 1), (2, 1)],
             steps.SelectMany(step => step.Figures).Select(figure => (figure.Before, figure.After))
         );
+        Assert.Equal($"{Healthy.Names.GetMember(0)} → {Healthy.Names.GetMember(1)}", steps.First().Figures[0].Format("→"));
     }
 
     [Theory]

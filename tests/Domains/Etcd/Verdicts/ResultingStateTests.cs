@@ -182,6 +182,18 @@ public sealed class ResultingStateTests : IDisposable
     }
 
     [Fact]
+    public void Member_that_is_down_within_its_grace_period_makes_the_plan_partly_checked()
+    {
+        Run("{size: 3}");
+        Day.Kubernetes.NodeDown(Day.Kubernetes.FindVolume(1)!.Node);
+        _cluster.Pass(seconds: 5);
+
+        _cluster.Commit(new("{resources: {requests: {cpu: 200m}}}"));
+
+        Assert.Contains(Plan.NotChecked, check => check.EndsWith("These members are down: orders-1", StringComparison.Ordinal));
+    }
+
+    [Fact]
     public void Policy_that_rejects_every_dry_run_stops_the_plan_and_the_restart_at_the_same_approval()
     {
         Run("{}");

@@ -4,6 +4,7 @@ using GitOpsOperator.Domains.Prometheus.Planning;
 using GitOpsOperator.Domains.Prometheus.Steps;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Plans;
+using GitOpsOperator.TestKit;
 using static GitOpsOperator.Domains.Prometheus.Tests.Planning.PrometheusTestStates;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Planning;
@@ -39,8 +40,8 @@ public sealed partial class PrometheusApprovalTests
         Assert.Equal(PlanVerdict.Waits, PrometheusForecast.ComputeForecast(Desired(after), live).Verdict);
 
         var approved = Desired(after, "0123456789abcdef", DigestIn(blocked));
-        var warnings = PrometheusForecast.ComputeForecast(approved, live).Warnings;
-        Assert.Contains(warnings, warning => warning.Contains(loss, StringComparison.Ordinal));
+        var losses = PrometheusForecast.ComputeForecast(approved, live).ListTexts(EffectKind.DataLoss);
+        Assert.Contains(losses, text => text.Contains(loss, StringComparison.Ordinal));
         var (end, done) = Walk(approved, live);
         Assert.IsType<Decision<ServerStep>.Converged>(PrometheusPlanner.DecideNext(approved, end));
         Assert.IsType<ServerStep.TakeApproval>(done[0]);
