@@ -49,7 +49,7 @@ public abstract record ServersDesired(ClusterKey Cluster, OwnerId Owner, string 
         && Enumerable
             .Range(0, Shards)
             .Select(live.FindShard)
-            .All(shard => shard is { Set.Claim.StorageClass: null } && shard.Claims.Length >= Replicas && shard.HasOnlyClaimsOf(name));
+            .All(shard => shard is { Set.Claim.StorageClass: null } && shard.Claims.Length >= Replicas && shard.UsesOnlyClass(name));
 
     /// <summary>The number of shards, which is at least 1.</summary>
     public virtual int Shards => 1;

@@ -33,7 +33,7 @@ public sealed record ShardLive(int Index)
     /// <summary>The shard's PVCs, including the PVCs of replicas that no longer exist.</summary>
     public ImmutableArray<ReplicaClaimLive> Claims { get; init; } = [];
 
-    public bool HasOnlyClaimsOf(string? storageClass) =>
+    public bool UsesOnlyClass(string? storageClass) =>
         Claims.Select(claim => claim.StorageClass).OfType<string>().Distinct().SequenceEqual([storageClass]);
 
     /// <summary>The hash of the shard's PodDisruptionBudget, or null if the shard has no budget.</summary>

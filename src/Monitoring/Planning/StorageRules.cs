@@ -25,7 +25,7 @@ internal static class StorageRules
 
             var keepsClass =
                 liveClaim.StorageClass == desiredClaim?.StorageClass
-                || shard.HasOnlyClaimsOf(desiredClaim?.StorageClass ?? context.Live.DefaultStorageClass);
+                || shard.UsesOnlyClass(desiredClaim?.StorageClass ?? context.Live.DefaultStorageClass);
             if (liveClaim.Name != desiredClaim?.Name || liveClaim.Kind != desiredClaim.Kind || !keepsClass)
             {
                 return CreateRefusal(

@@ -71,7 +71,7 @@ public sealed class RetentionChange(BackupCatalog catalog, RetentionPolicy previ
     /// <summary>Compares what both policies keep after one more backup on the baseline's schedule.</summary>
     private IEnumerable<StoredBackup> ListLostBackups(RetentionPolicy baseline)
     {
-        var newBackupCount = desired.Schedule?.CountRunsPerRunOf(baseline.Schedule) ?? 0;
+        var newBackupCount = desired.Schedule?.ComputeFrequencyRatio(baseline.Schedule) ?? 0;
         var desiredKeep = Math.Max(BackupSettings.MinKept, desired.Keep + 1 - newBackupCount);
         return from entry in catalog.Backups.Zip(Prune(baseline, baseline.Keep), Prune(desired, desiredKeep))
             let losesFile = entry.Second.File is not null && entry.Third.File is null

@@ -36,7 +36,7 @@ public sealed record CronSchedule
     public DateTimeOffset? GetNextOccurrence(DateTimeOffset after) => _times.GetNextOccurrence(after, _zone);
 
     /// <summary>Returns how often this schedule fires, on average, for each occurrence of the other one, but at least 1.</summary>
-    internal int CountRunsPerRunOf(CronSchedule? other) =>
+    internal int ComputeFrequencyRatio(CronSchedule? other) =>
         (int)Math.Max(1, Math.Round(other?.MeasureSampleSpan() / MeasureSampleSpan() ?? 1));
 
     private TimeSpan? MeasureSampleSpan()
