@@ -136,11 +136,11 @@ internal sealed class HelmBench(TestRepository repository, ChartStore store)
     {
         private readonly List<(TimeSpan Elapsed, TimeSpan Cpu, ProcessCounts Processes)> _rounds = [];
 
-        public TimeSpan Elapsed => _rounds.Select(round => round.Elapsed).Order().ElementAt(_rounds.Count / 2);
+        public TimeSpan Elapsed => _rounds.Select(round => round.Elapsed).Median();
 
         public int HelmRuns => _rounds.Max(round => round.Processes.Helm);
 
-        private TimeSpan Cpu => _rounds.Select(round => round.Cpu).Order().ElementAt(_rounds.Count / 2);
+        private TimeSpan Cpu => _rounds.Select(round => round.Cpu).Median();
 
         public async Task AddAsync(Func<Task<ProcessCounts>> work)
         {

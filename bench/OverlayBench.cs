@@ -96,7 +96,7 @@ internal static class OverlayBench
     {
         private readonly List<(TimeSpan Elapsed, ProcessorTime Cpu, int Processes)> _rounds = [];
 
-        private double Elapsed => _rounds.Select(round => round.Elapsed.TotalMilliseconds).Order().ElementAt(_rounds.Count / 2);
+        private double Elapsed => _rounds.Select(round => round.Elapsed.TotalMilliseconds).Median();
 
         /// <summary>The kernel reports CPU time in steps of 10 ms, so a mean is more precise than a median.</summary>
         private double Cpu => _rounds.Average(round => round.Cpu.Sum.TotalMilliseconds);

@@ -21,6 +21,12 @@ internal static class PlanBench
     private const string ManifestPath = "clusters/orders.yaml";
     private const string Secret = "benchmark";
 
+    /// <summary>
+    /// The operator polls at most every two seconds, and sends one write a second to the Git provider. Without this pause, a round would
+    /// wait for the limits that the previous round used up.
+    /// </summary>
+    private static readonly TimeSpan RateLimitWindow = TimeSpan.FromSeconds(2);
+
     private static string Version => Binaries.Etcd(Binaries.Newer);
 
     public static async Task RunAsync()
@@ -76,9 +82,10 @@ internal static class PlanBench
             }
 
             var own = runs.FindAll(run => run.Installation == installations[0]);
-            var baseline = runs.FindAll(run => run.Installation != installations[0]);
-            plans.Add((GetMedian(own, run => run.Plan), GetMedian(baseline, run => run.Plan)));
-            comments.Add((GetMedian(own, run => run.Comment), GetMedian(baseline, run => run.Comment)));
+            var baseline = runs.FindAll(run => run.Installation != installations[0])
+                .DefaultIfEmpty((Installation: installations[0], Plan: double.NaN, Comment: double.NaN));
+            plans.Add((own.Select(run => run.Plan).Median(), baseline.Select(run => run.Plan).Median()));
+            comments.Add((own.Select(run => run.Comment).Median(), baseline.Select(run => run.Comment).Median()));
             Print($"`plan --revision` to {change}, seconds, compared with `BASELINE`", plans[^1]);
             Print($"webhook to comment to {change}, seconds, compared with `BASELINE`", comments[^1]);
         }
@@ -99,6 +106,7 @@ internal static class PlanBench
     private static async Task<double> MeasureCommentAsync(LocalGitea gitea, OperatorProcess running, string branch)
     {
         var number = await gitea.OpenPullAsync(branch, branch, LocalGitea.Owner, CancellationToken.None);
+        await Task.Delay(RateLimitWindow);
         var signature = Convert.ToHexStringLower(HMACSHA256.HashData(Encoding.UTF8.GetBytes(Secret), "{}"u8));
         var clock = Stopwatch.StartNew();
         _ =
@@ -202,7 +210,7 @@ internal static class PlanBench
             runs.Add(await MeasurePlanAsync(OperatorProcess.Executable, repository, running, branch));
         }
 
-        return new(GetMedian(runs, run => run.Seconds), GetMedian(runs, run => run.MiB));
+        return new(runs.Select(run => run.Seconds).Median(), runs.Select(run => run.MiB).Median());
     }
 
     private static async Task<Usage> MeasurePlanAsync(string executable, TestRepository repository, OperatorProcess running, string branch)
@@ -224,10 +232,6 @@ internal static class PlanBench
 
         return new(clock.Elapsed.TotalSeconds, await peakBytes / (1024.0 * 1024));
     }
-
-    /// <returns>NaN if there are no runs.</returns>
-    private static double GetMedian<TRun>(List<TRun> runs, Func<TRun, double> getValue) =>
-        runs.Count == 0 ? double.NaN : runs.Select(getValue).Order().ElementAt(runs.Count / 2);
 
     private static void Print(string name, (double Value, double Baseline) result) =>
         Console.WriteLine(

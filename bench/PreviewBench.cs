@@ -72,7 +72,7 @@ internal static class PreviewBench
         }
 
         await done.CancelAsync();
-        return (seconds.Order().ElementAt(Rounds / 2), await peak);
+        return (seconds.Median(), await peak);
     }
 
     private static IEnumerable<string> ListExpressions(int threshold) =>

@@ -45,19 +45,16 @@ internal static class ChangeBench
         Print("part 2: the snapshot", careful, times => times.Snapshot);
         Print("part 3: the restarts", careful, times => times.Restarts);
         Print("part 4: the status commit", careful, times => times.Status);
-        Targets.Upgrade.Record(GetMedian(byOperator, times => times.Upgrade), GetMedian(careful, times => times.Upgrade));
+        Targets.Upgrade.Record(byOperator.Select(times => times.Upgrade).Median(), careful.Select(times => times.Upgrade).Median());
 
         void Print(string description, List<ChangeTimes> byScript, Func<ChangeTimes, TimeSpan> select)
         {
-            var (baseline, result) = (GetMedian(byScript, select), GetMedian(byOperator, select));
+            var (baseline, result) = (byScript.Select(select).Median(), byOperator.Select(select).Median());
             var (baselineText, ratio) =
                 baseline > TimeSpan.Zero ? ($"{baseline.TotalSeconds:0.0} s", $"{result / baseline:0.00}") : ("", "");
             Console.WriteLine($"| {description} | {baselineText} | {result.TotalSeconds:0.0} s | {ratio} |");
         }
     }
-
-    private static TimeSpan GetMedian(List<ChangeTimes> rounds, Func<ChangeTimes, TimeSpan> select) =>
-        rounds.Select(select).Order().ElementAt(Rounds / 2);
 
     private static async Task<ChangeTimes> RunOperatorAsync(string folder, CancellationToken cancellationToken)
     {

@@ -21,7 +21,7 @@ internal static class KubeletBench
     private static async Task<TimeSpan> MeasureMedianAsync(string name, int monitors, string executable)
     {
         var delays = (await MonitoringRun.MeasureOnKubeletsAsync(monitors, executable)).Order().ToList();
-        var median = delays[delays.Count / 2];
+        var median = delays.Median();
         Console.WriteLine($"| {name} | {median.TotalSeconds:0.0} s | {delays[0].TotalSeconds:0.0} s | {delays[^1].TotalSeconds:0.0} s |");
         return median;
     }

@@ -99,7 +99,7 @@ internal sealed class MonitoringRun(KubernetesHost host, TestRepository reposito
             await ReadCpuWhenQuietAsync(running);
         }
 
-        return delays.Order().ElementAt(RuleChanges / 2);
+        return delays.Median();
     }
 
     /// <summary>
