@@ -3,6 +3,7 @@ using GitOpsOperator.Domains.Etcd.Rendering;
 using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Domains.Etcd.Steps;
 using GitOpsOperator.Reconcile.Members;
+using GitOpsOperator.Reconcile.Objects;
 
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
@@ -175,8 +176,18 @@ internal sealed class CertificateNeeds(EtcdPlanningContext context, Certificates
         }
 
         var hasWrongSubject = holder is CertificateHolder.User user && user.IsAnonymous != certificate.IsAnonymous;
-        return certificate.IsRenewalDue || hasWrongSubject || !holder.CreateRequest(context.Accepted).IsMetBy(certificate.Names);
+        return certificate.IsRenewalDue || hasWrongSubject || !HasRequestedNames(holder, certificate);
     }
+
+    /// <summary>The result is cached, because a fault analysis checks the same certificates in thousands of states.</summary>
+    private bool HasRequestedNames(CertificateHolder holder, CertificateLive certificate) =>
+        ResultCache
+            .For(context.Accepted.Spec.Tls!)
+            .GetOrCompute(
+                holder,
+                (context.Accepted.Cluster, certificate.Names),
+                () => holder.CreateRequest(context.Accepted).IsMetBy(certificate.Names)
+            );
 
     private bool HasOutdatedTrustOrRotation(CertificateHolder holder)
     {
