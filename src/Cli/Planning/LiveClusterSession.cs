@@ -31,8 +31,6 @@ internal sealed class LiveClusterSession : IAsyncDisposable
         _services = OperatorServices.BuildForReading(configuration, _loggers);
     }
 
-    public IServiceProvider Services => _services;
-
     public AppliedPlanner Applied => _services.GetRequiredService<AppliedPlanner>();
 
     public AlertPreviewer Previewer => _services.GetRequiredService<AlertPreviewer>();
@@ -55,11 +53,13 @@ internal sealed class LiveClusterSession : IAsyncDisposable
     /// The configuration to use. The session replaces the state directory with a temporary directory, so that it does not modify the Git
     /// mirrors of a running operator.
     /// </param>
+    /// <param name="whileLoadingAsync">Work that does not need the live state, and runs while that state loads.</param>
     public static async Task<LiveClusterSession> BeginAsync(
         OperatorConfiguration configuration,
         Terminal terminal,
         CancellationToken cancellationToken,
-        IEnumerable<string>? neededNamespaces = null
+        IEnumerable<string>? neededNamespaces = null,
+        Func<LiveClusterSession, Task>? whileLoadingAsync = null
     )
     {
         using var client = await ApiServerProbe.ConnectAsync(configuration, terminal, cancellationToken);
@@ -76,7 +76,10 @@ internal sealed class LiveClusterSession : IAsyncDisposable
         var session = new LiveClusterSession(configuration);
         try
         {
-            await session._services.GetRequiredService<BackgroundWork>().StartWatchesAsync(KubernetesAccess.Timeout, cancellationToken);
+            await Task.WhenAll(
+                session._services.GetRequiredService<BackgroundWork>().StartWatchesAsync(KubernetesAccess.Timeout, cancellationToken),
+                whileLoadingAsync?.Invoke(session) ?? Task.CompletedTask
+            );
             return session;
         }
         catch
@@ -85,6 +88,8 @@ internal sealed class LiveClusterSession : IAsyncDisposable
             throw;
         }
     }
+
+    public IServiceProvider GetServices(string repository) => _services.GetRequiredService<RepositoryServiceScopes>()[repository];
 
     public async Task<RevisionManifests> ReadRepositoriesAsync(CancellationToken cancellationToken)
     {
@@ -120,7 +125,7 @@ internal sealed class LiveClusterSession : IAsyncDisposable
     /// <summary>The revision is the tip of the tracked branch. It has no baseline, and a rejected branch cannot be read at all.</summary>
     private PlanInputs CreatePlanInputs(string repository, RevisionManifests revision)
     {
-        var services = _services.GetRequiredService<RepositoryServiceScopes>()[repository];
+        var services = GetServices(repository);
         return new()
         {
             Baselines = new([]),

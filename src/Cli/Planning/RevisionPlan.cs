@@ -46,9 +46,14 @@ internal sealed class RevisionPlan(OperatorConfiguration configuration, string? 
         );
         var proposals = new Proposals(mirror, configuration.GetKinds(_repository), configuration.GetPolicy(_repository));
         var fetch = Task.Run(() => FetchAndPreloadAsync(mirror, proposals, revision, cancellationToken), cancellationToken);
+        Task ReadStatusesAsync(LiveClusterSession session) =>
+            session.GetServices(_repository.Name).GetRequiredService<RepositoryManifests>().ReadStatusesAsync(cancellationToken);
+
         try
         {
-            await using var session = isLive ? await LiveClusterSession.BeginAsync(configuration, terminal, cancellationToken) : null;
+            await using var session = isLive
+                ? await LiveClusterSession.BeginAsync(configuration, terminal, cancellationToken, whileLoadingAsync: ReadStatusesAsync)
+                : null;
             await ReviewCommitAndAddToResultAsync(mirror, proposals, await fetch, session, cancellationToken);
         }
         finally
@@ -149,19 +154,15 @@ internal sealed class RevisionPlan(OperatorConfiguration configuration, string? 
     private async Task<LiveState> PrepareLiveReviewAsync(LiveClusterSession session, GitMirror mirror, CancellationToken cancellationToken)
     {
         var repositoryName = _repository.Name;
-        var services = session.Services.GetRequiredService<RepositoryServiceScopes>()[repositoryName];
+        var services = session.GetServices(repositoryName);
         var supervisor = services.GetRequiredService<ClusterSupervisor>();
-        var manifests = services.GetRequiredService<RepositoryManifests>();
-        await Task.WhenAll(
-            manifests.ReadStatusesAsync(cancellationToken),
-            services.Create<RenderChoice>(mirror).SelectModeAsync(mirror.Revision!, cancellationToken)
-        );
+        await services.Create<RenderChoice>(mirror).SelectModeAsync(mirror.Revision!, cancellationToken);
         var clusters = new LiveClusters(
             session.DomainsByName.Values,
             supervisor,
             services.GetRequiredService<OperatorState>(),
             repositoryName,
-            manifests: manifests
+            manifests: services.GetRequiredService<RepositoryManifests>()
         )
         {
             Halts = await ReadHaltsAsync(services, mirror, cancellationToken),

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using GitOpsOperator.Domains.Etcd.Cli;
+using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Live.Access;
 using GitOpsOperator.Domains.Etcd.Migration;
 using GitOpsOperator.Domains.Etcd.Spec;
@@ -40,6 +41,8 @@ public sealed class EtcdModule : IDomainModule
 
     public IEnumerable<Command> CreateCommands() =>
         [VerifySnapshotCommand.Create(), CheckSnapshotCommand.Create(), .. DisableRestoredAuthCommands.Create()];
+
+    public void PrepareSerializers() => EtcdRecordJson.PrepareSerializer();
 
     public IClusterDomain CreateDomain(ManifestKind clusterKind, DomainServices services) => new EtcdDomain(services, _options);
 }

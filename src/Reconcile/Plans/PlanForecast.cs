@@ -98,7 +98,7 @@ public sealed record PlanForecast(
     public IEnumerable<PlannedStep> MajorSteps => Steps.Where(step => !step.Minor);
 
     /// <summary>Returns the plan of a cluster that takes no step.</summary>
-    internal static PlanForecast CreateEmpty(ClusterKey cluster, string source, string commit, string noun) =>
+    public static PlanForecast CreateEmpty(ClusterKey cluster, string source, string commit, string noun) =>
         new(cluster, source, commit, Change: [], Steps: [], Summary: default, Assumptions: [], PlanVerdict.NothingToDo, Stop: null)
         {
             Noun = noun,

@@ -41,6 +41,9 @@ public interface IDomainModule
     /// <summary>Makes the domain use a program from the PATH if the folder of one of its <see cref="Tools"/> is empty or missing.</summary>
     Task LoadToolsFromPathAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
+    /// <summary>Builds any serializer that is slow to build. The <c>plan</c> command calls this method on another CPU.</summary>
+    void PrepareSerializers() { }
+
     /// <summary>The names of the meters through which this module publishes metrics.</summary>
     ImmutableArray<string> Meters => [];
 

@@ -29,6 +29,8 @@ public static class EtcdRecordJson
 
     private const int MaxClusterSize = 7;
 
+    internal static void PrepareSerializer() => JsonSerializer.Deserialize<Envelope>("null", EtcdJsonOptions.Record);
+
     public static string Serialize(EtcdRecord record)
     {
         var json = JsonSerializer.Serialize(new Envelope(CurrentVersion, record), EtcdJsonOptions.Record);

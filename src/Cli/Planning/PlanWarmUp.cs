@@ -1,0 +1,37 @@
+using System.Security.Cryptography.X509Certificates;
+using GitOpsOperator.Operator;
+using GitOpsOperator.Reconcile.Plans;
+using k8s;
+using k8s.Models;
+
+namespace GitOpsOperator.Cli;
+
+/// <summary>
+/// Runs the slowest one-time initializations of a plan on another CPU, in the order in which the plan needs them. An error is not observed
+/// here, because the plan repeats the same call and reports the error.
+/// </summary>
+internal static class PlanWarmUp
+{
+    public static void Start(ModuleFactory modules) =>
+        _ = Task.Run(() =>
+        {
+            LoadSystemAuthorities();
+            KubernetesJson.Deserialize<V1PodList>("{}");
+            KubernetesJson.Deserialize<V1StatefulSetList>("{}");
+            KubernetesJson.Deserialize<V1ServiceList>("{}");
+            foreach (var module in modules())
+            {
+                module.PrepareSerializers();
+            }
+
+            KubernetesJson.Deserialize<V1Node>("{}");
+            PlanJson.Render(PlanForecast.CreateEmpty(new("", "", ""), source: "", commit: "", noun: ""));
+        });
+
+    /// <summary>On Linux, .NET parses the system's CAs in the first TLS handshake, even if the client trusts only other CAs.</summary>
+    private static void LoadSystemAuthorities()
+    {
+        using var store = new X509Store(StoreName.Root, StoreLocation.LocalMachine, OpenFlags.ReadOnly);
+        _ = store.Certificates;
+    }
+}
