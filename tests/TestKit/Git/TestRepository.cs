@@ -1,8 +1,9 @@
 using System.Diagnostics;
+using LibGit2Sharp;
 
 namespace GitOpsOperator.TestKit.Git;
 
-/// <summary>A bare repository, like that of a Git provider, and a user's clone of it. All operations use the real Git executable.</summary>
+/// <summary>A bare repository, like that of a Git provider, and a user's clone of it. The real Git executable creates all commits.</summary>
 public sealed class TestRepository : IDisposable
 {
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("gitops-sync-");
@@ -10,9 +11,14 @@ public sealed class TestRepository : IDisposable
 
     public TestRepository()
     {
-        Git(_folder.FullName, "init", "--quiet", "--bare", "--initial-branch=main", Bare);
-        Git(_folder.FullName, "init", "--quiet", "--initial-branch=main", Work);
+        Git(_folder.FullName, "init", "--quiet", "--template=", "--bare", "--initial-branch=main", Bare);
+        Git(_folder.FullName, "init", "--quiet", "--template=", "--initial-branch=main", Work);
         Git(Work, "remote", "add", "origin", Bare);
+        Directory.CreateDirectory(Path.Combine(Bare, "hooks"));
+
+        // Git would otherwise start a maintenance process after each commit and push.
+        File.AppendAllText(Path.Combine(Bare, "config"), "[receive]\nautogc = false\n");
+        File.AppendAllText(Path.Combine(Work, ".git", "config"), "[maintenance]\nauto = false\n");
     }
 
     /// <summary>The folder that contains the bare repository. A Git server can use this folder as its root.</summary>
@@ -45,8 +51,24 @@ public sealed class TestRepository : IDisposable
 
         Git(Work, "add", "--all");
         Git(Work, "commit", "--quiet", "--allow-empty", "-m", message);
-        Git(Work, "push", "--quiet", "origin", "HEAD");
-        return Git(Work, "rev-parse", "HEAD");
+        return PushHead();
+    }
+
+    /// <summary>Pushes to the bare repository with libgit2, because Git needs seven processes for each push.</summary>
+    private string PushHead()
+    {
+        using var clone = new Repository(Work);
+        if (clone.Network.Remotes["origin"] is var origin && origin.Url == Bare)
+        {
+            var options = new PushOptions { OnPushStatusError = error => throw new InvalidOperationException(error.Message) };
+            clone.Network.Push(origin, clone.Head.CanonicalName, options);
+        }
+        else
+        {
+            Git(Work, "push", "--quiet", "origin", "HEAD");
+        }
+
+        return clone.Head.Tip.Sha;
     }
 
     public string Git(string directory, params string[] arguments) => GitWithInput(directory, "", arguments);
