@@ -5,7 +5,7 @@ export DOTNET_CLI_TELEMETRY_OPTOUT := 1
 export DOTNET_NOLOGO := 1
 VERSION_HERE = $(shell sed -n 's/.*<Version>\(.*\)<.*/\1/p' Directory.Build.props)
 
-.PHONY: help build tools binaries update-tools github-api browser demo demo-in-cluster check test test-long test-nightly test-storm test-published test-cluster bench test-kube kube lint format manifests image sandbox-image release clean
+.PHONY: help build tools binaries update-tools github-api browser demo demo-in-cluster check test test-verdicts test-long test-nightly test-storm test-published test-cluster bench test-kube kube lint format manifests image sandbox-image release clean
 
 help: ## list these commands
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-16s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -42,6 +42,9 @@ check: ## run the linters, the analyzers and the in-process tests (use this befo
 
 test: ## run the in-process tests, one test of each mechanism with real programs, and the main end-to-end scenarios
 	@scripts/test.sh
+
+test-verdicts: ## run the long tests of verdicts and blocked restarts that CI adds to make test
+	@scripts/test.sh PullRequestVerdictTests.One_change TypoTests.Blocked_restart ChartPlanTests
 
 test-long: ## run a seeded sample of the long tier, or resume an interrupted run (options: AREA=EndToEnd, TEST_SEED=N, RESUME=none)
 	@scripts/test-queue.sh long

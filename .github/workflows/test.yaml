@@ -38,7 +38,7 @@ jobs:
       - run: make check
       # Releases restore packages in locked mode. To update the lock files, run dotnet restore --force-evaluate.
       - run: git diff --exit-code -- '*packages.lock.json'
-      - run: scripts/test.sh PullRequestVerdictTests.One_change
+      - run: make test-verdicts
       - run: make test
       - if: failure() || cancelled()
         uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0

@@ -54,7 +54,6 @@ public sealed class TypoTests
     }
 
     [Fact]
-    [Tier(Tier.Test)]
     public async Task Blocked_restart_continues_when_its_cause_disappears()
     {
         await using var run = await PrometheusRun.StartOnRealServerAsync(Token);

@@ -12,7 +12,7 @@ using static GitOpsOperator.Operator.Tests.HelmPlans.ReleaseCheckout;
 namespace GitOpsOperator.Operator.Tests.HelmPlans;
 
 /// <summary>Plans changes to the chart of a followed Prometheus, which has no replicas and therefore converges without a kubelet.</summary>
-[Tier(Tier.Test)]
+[Tier(Tier.Long)]
 public sealed class ChartPlanTests : IAsyncLifetime
 {
     private const string Follower = """
@@ -113,6 +113,7 @@ public sealed class ChartPlanTests : IAsyncLifetime
     }
 
     [Fact]
+    [Tier(Tier.Test)]
     public async Task Plan_shows_the_changes_of_the_spec_and_keeps_values_that_are_not_in_Git()
     {
         var plan = await ExpectAsync("stack", "interval: 1m", 1, ["spec.evaluationInterval 30s → 1m", "Partly checked", "Secret site"]);
