@@ -52,6 +52,11 @@ internal sealed class LiveResults(LiveClusterSession session, CommandResult resu
                 await AddDriftOrLossPlansAsync(request, cancellationToken);
             }
 
+            if (loss is not null && result.Clusters.Count == 0)
+            {
+                result.Problems.Add(new(Verdict.Unknown, "Cannot simulate the loss for any cluster"));
+            }
+
             return;
         }
 
@@ -95,7 +100,15 @@ internal sealed class LiveResults(LiveClusterSession session, CommandResult resu
             }
 
             var domain = session.DomainsByName[request.Manifest.Key.Domain];
-            foreach (var plan in await domain.PlanAfterLossAsync(simulatedLoss, request.Manifest, request.Revision, cancellationToken))
+            var plans = await domain.PlanAfterLossAsync(simulatedLoss, request.Manifest, request.Revision, cancellationToken);
+            if (plans.IsEmpty)
+            {
+                result.SkippedCheckNotes.Add(
+                    $"Not checked: the loss in {request.Manifest.Key}. Its kind has no simulation, or the cluster has no quorum."
+                );
+            }
+
+            foreach (var plan in plans)
             {
                 AddPlan(plan, request);
             }

@@ -4,6 +4,7 @@ using GitOpsOperator.Operator.Configuration;
 using GitOpsOperator.Operator.Hosting;
 using GitOpsOperator.Operator.Planning;
 using GitOpsOperator.Operator.PullRequests;
+using GitOpsOperator.Operator.Records;
 using GitOpsOperator.Operator.Repositories;
 using GitOpsOperator.Operator.Rollouts;
 using GitOpsOperator.Operator.State;
@@ -46,8 +47,8 @@ internal sealed class RevisionPlan(OperatorConfiguration configuration, string? 
         );
         var proposals = new Proposals(mirror, configuration.GetKinds(_repository), configuration.GetPolicy(_repository));
         var fetch = Task.Run(() => FetchAndPreloadAsync(mirror, proposals, revision, cancellationToken), cancellationToken);
-        Task ReadStatusesAsync(LiveClusterSession session) =>
-            session.GetServices(_repository.Name).GetRequiredService<RepositoryManifests>().ReadStatusesAsync(cancellationToken);
+        async Task ReadStatusesAsync(LiveClusterSession session) =>
+            await session.GetServices(_repository.Name).GetRequiredService<RepositoryManifests>().ReadStatusesAsync(cancellationToken);
 
         try
         {
@@ -96,15 +97,8 @@ internal sealed class RevisionPlan(OperatorConfiguration configuration, string? 
             : await PrepareLiveReviewAsync(session, mirror, cancellationToken);
 
         using var loggers = OperatorLogging.Create(LogLevel.Warning);
-        var proposal = proposals.CompareWithTarget(mirror.Revision!, proposedCommit);
         using var charts = _repository.OpenCharts(RepositoryCharts.UserCacheFolder, session?.Capabilities, TimeProvider.System);
-        PlanAppliedChange? planAsync = null;
-        if (session is not null)
-        {
-            await session.Applied.LoadOffersAsync(key => proposal.Changes.Any(change => change.Cluster == key), cancellationToken);
-            planAsync = session.Applied.ReviewAsync;
-        }
-
+        PlanAppliedChange? planAsync = session is null ? null : session.Applied.ReviewAsync;
         var applied = new AppliedReviewer(configuration.AppliedKinds, _repository.Scope, proposals, charts, planAsync);
         var reviewer = new Reviewer(
             _repository.Url,
@@ -116,6 +110,19 @@ internal sealed class RevisionPlan(OperatorConfiguration configuration, string? 
             loggers.CreateLogger<Reviewer>(),
             new(charts, proposals, clusters, TimeProvider.System, applied)
         );
+        var proposal = proposals.CompareWithTarget(mirror.Revision!, proposedCommit);
+        if (session is not null)
+        {
+            var admitted = proposal.Blocker is null ? await FindEarlierAdmittedRevisionAsync(session, mirror, cancellationToken) : null;
+            if (admitted is not null && reviewer.ExceedsBulkChangeLimit(proposals.CompareWithTarget(admitted, proposal.Target)))
+            {
+                // The target branch is held, so the merge applies or holds its changes together with those of the proposal.
+                proposal = proposals.IncludeChangesSince(admitted, proposal);
+            }
+
+            await session.Applied.LoadOffersAsync(key => proposal.Changes.Any(change => change.Cluster == key), cancellationToken);
+        }
+
         var offlineReason = isLive ? null : OfflineReason;
         var review = await reviewer.ReviewAsync(proposal, offlineReason, cancellationToken) with
         {
@@ -130,6 +137,18 @@ internal sealed class RevisionPlan(OperatorConfiguration configuration, string? 
         var mayBeHeldByWaves = isLive && !_repository.RolloutWaves.IsEmpty && !review.Clusters.IsEmpty;
         result.Add(mayBeHeldByWaves ? review with { SkippedChecks = review.SkippedChecks.Add(UncheckedWaveHoldsNote) } : review);
         result.Findings.AddRange(ListIgnoredManifestWarnings(mirror, proposal));
+    }
+
+    /// <summary>Returns the last revision that passed the bulk change limit, or null if it is unknown or the branch's tip.</summary>
+    private async Task<string?> FindEarlierAdmittedRevisionAsync(
+        LiveClusterSession session,
+        GitMirror mirror,
+        CancellationToken cancellationToken
+    )
+    {
+        var records = session.GetServices(_repository.Name).GetRequiredService<RepositoryRecords>();
+        var admitted = await records.ReadAsync(BulkChangeBaseline.GetRecordKey(_repository.Name), cancellationToken);
+        return admitted is not null && admitted != mirror.Revision && mirror.HasCommit(admitted) ? admitted : null;
     }
 
     public static RepositoryConfiguration SelectRepository(OperatorConfiguration configuration, string? repositoryName)

@@ -88,6 +88,8 @@ internal sealed partial class Reviewer(
             : gitReview;
     }
 
+    public bool ExceedsBulkChangeLimit(Proposal proposal) => RevisionEvaluation.Evaluate(CreateInput(proposal)).BulkRefusal is not null;
+
     private static bool IsInput(string path, ReleaseChange release) =>
         release.Inputs.Append(release.Location.Path).Any(input => $"{path}/".StartsWith($"{input}/", StringComparison.Ordinal));
 

@@ -194,6 +194,51 @@ public sealed class PlanAgreementTests
         await AssertPlanAsync(world, ExitCode.Changes, "Not checked: whether the operator rejects the branch", world.Repository);
     }
 
+    [Theory]
+    [InlineData(1, "2 clusters would change")]
+    [InlineData(2, "for 1 of 2 clusters")]
+    public async Task Branch_is_planned_together_with_the_commits_that_the_bulk_change_limit_holds(int limit, string verdict)
+    {
+        await using var world = await OperatorWorld.StartAsync();
+        using var client = new Kubernetes(world.Api.ClientConfiguration());
+        var orders = world.Document;
+        string Define(string ordersSize, string cartsSize) =>
+            $"{orders.Replace("1Gi", ordersSize)}\n---\n{orders.Replace("orders", "carts").Replace("1Gi", cartsSize)}";
+        world.Commit("orders.yaml", _ => Define("1Gi", "1Gi"));
+        await client.CoreV1.CreateNamespacedConfigMapAsync(
+            new()
+            {
+                Metadata = new() { Name = "gitops-operator-default-revisions" },
+                Data = new Dictionary<string, string> { ["platform.admitted"] = world.Head },
+            },
+            "default",
+            cancellationToken: Token
+        );
+        world.Commit("orders.yaml", _ => Define("2Gi", "2Gi"));
+        Propose(world, Define("3Gi", "2Gi"));
+        var commands = new ToyCommands(world);
+        var config = commands.Configure(settings: $"limits: {{clustersChangedAtOnce: {limit}}}\nleaderElection: {{namespace: default}}");
+
+        var (_, output, _) = await commands.RunAsync(
+            "plan",
+            "--config",
+            config,
+            "--server",
+            LoopbackPorts.RefusingUrl,
+            "--revision=change"
+        );
+
+        Assert.Contains(verdict, output);
+    }
+
+    [Fact]
+    public async Task Loss_that_cannot_be_simulated_is_no_success()
+    {
+        await using var world = await OperatorWorld.StartAsync();
+
+        await AssertPlanAsync(world, ExitCode.Error, "Not checked: the loss in etcd/orders", "--what-if=node-lost");
+    }
+
     private static string Resource(string kind, string spec) => Manifest(kind, "main", $"spec: {{{spec}}}", "monitoring.coreos.com/v1");
 
     private static string ExternalSecret(string name) => Manifest("ExternalSecret", name, apiVersion: "external-secrets.io/v1");
