@@ -38,7 +38,7 @@ done
 # The largest assembly comes first. Quartz and StackExchange.Redis are omitted, because the operator runs only a small part of their code.
 assemblies=(KubernetesClient GitOpsOperator.{Specs,Sync,Drift,Preview,Reconcile,Monitoring,Operator,Domains.{Alertmanager,Etcd,Prometheus,Valkey}}
   gitops-operator gitops-sandbox LibGit2Sharp YamlDotNet System.CommandLine OpenTelemetry Google.Protobuf dotnet-etcd Grpc.Net.Client)
-# The compiler allocates heavily, so it saves 7% of its CPU time with fewer garbage collections.
+# The compiler allocates heavily, so it saves 7% of its CPU time with fewer garbage collections. The size is 64 MiB in hexadecimal.
 export DOTNET_GCgen0size=4000000 DOTNET_gcConcurrent=0
 compile() {
   local sum

@@ -84,7 +84,7 @@ internal static class PlanCommand
         return command.WithAction(
             async (parsed, terminal, cancellationToken) =>
             {
-                PlanWarmUp.Start(modules);
+                _ = PlanWarmUp.RunAsync(modules);
                 var result = new CommandResult { IsVerbose = parsed.GetValue(verbose) };
                 var loss = parsed.GetValue(whatIf) is { } lossName ? LossesByName[lossName] : (Loss?)null;
                 if (parsed.GetValue(revision) is { } proposedRef)

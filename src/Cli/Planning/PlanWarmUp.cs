@@ -7,13 +7,13 @@ using k8s.Models;
 namespace GitOpsOperator.Cli;
 
 /// <summary>
-/// Runs the slowest one-time initializations of a plan on another CPU, in the order in which the plan needs them. An error is not observed
-/// here, because the plan repeats the same call and reports the error.
+/// Runs the slowest one-time initializations of a plan on another CPU, in the order in which the plan needs them. The command does not wait
+/// for the result, because the plan repeats any initialization that has failed, and reports the error.
 /// </summary>
 internal static class PlanWarmUp
 {
-    public static void Start(ModuleFactory modules) =>
-        _ = Task.Run(() =>
+    public static Task RunAsync(ModuleFactory modules) =>
+        Task.Run(() =>
         {
             LoadSystemAuthorities();
             KubernetesJson.Deserialize<V1PodList>("{}");

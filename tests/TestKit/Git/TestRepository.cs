@@ -3,7 +3,7 @@ using LibGit2Sharp;
 
 namespace GitOpsOperator.TestKit.Git;
 
-/// <summary>A bare repository, like that of a Git provider, and a user's clone of it. The real Git executable creates all commits.</summary>
+/// <summary>A bare repository, like that of a Git provider, and a user's clone of it. The Git executable creates all commits.</summary>
 public sealed class TestRepository : IDisposable
 {
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("gitops-sync-");
@@ -54,7 +54,7 @@ public sealed class TestRepository : IDisposable
         return PushHead();
     }
 
-    /// <summary>Pushes to the bare repository with libgit2, because Git needs seven processes for each push.</summary>
+    /// <summary>Pushes to the bare repository with libgit2, because Git needs seven processes for each push. No hook runs.</summary>
     private string PushHead()
     {
         using var clone = new Repository(Work);

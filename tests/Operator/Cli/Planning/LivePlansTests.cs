@@ -12,6 +12,10 @@ namespace GitOpsOperator.Operator.Tests.Commands;
 [Tier(Tier.Test)]
 public sealed class LivePlansTests
 {
+    /// <summary>The command ignores an error of the warm-up, and would only become slower.</summary>
+    [Fact]
+    public async Task Warm_up_throws_no_exception() => Assert.Null(await Record.ExceptionAsync(() => PlanWarmUp.RunAsync(Modules.Create)));
+
     /// <summary>A user who runs <c>plan</c> while the window is closed wants to see the steps that will run when it opens.</summary>
     [Theory]
     [InlineData("maintenance-window", ExitCode.Changes)]
