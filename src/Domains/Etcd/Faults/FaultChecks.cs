@@ -50,8 +50,12 @@ internal sealed class FaultChecks(TimeProvider time, int maxStates = FaultChecks
         {
             var findings = GetOrComputeFindings(desired, live, forecast, hashes);
             var analyzed = forecast with { Faults = findings is null ? null : FaultMessages.Summarize(findings) };
-            var omission = $"the effect of member failures on {desired.Cluster}, because the fault analysis reached its limit";
-            return findings is { IsComplete: true } ? analyzed : analyzed with { NotChecked = forecast.NotChecked.Add(omission) };
+            return FaultMessages.FindInconclusiveReason(findings) is { } reason
+                ? analyzed with
+                {
+                    NotChecked = forecast.NotChecked.Add($"the effect of member failures on {desired.Cluster}, because {reason}"),
+                }
+                : analyzed;
         }
     }
 

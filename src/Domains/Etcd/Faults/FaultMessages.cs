@@ -13,6 +13,17 @@ internal static class FaultMessages
             findings.IsComplete
         );
 
+    /// <summary>Returns why the analysis does not support the verdict <c>Safe</c>, or null if every fault has an outcome.</summary>
+    public static string? FindInconclusiveReason(FaultFindings? findings)
+    {
+        if (findings is not { IsComplete: true })
+        {
+            return "the fault analysis reached its limit";
+        }
+
+        return findings.FaultCountByOutcome.ContainsKey(FaultFindings.EndlessLoop) ? "a simulated recovery never ended" : null;
+    }
+
     private static IEnumerable<string> ListConclusions(FaultFindings findings)
     {
         yield return FormatHeadline(findings);
@@ -103,7 +114,7 @@ internal static class FaultMessages
             yield return $"For {findings.DelayedQuorumLossCount} of {totalFaults}, a later step causes a temporary write outage";
         }
 
-        yield return "The simulation covers members, pods, volumes and nodes. It does not cover slow disks, network failures or other "
-            + "workloads";
+        yield return "The simulation covers members, pods, volumes and nodes. It does not cover members that share a node, slow disks, "
+            + "network failures or other workloads";
     }
 }

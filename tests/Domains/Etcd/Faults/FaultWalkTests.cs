@@ -39,7 +39,10 @@ public sealed class FaultWalkTests(ITestOutputHelper output)
     {
         Assert.Equal([2], Walk(3, 5, Version, Mutants.PromotesAtOnce).StepsWithQuorumLoss);
         Assert.Contains("a later step", Verdict(Mutants.HealthyFirst), StringComparison.Ordinal);
-        Assert.Contains(FaultFindings.EndlessLoop, Walk(3, 5, Version, Mutants.ForgetsItsIntent).FaultCountByOutcome.Keys);
+        Assert.Equal(
+            "a simulated recovery never ended",
+            FaultMessages.FindInconclusiveReason(Walk(3, 5, Version, Mutants.ForgetsItsIntent))
+        );
 
         static string Verdict(Func<EtcdDesired, EtcdLive, Decision<EtcdStep>> next) =>
             FaultMessages.Summarize(Walk(3, 5, Version, next)).Verdict;
