@@ -59,7 +59,8 @@ internal static class ClientEffects
             return "clients that do not trust the CA of the new certificate can no longer connect";
         }
 
-        var lostNames = accepted.ListCertificateNames(names).Except(desired.ListCertificateNames(names)).ToList();
+        var newNames = LeafRequest.JoinNames(desired.ListCertificateNames(names));
+        var lostNames = accepted.ListCertificateNames(names).Where(name => !LeafRequest.CoversName(newNames, name)).ToList();
         return lostNames.Count > 0 ? $"certificate verification fails for clients that connect to {string.Join(", ", lostNames)}" : null;
     }
 

@@ -1,3 +1,5 @@
+using System.Net;
+
 namespace GitOpsOperator.Reconcile.Members;
 
 /// <param name="CommonName">The user name of the certificate's holder. Empty if the holder is not a user.</param>
@@ -25,6 +27,14 @@ public sealed record LeafRequest(string CommonName, ImmutableArray<string> Names
         var hasOnlyRequestedNames = actualNames.All(name => Names.Contains(name) || OptionalNames.Contains(name));
         return hasAllRequiredNames && hasOnlyRequestedNames;
     }
+
+    /// <summary>Returns whether a client that connects to a name accepts a certificate with the given comma-separated names.</summary>
+    public static bool CoversName(string certificateNames, string name) =>
+        certificateNames.Split(',').Any(pattern => pattern == name || MatchesWildcard(pattern, name));
+
+    /// <summary>A wildcard matches one label (RFC 6125, 6.4.3), and never an IP address.</summary>
+    private static bool MatchesWildcard(string pattern, string name) =>
+        pattern.StartsWith("*.", StringComparison.Ordinal) && name[(name.IndexOf('.') + 1)..] == pattern[2..] && !IPAddress.IsValid(name);
 
     public static string JoinNames(IEnumerable<string> names) => string.Join(',', names.Distinct().Order(StringComparer.Ordinal));
 }

@@ -83,7 +83,7 @@ internal static class ClientEffects
         return gainsNodePorts ? step with { ClientImpact = "none: clients outside Kubernetes can now also connect" } : step;
     }
 
-    /// <summary>Describes the connections that fail with the new TLS settings, whether the member or the client rejects them.</summary>
+    /// <summary>Describes the connections that the members reject with the new TLS mode.</summary>
     private static string DescribeRefusedConnections(EtcdTls? previous, EtcdTls? desired)
     {
         var previousMode = previous?.Clients ?? TlsMode.Disabled;
@@ -93,20 +93,29 @@ internal static class ClientEffects
             return "after this step, clients must use TLS and present a certificate";
         }
 
-        if (previousMode != TlsMode.Disabled && desiredMode == TlsMode.Disabled)
-        {
-            return "after this step, clients can no longer connect with TLS";
-        }
-
-        var lostNames = ListCertificateNames(previous).Except(ListCertificateNames(desired)).ToArray();
-        var keepsTls = previousMode != TlsMode.Disabled && desiredMode != TlsMode.Disabled;
-        return keepsTls && lostNames.Length > 0
-            ? $"after this step, certificate verification fails for clients that connect to {string.Join(", ", lostNames)}"
-            : "";
+        var disablesTls = previousMode != TlsMode.Disabled && desiredMode == TlsMode.Disabled;
+        return disablesTls ? "after this step, clients can no longer connect with TLS" : "";
     }
 
-    private static IEnumerable<string> ListCertificateNames(EtcdTls? tls) =>
-        tls is null ? [] : [.. tls.SubjectAltNames?.Split(',') ?? [], $"names that end in {tls.ClusterDomain}"];
+    /// <summary>The operator issues certificates before it restarts any member, so this outage belongs to no listed step.</summary>
+    public static IEnumerable<PlanEffect> ListFailedVerifications(EtcdTls? previous, EtcdTls? desired)
+    {
+        if (previous is not { Clients: not TlsMode.Disabled } || desired is not { Clients: not TlsMode.Disabled })
+        {
+            return [];
+        }
+
+        var previousNames = previous.SubjectAltNames?.Split(',') ?? [];
+        var lostNames = previousNames.Where(name => !LeafRequest.CoversName(desired.SubjectAltNames ?? "", name)).ToList();
+        if (previous.ClusterDomain != desired.ClusterDomain)
+        {
+            lostNames.Add($"names that end in {previous.ClusterDomain}");
+        }
+
+        var text =
+            $"certificate verification fails for clients that connect to {string.Join(", ", lostNames)}, from the start of the change";
+        return lostNames.Count > 0 ? [PlanEffect.Outage(text)] : [];
+    }
 
     private static PlannedStep MarkDisruptive(PlannedStep step, string impact) =>
         step with

@@ -64,6 +64,7 @@ public static class EtcdForecast
             ChangeEffects =
             [
                 .. ListOverwrittenSnapshots(start, forecast.Actions).Select(loss => new PlanEffect(EffectKind.DataLoss, loss)),
+                .. ClientEffects.ListFailedVerifications(start.Record?.Accepted?.Spec.Tls, desired.Spec.Tls),
             ],
 
             // The plan counts minor steps, such as a certificate replacement, but does not list them. Warn if one causes an outage.

@@ -147,7 +147,7 @@ internal sealed class CertificateNeeds(EtcdPlanningContext context, Certificates
         var hostNames = EtcdRendering.ListHostNames(context.Accepted, member.Index);
         foreach (var (index, certificate) in certificates.Members)
         {
-            if (hostNames.All(name => CoversName(certificate.Names, name)) && IsIssuerTrusted(certificate.Issuer, member))
+            if (hostNames.All(name => LeafRequest.CoversName(certificate.Names, name)) && IsIssuerTrusted(certificate.Issuer, member))
             {
                 return new(member) { From = context.Names.GetMemberSecretName(index) };
             }
@@ -264,13 +264,4 @@ internal sealed class CertificateNeeds(EtcdPlanningContext context, Certificates
     }
 
     private static bool ContainsKey(TrustSet? keys, string key) => keys?.Contains(key) == true;
-
-    /// <summary>
-    /// Returns whether one of the names in a certificate matches the given name. A wildcard matches one label (RFC 6125, 6.4.3).
-    /// </summary>
-    public static bool CoversName(string certificateNames, string name) =>
-        certificateNames.Split(',').Any(pattern => pattern == name || MatchesWildcard(pattern, name));
-
-    private static bool MatchesWildcard(string pattern, string name) =>
-        pattern.StartsWith("*.", StringComparison.Ordinal) && name[(name.IndexOf('.') + 1)..] == pattern[2..];
 }

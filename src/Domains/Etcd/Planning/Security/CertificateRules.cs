@@ -224,7 +224,7 @@ internal static class CertificateRules
 
         var missingNames = EtcdRendering
             .ListHostNames(context.Accepted, index)
-            .Where(name => !CertificateNeeds.CoversName(externalCertificate.Names, name))
+            .Where(name => !LeafRequest.CoversName(externalCertificate.Names, name))
             .ToArray();
         if (missingNames.Length == 0)
         {

@@ -70,8 +70,30 @@ public sealed class ClientEffectsTests
     {
         Assert.Contains("must use TLS and present a certificate", Refused(Either, new()), StringComparison.Ordinal);
         Assert.Contains("no longer connect with TLS", Refused(Either, Plain), StringComparison.Ordinal);
-        Assert.EndsWith("connect to etcd.example.com", Refused(Either, Either with { SubjectAltNames = null }), StringComparison.Ordinal);
         Assert.Null(Refused(Plain, Either));
+    }
+
+    [Theory]
+    [InlineData("etcd.example.com", null, true)]
+    [InlineData("etcd.example.com", "*.example.com", false)]
+    [InlineData("etcd.shop.example.com", "*.example.com", true)]
+    [InlineData("192.0.2.10", "*.0.2.10", true)]
+    public void Lost_certificate_name_is_an_outage_before_the_first_restart(string name, string? newName, bool isLost)
+    {
+        var plan = Forecast(
+            spec => spec with { Tls = new() { SubjectAltNames = name } },
+            spec =>
+                spec with
+                {
+                    Tls = new() { SubjectAltNames = newName },
+                    Version = new(3, 5, 30),
+                }
+        );
+
+        var outage = $"outage: certificate verification fails for clients that connect to {name}, from the start of the change";
+        Assert.Equal(isLost ? [outage] : [], plan.Effects.Select(effect => $"{effect}"));
+        Assert.Contains(plan.Steps.TakeWhile(step => step.Minor), step => step.Kind == "IssueCertificate");
+        Assert.Equal(3, plan.Summary.Restart);
     }
 
     private static string? Refused(EtcdTls was, EtcdTls becomes) =>
@@ -82,11 +104,14 @@ public sealed class ClientEffectsTests
 
     private static Func<EtcdSpec, EtcdSpec> Allowing(string? peers) => spec => spec with { Clients = peers is null ? null : $"[{peers}]" };
 
-    private static ImmutableArray<PlannedStep> Plan(Func<EtcdSpec, EtcdSpec> was, Func<EtcdSpec, EtcdSpec> becomes)
+    private static ImmutableArray<PlannedStep> Plan(Func<EtcdSpec, EtcdSpec> was, Func<EtcdSpec, EtcdSpec> becomes) =>
+        Forecast(was, becomes).Steps;
+
+    private static PlanForecast Forecast(Func<EtcdSpec, EtcdSpec> was, Func<EtcdSpec, EtcdSpec> becomes)
     {
         var nothing = EtcdTestStates.Nothing with { Certificates = new(), NetworkPolicy = new(null) };
         var live = EtcdTestStates.Until(Desired(was), nothing, _ => false, EtcdHashes.Rendered);
-        return EtcdForecast.ComputePlan(Desired(becomes), live).Steps;
+        return EtcdForecast.ComputePlan(Desired(becomes), live);
     }
 
     private static EtcdDesired Desired(Func<EtcdSpec, EtcdSpec> change)
