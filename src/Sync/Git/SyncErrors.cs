@@ -73,7 +73,7 @@ internal static class SyncErrors
             SyncErrorKind.NotFound => $"{failure}: repository not found{cause}. "
                 + "Check that the URL is correct and that the credentials have access to the repository.",
             SyncErrorKind.RefMissing => $"{failure}: {refKind} '{refOrCommit}' does not exist. "
-                + "No changes are applied. Push the missing ref, or correct the ref setting.",
+                + "No changes are applied. Push the missing ref, or correct its name.",
             SyncErrorKind.Refused =>
                 $"{failure}: the server rejected the request{cause}. If the server redirects to another host, configure the final URL. "
                     + "If a push was rejected, check the branch protection rules and server hooks.",

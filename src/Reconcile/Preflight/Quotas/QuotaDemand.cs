@@ -29,7 +29,11 @@ public sealed record QuotaDemand(string Quota, string Resource, decimal Needed, 
         var raises = shortages.Select(shortage =>
             $"{shortage.Resource} in ResourceQuota {shortage.Quota} by {Format(shortage.Needed - shortage.Available)}"
         );
-        var fix = $"Raise {string.Join(" and ", raises)}, or request less in the manifest";
+
+        // A temporary pod, such as a snapshot pod, starts before the change can free any quota.
+        var needsRoomFirst = shortages.Any(shortage => shortage.Temporary > Math.Max(0, shortage.Available));
+        var alternative = needsRoomFirst ? "free that amount in an earlier change" : "request less in the manifest";
+        var fix = $"Raise {string.Join(" and ", raises)}, or {alternative}";
         return new(PodVerdict.Fails, $"exceeded quota: at its peak, {subject} needs {amounts}", fix)
         {
             Rule = ReconcileBlockers.WriteForbidden,
