@@ -65,6 +65,16 @@ public sealed class QuotaTests : IAsyncLifetime
     }
 
     [Theory]
+    [InlineData(2, "or request less in the manifest")]
+    [InlineData(0, "or free that amount in an earlier change")]
+    public void Smaller_request_is_suggested_only_if_it_can_make_the_change_fit(int lasting, string alternative)
+    {
+        var demand = new QuotaDemand("team", "pods", Needed: 2, Available: 1) { Lasting = lasting };
+
+        Assert.EndsWith(alternative, QuotaDemand.Describe([demand]).Fix, StringComparison.Ordinal);
+    }
+
+    [Theory]
     [InlineData("scopes: [NotTerminating, NotBestEffort]", true)]
     [InlineData("scopes: [Terminating]", false)]
     [InlineData("scopeSelector: {matchExpressions: [{scopeName: PriorityClass, operator: In, values: [high]}]}", false)]
