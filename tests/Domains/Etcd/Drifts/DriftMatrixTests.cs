@@ -174,7 +174,12 @@ public sealed class DriftMatrixTests
             var entries = Day.Report!.Drifts;
             _reported.UnionWith(entries.Where(entry => entry.Fact.IsDrift).Select(entry => entry.Fact.Target));
             _unchecked.UnionWith(entries.Where(entry => entry.Fact.IsNotChecked).Select(entry => entry.Fact.Target));
-            var corrected = _reported.Except(entries.Where(entry => entry.IsOpen).Select(entry => entry.Fact.Target)).ToHashSet();
+
+            // A commit clears the earlier entries. Afterward, only the pod's entry reports an edit that its template no longer has.
+            var openEntries = entries.Where(entry => entry.IsOpen).ToList();
+            var resolvedTargets = entries.Where(entry => entry.ResolvedAt is not null).Select(entry => entry.Fact.Target);
+            var reportedThroughPods = openEntries.Select(entry => entry.Fact.Workload).OfType<string>().Except(resolvedTargets);
+            var corrected = _reported.Except(openEntries.Select(entry => entry.Fact.Target)).Except(reportedThroughPods).ToHashSet();
             if (corrected.Count != _correctedCount)
             {
                 _correctedCount = corrected.Count;
