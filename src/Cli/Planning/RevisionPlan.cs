@@ -31,6 +31,7 @@ internal sealed class RevisionPlan(OperatorConfiguration configuration, string? 
     private const string OfflineReason = "--documents-only was specified";
 
     private readonly RepositoryConfiguration _repository = SelectRepository(configuration, repository);
+    private readonly List<string> _skippedChecks = [];
 
     /// <param name="isLive">False to validate the manifests without reading the live state.</param>
     public async Task AddReviewToResultAsync(string revision, bool isLive, Terminal terminal, CancellationToken cancellationToken)
@@ -113,13 +114,7 @@ internal sealed class RevisionPlan(OperatorConfiguration configuration, string? 
         var proposal = proposals.CompareWithTarget(mirror.Revision!, proposedCommit);
         if (session is not null)
         {
-            var admitted = proposal.Blocker is null ? await FindEarlierAdmittedRevisionAsync(session, mirror, cancellationToken) : null;
-            if (admitted is not null && reviewer.ExceedsBulkChangeLimit(proposals.CompareWithTarget(admitted, proposal.Target)))
-            {
-                // The target branch is held, so the merge applies or holds its changes together with those of the proposal.
-                proposal = proposals.IncludeChangesSince(admitted, proposal);
-            }
-
+            proposal = await IncludeHeldChangesAsync(session, mirror, proposals, reviewer, proposal, cancellationToken);
             await session.Applied.LoadOffersAsync(key => proposal.Changes.Any(change => change.Cluster == key), cancellationToken);
         }
 
@@ -135,20 +130,41 @@ internal sealed class RevisionPlan(OperatorConfiguration configuration, string? 
         }
 
         var mayBeHeldByWaves = isLive && !_repository.RolloutWaves.IsEmpty && !review.Clusters.IsEmpty;
-        result.Add(mayBeHeldByWaves ? review with { SkippedChecks = review.SkippedChecks.Add(UncheckedWaveHoldsNote) } : review);
+        if (mayBeHeldByWaves)
+        {
+            _skippedChecks.Add(UncheckedWaveHoldsNote);
+        }
+
+        result.Add(review with { SkippedChecks = review.SkippedChecks.AddRange(_skippedChecks) });
         result.Findings.AddRange(ListIgnoredManifestWarnings(mirror, proposal));
     }
 
-    /// <summary>Returns the last revision that passed the bulk change limit, or null if it is unknown or the branch's tip.</summary>
-    private async Task<string?> FindEarlierAdmittedRevisionAsync(
+    /// <summary>If the bulk change limit holds the target branch, the merge applies or holds those changes with the proposal's.</summary>
+    private async Task<Proposal> IncludeHeldChangesAsync(
         LiveClusterSession session,
         GitMirror mirror,
+        Proposals proposals,
+        Reviewer reviewer,
+        Proposal proposal,
         CancellationToken cancellationToken
     )
     {
         var records = session.GetServices(_repository.Name).GetRequiredService<RepositoryRecords>();
-        var admitted = await records.ReadAsync(BulkChangeBaseline.GetRecordKey(_repository.Name), cancellationToken);
-        return admitted is not null && admitted != mirror.Revision && mirror.HasCommit(admitted) ? admitted : null;
+        var (admitted, isDenied) = await records.TryReadAsync(BulkChangeBaseline.GetRecordKey(_repository.Name), cancellationToken);
+        if (isDenied)
+        {
+            _skippedChecks.Add(
+                $"whether the target branch is held or was force-pushed: missing permission to get ConfigMap {records.Location}"
+            );
+        }
+
+        if (proposal.Blocker is not null || admitted is null || admitted == proposal.Target || !mirror.HasCommit(admitted))
+        {
+            return proposal;
+        }
+
+        var isHeld = reviewer.ExceedsBulkChangeLimit(proposals.CompareWithTarget(admitted, proposal.Target));
+        return isHeld ? proposals.IncludeChangesSince(admitted, proposal) : proposal;
     }
 
     public static RepositoryConfiguration SelectRepository(OperatorConfiguration configuration, string? repositoryName)

@@ -7,6 +7,7 @@ using GitOpsOperator.Reconcile.Status;
 using GitOpsOperator.TestKit;
 using GitOpsOperator.TestKit.GitHub;
 using k8s;
+using k8s.Models;
 using static GitOpsOperator.Operator.Tests.PullRequests.ProposedObjectsTests;
 
 namespace GitOpsOperator.Operator.Tests.PullRequests;
@@ -113,20 +114,11 @@ public sealed class PlanAgreementTests
                 + Resource("PrometheusRule", "groups: [{name: a, rules: [{alert: Down, expr: up == 0}]}]")
                 + Resource("Alertmanager", "replicas: 1")
         );
-        var commands = new ToyCommands(world);
-        var config = commands.Configure(
-            settings: $"prometheus: {{enabled: true}}\nalertmanager: {{enabled: true, amtool: {world.Folder}/tools}}\n"
-                + $"alertPreview: {{enabled: {(isPreviewEnabled ? "true" : "false")}}}"
-        );
 
-        var (_, output, _) = await commands.RunAsync(
-            "plan",
-            "--config",
-            config,
-            "--server",
-            LoopbackPorts.RefusingUrl,
-            "--revision",
-            "change",
+        var output = await PlanChangeAsync(
+            world,
+            $"prometheus: {{enabled: true}}\nalertmanager: {{enabled: true, amtool: {world.Folder}/tools}}\n"
+                + $"alertPreview: {{enabled: {(isPreviewEnabled ? "true" : "false")}}}",
             "--output",
             "markdown"
         );
@@ -216,19 +208,64 @@ public sealed class PlanAgreementTests
         );
         world.Commit("orders.yaml", _ => Define("2Gi", "2Gi"));
         Propose(world, Define("3Gi", "2Gi"));
-        var commands = new ToyCommands(world);
-        var config = commands.Configure(settings: $"limits: {{clustersChangedAtOnce: {limit}}}\nleaderElection: {{namespace: default}}");
 
-        var (_, output, _) = await commands.RunAsync(
-            "plan",
-            "--config",
-            config,
-            "--server",
-            LoopbackPorts.RefusingUrl,
-            "--revision=change"
-        );
+        var output = await PlanChangeAsync(world, $"limits: {{clustersChangedAtOnce: {limit}}}\nleaderElection: {{namespace: default}}");
 
         Assert.Contains(verdict, output);
+    }
+
+    [Fact]
+    public async Task Unreadable_repository_records_make_a_plan_partly_checked()
+    {
+        await using var world = await OperatorWorld.StartAsync();
+        using var client = new Kubernetes(world.Api.ClientConfiguration());
+        var metadata = new V1ObjectMeta { Name = "ci" };
+        await client.CoreV1.CreateNamespacedServiceAccountAsync(new() { Metadata = metadata }, "default", cancellationToken: Token);
+        await client.RbacAuthorizationV1.CreateClusterRoleAsync(
+            new()
+            {
+                Metadata = metadata,
+                Rules =
+                [
+                    new()
+                    {
+                        ApiGroups = ["*"],
+                        Resources = ["*"],
+                        Verbs = ["list", "watch"],
+                    },
+                ],
+            },
+            cancellationToken: Token
+        );
+        await client.RbacAuthorizationV1.CreateClusterRoleBindingAsync(
+            new()
+            {
+                Metadata = metadata,
+                RoleRef = new()
+                {
+                    ApiGroup = "rbac.authorization.k8s.io",
+                    Kind = "ClusterRole",
+                    Name = "ci",
+                },
+                Subjects =
+                [
+                    new()
+                    {
+                        Kind = "ServiceAccount",
+                        Name = "ci",
+                        NamespaceProperty = "default",
+                    },
+                ],
+            },
+            cancellationToken: Token
+        );
+        File.Copy(await world.CreateKubeconfigAsync("default", "ci"), world.Kubeconfig, overwrite: true);
+        Propose(world, world.Document.Replace("1Gi", "2Gi"));
+
+        var output = await PlanChangeAsync(world, "leaderElection: {namespace: default}");
+
+        Assert.Contains("Partly checked", output);
+        Assert.Contains("Not checked: whether the target branch is held or was force-pushed", output);
     }
 
     [Fact]
@@ -251,6 +288,22 @@ public sealed class PlanAgreementTests
         using var remote = new LibGit2Sharp.Repository(world.RepositoryUrl);
         remote.Refs.Add("refs/heads/change", world.Head);
         remote.Refs.UpdateTarget("refs/heads/main", target);
+    }
+
+    private static async Task<string> PlanChangeAsync(OperatorWorld world, string settings, params string[] flags)
+    {
+        var commands = new ToyCommands(world);
+        var config = commands.Configure(settings: settings);
+        var (_, output, _) = await commands.RunAsync([
+            "plan",
+            "--config",
+            config,
+            "--server",
+            LoopbackPorts.RefusingUrl,
+            "--revision=change",
+            .. flags,
+        ]);
+        return output;
     }
 
     private static async Task AssertPlanAsync(OperatorWorld world, ExitCode expectedCode, string expectedText, params string[] flags)
