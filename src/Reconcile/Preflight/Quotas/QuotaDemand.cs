@@ -31,8 +31,8 @@ public sealed record QuotaDemand(string Quota, string Resource, decimal Needed, 
         );
 
         // A temporary pod, such as a snapshot pod, starts before the change can free any quota.
-        var needsRoomFirst = shortages.Any(shortage => shortage.Temporary > Math.Max(0, shortage.Available));
-        var alternative = needsRoomFirst ? "free that amount in an earlier change" : "request less in the manifest";
+        var lacksTemporaryCapacity = shortages.Any(shortage => shortage.Temporary > Math.Max(0, shortage.Available));
+        var alternative = lacksTemporaryCapacity ? "free that amount in an earlier change" : "request less in the manifest";
         var fix = $"Raise {string.Join(" and ", raises)}, or {alternative}";
         return new(PodVerdict.Fails, $"exceeded quota: at its peak, {subject} needs {amounts}", fix)
         {

@@ -26,6 +26,18 @@ public sealed class ClientServiceTests
             StringComparison.Ordinal
         );
 
+    [Theory]
+    [InlineData("*.example.com", false)]
+    [InlineData("shop.example.com", true)]
+    public void Replaced_certificate_name_is_an_outage_unless_a_wildcard_covers_it(string newName, bool isOutage)
+    {
+        var before = Desire("tls: {subjectAltNames: [carts.example.com]}");
+
+        var plan = ComputePlan(Desire($"tls: {{subjectAltNames: ['{newName}']}}"), Converge(before, new(before.Cluster)));
+
+        Assert.Equal(isOutage, plan.Effects.Any(effect => effect.Text.Contains("connect to carts.example.com", StringComparison.Ordinal)));
+    }
+
     [Fact]
     public void Taken_name_is_reported_and_used_when_it_is_free()
     {
