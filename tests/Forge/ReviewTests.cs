@@ -297,7 +297,7 @@ public sealed partial class ReviewTests
         repository.Clusters.Amend = (_, plan) => plan with { ChangeEffects = [PlanEffect.AtRisk("a lost pod could not return")] };
         await repository.PassAsync();
         Assert.Equal(
-            ("success", "At risk: etcd/orders"),
+            ("success", "At risk: a lost pod could not return"),
             (repository.Forge.Statuses.Last().State, repository.Forge.Statuses.Last().Description)
         );
         Assert.Contains("a lost pod could not return", repository.Comment(7), StringComparison.Ordinal);

@@ -68,6 +68,33 @@ public sealed class VerdictRulesTests
         Assert.Equal(ReviewVerdict.Safe, CreateReview(Change with { Warnings = ["set minReadySeconds"] }).Verdict);
 
     [Fact]
+    public void Safe_headline_counts_the_warnings_of_plans_and_of_new_alerts()
+    {
+        var route = new AlertRoute([new("null", HasIntegrations: false)]) { LosesAlerts = true };
+        var rule = new RulePreview(null, "Down", Before: null, new(new(), route, route)) { Name = "Down" };
+        var review = CreateReview(Change with { Warnings = ["set minReadySeconds"] });
+
+        Assert.EndsWith("1 of 1 cluster", ReviewMessages.DescribeVerdict(CreateReview(Change)), StringComparison.Ordinal);
+        Assert.Matches(
+            "^Safe: .*, with 2 warnings$",
+            ReviewMessages.DescribeVerdict(review with { Alerts = AlertPreview.Empty with { Rules = [rule] } })
+        );
+    }
+
+    [Fact]
+    public void Lost_alert_leads_the_headline_and_appears_in_the_effects_and_the_table()
+    {
+        var rerouted = new ReroutedAlert(null, "TargetDown", new([new("old", true)]), new([new("new", false)]));
+        var review = CreateReview(WithEffects(Change, EffectKind.Outage)) with
+        {
+            Alerts = AlertPreview.Empty with { Rerouted = [rerouted] },
+        };
+
+        Assert.Matches(@"^Outage: .*TargetDown.* \(and 1 more effect\)$", ReviewMessages.DescribeVerdict(review));
+        Assert.Matches(@"(?s)on alerts\n\n- outage: [^\n]*TargetDown.*\| alerts \| \| \*\*outage", ReviewMarkdown.Render(review, 10_000));
+    }
+
+    [Fact]
     public void Unrecognized_ending_is_unknown() =>
         Assert.Equal(ReviewVerdict.Unknown, CreateReview(Change with { Verdict = (PlanVerdict)99 }).Verdict);
 
@@ -76,12 +103,12 @@ public sealed class VerdictRulesTests
         Assert.Equal(ReviewVerdict.NeedsApproval, CreateReview(WithEffects(StopAt(Approval), EffectKind.DataLoss)).Verdict);
 
     [Fact]
-    public void Risk_without_a_step_passes_and_names_the_cluster()
+    public void Risk_without_a_step_passes_and_states_its_cause()
     {
         var review = CreateReview(WithEffects(Idle, EffectKind.AtRisk));
 
         Assert.Equal(MergeAdvice.MergeWithCare, review.Advice);
-        Assert.Equal("At risk: etcd/shop/orders", ReviewMessages.DescribeVerdict(review));
+        Assert.Equal("At risk: the cause", ReviewMessages.DescribeVerdict(review));
         Assert.Contains("- at risk: the cause", ReviewMarkdown.Render(review, 10_000).Split("<details")[0], StringComparison.Ordinal);
     }
 

@@ -15,7 +15,7 @@ internal static class AdviceMessages
     public static string DescribeNextSteps(ClusterReview cluster, ReviewVerdict overallVerdict)
     {
         var canFollowClusterVerdict = overallVerdict.AllowsMerge() || cluster.Verdict == overallVerdict;
-        var advice = canFollowClusterVerdict ? AdviseOnCluster(cluster) : AdviseOnPullRequest(overallVerdict);
+        var advice = canFollowClusterVerdict ? AdviseOnCluster(cluster, overallVerdict) : AdviseOnPullRequest(overallVerdict);
         return $"{advice} {ExplainConsequenceOrFix(cluster)}".Trim();
     }
 
@@ -24,15 +24,16 @@ internal static class AdviceMessages
             ? "Do not merge this pull request in its current form. The verdict at the top of this comment states the reason."
             : "This pull request is not ready to merge. The verdict at the top of this comment states the reason.";
 
-    private static string AdviseOnCluster(ClusterReview cluster) =>
+    private static string AdviseOnCluster(ClusterReview cluster, ReviewVerdict overallVerdict) =>
         cluster.Verdict switch
         {
+            _ when cluster.Verdict == ReviewVerdict.AtRisk || overallVerdict == ReviewVerdict.AtRisk =>
+                "Remove the risk that is listed under Effects before you merge. The operator does not wait for that.",
             ReviewVerdict.NeedsApproval when cluster.Plan!.Stop!.ApprovalSkipsCheck => "The restart waits until its checks pass.",
             ReviewVerdict.NothingToDo => "You can merge this pull request. The cluster needs no changes.",
             ReviewVerdict.ReportOnly or ReviewVerdict.Suspended => "You can merge this pull request.",
             ReviewVerdict.Safe or ReviewVerdict.PartlyChecked or ReviewVerdict.Outage =>
                 $"To apply the change, merge this pull request. The operator then {RecomputesPlanPhrase}",
-            ReviewVerdict.AtRisk => "Remove the risk that is listed under Effects before you merge. The operator does not wait for that.",
             ReviewVerdict.Irreversible => "Review the irreversible effects carefully, because merging this pull request approves them. "
                 + $"After the merge, the operator {RecomputesPlanPhrase}",
             ReviewVerdict.Waits => "If you merge now, the operator runs only the steps shown and then waits.",

@@ -28,7 +28,8 @@ public static class ReviewMarkdown
         links ??= ReviewLinks.None;
         var text = new StringBuilder();
         WriteVerdict(text, review);
-        WriteLimitations(text, review, maxLength / 4);
+        WriteAlertEffects(text, review, maxLength / 4);
+        WriteLimitations(text, review, maxLength / 3);
         if (review.Blocker is { } blocker)
         {
             WriteBlocker(text, blocker);
@@ -82,6 +83,15 @@ public static class ReviewMarkdown
         WriteSection("This change does not affect", review.RemainingWarnings, links);
     }
 
+    private static void WriteAlertEffects(StringBuilder text, Review review, int maxLength)
+    {
+        var effects = AlertEffects.List(review.Alerts).OrderBy(effect => effect.Kind);
+        var lines = effects.Select(effect => $"- {Escape($"{effect}", MaxMessageLength)}\n").ToList();
+        text.Append(lines.Count > 0 ? "\n**Effects** on alerts\n\n" : "");
+        var omittedCount = lines.Count - text.AppendWhileFits(maxLength, lines);
+        text.Append(omittedCount > 0 ? $"- and {omittedCount} more\n" : "");
+    }
+
     private static void WriteLimitations(StringBuilder text, Review review, int maxLength)
     {
         if (review.MissingLiveStateReason is { } reason && review.Blocker is null)
@@ -122,13 +132,14 @@ public static class ReviewMarkdown
             .Clusters.OrderByDescending(cluster => (cluster.Verdict, RiskMessages.ListRisks(cluster.Plan).Length))
             .ThenBy(cluster => cluster.Cluster);
         var groups = IdenticalChangeGroup.Group(clustersByRisk).ToArray();
+        var alertRisks = AlertEffects.List(review.Alerts).Select(effect => $"**{effect.Label}**").Distinct().ToList();
         if (groups.Length > 0)
         {
             text.Append("\n| cluster | change | risk |\n|---|---|---|\n");
+            text.Append(alertRisks.Count > 0 ? $"| alerts | | {string.Join("; ", alertRisks)} |\n" : "");
         }
 
-        var stopsAlerts = AlertEffects.List(review.Alerts).Any();
-        var rows = groups.Select(group => ClusterReviewMarkdown.RenderRow(group, links, stopsAlerts));
+        var rows = groups.Select(group => ClusterReviewMarkdown.RenderRow(group, links, stopsAlerts: alertRisks.Count > 0));
         var rowCount = text.AppendWhileFits(maxLength - ReservedLength, rows);
         var verdict = review.DisallowedVerdicts.IsEmpty ? review.Verdict : ReviewVerdict.Refused;
         var details = groups[..rowCount].Select(group => ClusterReviewMarkdown.RenderDetails(group, verdict));

@@ -1,3 +1,4 @@
+using GitOpsOperator.Preview;
 using GitOpsOperator.Reconcile.Members;
 using GitOpsOperator.Reconcile.Plans;
 
@@ -61,11 +62,11 @@ public static class ReviewMessages
                     ?? $"{affectedCount} of {changedClustersText} would lose data, and the data loss has not been approved"
                 ),
             ReviewVerdict.Irreversible => $"Cannot be undone: {SummarizeEffects(review, verdict)}",
-            ReviewVerdict.AtRisk => $"At risk: {NameClusters(review, verdict)}",
+            ReviewVerdict.AtRisk => $"At risk: {SummarizeEffects(review, verdict)}",
             ReviewVerdict.Outage => $"Outage: {SummarizeEffects(review, verdict)}",
             ReviewVerdict.Unplanned => $"Valid: {FormatClusterCount(review)} changed, but not checked against the live state",
-            ReviewVerdict.PartlyChecked => $"No risk found: {FormatStepCount(review)} for {FormatClusterCount(review)}",
-            ReviewVerdict.Safe => $"Safe: {FormatStepCount(review)} for {FormatClusterCount(review)}",
+            ReviewVerdict.PartlyChecked => $"No risk found: {SummarizeSteps(review)}",
+            ReviewVerdict.Safe => $"Safe: {SummarizeSteps(review)}",
             _ => throw new ArgumentOutOfRangeException(nameof(review), verdict, "Unknown review verdict"),
         };
     }
@@ -93,28 +94,43 @@ public static class ReviewMessages
             _ => $"{paths[0]} and {Plural.Format(paths.Length - 1, "more file")}",
         };
 
-    private static string FormatStepCount(Review review) => PlanText.FormatStepCount(CountMajorSteps(review.Clusters));
+    private static string SummarizeSteps(Review review)
+    {
+        var warningCount =
+            review.Findings.Length
+            + review.Clusters.SelectMany(cluster => cluster.Plan?.Warnings ?? []).Distinct().Count()
+            + PreviewMessages.ListWarnings(review.Alerts, maxNames: 1).Count();
+        var warningNote = warningCount > 0 ? $", with {Plural.Format(warningCount, "warning")}" : "";
+        return $"{PlanText.FormatStepCount(CountMajorSteps(review.Clusters))} for {FormatClusterCount(review)}{warningNote}";
+    }
 
     private static string FormatClusterCount(Review review) =>
         $"{review.Clusters.Length} of {Plural.Format(review.TotalClusterCount, "cluster")}";
 
+    /// <summary>A lost alert comes first, because it also hides every later failure.</summary>
     private static string SummarizeEffects(Review review, ReviewVerdict verdict)
     {
         var deletions = review.Clusters.Where(cluster => cluster.Plan is { DeletesCluster: true } && cluster.Verdict == verdict).ToList();
-        var otherEffects = (review with { Clusters = review.Clusters.RemoveAll(deletions.Contains) }).Effects;
-        var effectsOfVerdict = otherEffects.Where(effect => VerdictRules.Decide(effect) == verdict).Distinct();
-        var effects = deletions.Select(DescribeDeletion).Concat(effectsOfVerdict).ToList();
-        var noun = effects.TrueForAll(effect => effect.Step is not null) ? "more step" : "more effect";
-        return effects is [var effect] ? effect.Text : $"{effects[0].Text} (and {Plural.Format(effects.Count - 1, noun)})";
+        PlanEffect[] effects =
+        [
+            .. AlertEffects.List(review.Alerts),
+            .. deletions.Select(DescribeDeletion),
+            .. review.Clusters.Except(deletions).SelectMany(cluster => cluster.Plan?.Effects ?? []),
+        ];
+        return Summarize(effects.Where(effect => VerdictRules.Decide(effect) == verdict).Select(effect => effect.Text));
+    }
+
+    /// <summary>Returns the first sentence of the first loss. Further sentences hold details or a fix, which the comment shows.</summary>
+    private static string Summarize(IEnumerable<string> losses)
+    {
+        var sentences = losses.Select(loss => loss.Split(". ")[0]).Distinct().ToList();
+        return sentences is [var only] ? only : $"{sentences[0]} (and {Plural.Format(sentences.Count - 1, "more effect")})";
     }
 
     private static PlanEffect DescribeDeletion(ClusterReview cluster) =>
         cluster.Plan!.Effects.Any(effect => effect.Kind == EffectKind.DataLoss)
             ? new(EffectKind.DataLoss, $"delete the cluster {cluster.Cluster} and its data")
             : PlanEffect.Outage($"delete the cluster {cluster.Cluster}");
-
-    private static string NameClusters(Review review, ReviewVerdict verdict) =>
-        RiskMessages.JoinNames([.. review.Clusters.Where(cluster => cluster.Verdict == verdict).Select(cluster => $"{cluster.Cluster}")]);
 
     private static int CountMajorSteps(IEnumerable<ClusterReview> clusters) =>
         clusters.Sum(cluster => cluster.Plan?.MajorSteps.Count() ?? 0);

@@ -7,7 +7,7 @@ internal static class RiskMessages
     private const int MaxListedNames = 3;
 
     /// <summary>Renders the risk cell of the review table. Names are the only user-supplied text in the result.</summary>
-    /// <param name="stopsAlerts">True if the alert preview has found an outage, which it cannot attribute to one cluster.</param>
+    /// <param name="stopsAlerts">True if the alert preview has found an effect, which it cannot attribute to one cluster.</param>
     public static string Describe(ClusterReview review, bool stopsAlerts = false)
     {
         // The operator runs the steps of a plan even if the plan ends early, so their risks apply under every verdict.
