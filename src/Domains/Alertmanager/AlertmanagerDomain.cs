@@ -129,11 +129,26 @@ public sealed class AlertmanagerDomain : ServerDomain<AlertmanagerDesired, Alert
             Rendered = await _assembly.WithReader(references).RenderAsync(desired.WithLiveState(live).Manifest, live, cancellationToken),
         };
 
-    protected override Task<AlertmanagerLive> ObserveHealthAsync(
+    protected override async Task<AlertmanagerLive> ObserveHealthAsync(
         AlertmanagerDesired desired,
         AlertmanagerLive live,
         CancellationToken cancellationToken
-    ) => _health.ObserveAsync(live, cancellationToken);
+    )
+    {
+        live = await _health.ObserveAsync(live, cancellationToken);
+        var context = Compare(desired, live);
+        var isRestartPending =
+            context.Pods.OutdatedReplicas.Any() || !context.Pods.ShardsWithWorkload.All(context.Pods.IsTemplateAsDesired);
+
+        // The oldest replica has received the most alerts.
+        var oldestReplica = live.Replicas.Where(ProcessComparison.IsServing).MinBy(replica => replica.CreatedAt);
+        return isRestartPending && oldestReplica?.Address is { } address && RestartAdvice.CanMissInhibition(context.Desired, live)
+            ? live with
+            {
+                InhibitedAlerts = await _endpoints.ListInhibitedAlertsAsync(address, cancellationToken),
+            }
+            : live;
+    }
 
     protected override AlertmanagerComparison Compare(AlertmanagerDesired desired, AlertmanagerLive live) =>
         new(desired.WithLiveState(live), live, AlertmanagerHashes.Rendered);

@@ -16,9 +16,11 @@ public static class HealthText
         return $"\"{printableName}{ellipsis}\"";
     }
 
-    public static string FormatProblems(IEnumerable<HealthProblem> problems)
-    {
-        var texts = problems.Select(problem => problem.Text).ToList();
-        return string.Join(", ", texts.Take(MaxListed)) + (texts.Count > MaxListed ? $", and {texts.Count - MaxListed} more" : "");
-    }
+    public static string FormatProblems(IEnumerable<HealthProblem> problems) => FormatList([.. problems.Select(problem => problem.Text)]);
+
+    public static string FormatNames(IEnumerable<string> names) =>
+        FormatList([.. names.Distinct().Order(StringComparer.Ordinal).Select(Quote)]);
+
+    private static string FormatList(List<string> texts) =>
+        string.Join(", ", texts.Take(MaxListed)) + (texts.Count > MaxListed ? $", and {texts.Count - MaxListed} more" : "");
 }

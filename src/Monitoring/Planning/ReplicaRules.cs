@@ -160,7 +160,7 @@ public static class ReplicaRules
     {
         var isOutdated = peer.IsRestartDue || peer.TemplateHash != shard.Set!.TemplateHash || !context.Pods.IsTemplateAsDesired(shard);
         var isReadyOrOutdated = ProcessComparison.IsReady(peer) || isOutdated;
-        return context.Processes.HasCaughtUp(peer) && isReadyOrOutdated;
+        return context.Processes.HasCaughtUp(peer) && context.Processes.DescribeLag(peer) is null && isReadyOrOutdated;
     }
 
     /// <summary>

@@ -29,7 +29,7 @@ public sealed class ServerForecast<TLive>(ServerModel<TLive> model, TLive observ
     public PlanForecast ComputePlan(
         string kind,
         Func<ImmutableArray<string>> listChanges,
-        Func<ImmutableArray<ServerStep>, IEnumerable<string>> listWarnings,
+        IEnumerable<string> warnings,
         IEnumerable<string> outages
     )
     {
@@ -70,7 +70,7 @@ public sealed class ServerForecast<TLive>(ServerModel<TLive> model, TLive observ
             HasPrerequisites = !observedState.AssumedObjects.IsEmpty,
             NotChecked = [.. ValidationAdvice.ListSkippedChecks(_context), .. _context.Takeover.SkippedChecks],
             Skipped = _context.IsBeingDeleted ? [] : observedState.Outcome.SkippedResources,
-            Warnings = _context.IsBeingDeleted ? [] : CollectWarnings(forecast, listWarnings, omittedRestartCount),
+            Warnings = _context.IsBeingDeleted ? [] : CollectWarnings(warnings, omittedRestartCount),
         };
     }
 
@@ -99,13 +99,9 @@ public sealed class ServerForecast<TLive>(ServerModel<TLive> model, TLive observ
         ];
     }
 
-    private ImmutableArray<string> CollectWarnings(
-        Forecast<TLive, ServerStep> forecast,
-        Func<ImmutableArray<ServerStep>, IEnumerable<string>> listStepWarnings,
-        int omittedRestartCount
-    )
+    private ImmutableArray<string> CollectWarnings(IEnumerable<string> domainWarnings, int omittedRestartCount)
     {
-        var warnings = listStepWarnings(forecast.Actions).ToList();
+        var warnings = domainWarnings.ToList();
         if (omittedRestartCount > 0)
         {
             warnings.Add($"the operator also restarts {Plural.Format(omittedRestartCount, "more agent")} in sequence");

@@ -139,7 +139,7 @@ internal static class AlertmanagerRunHelpers
     }
 
     /// <summary>Posts a request to a member's API. Skips a member that has no pod IP, and ignores failed requests.</summary>
-    private static async Task PostAsync(PrometheusRun run, int member, string path, string body)
+    public static async Task PostAsync(PrometheusRun run, int member, string path, string body)
     {
         if (await run.AddressAsync($"alertmanager-main-{member}", Token) is { } address)
         {

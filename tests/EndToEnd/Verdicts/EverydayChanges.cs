@@ -70,7 +70,6 @@ internal static class EverydayChanges
         "Prometheus",
         "prometheus",
         "serviceAccountName: prometheus",
-        "minReadySeconds: 60",
         "retention: 15d",
         "serviceMonitorSelector: {}",
         "ruleSelector: {}",

@@ -41,6 +41,9 @@ public sealed record AlertmanagerLive : ServersLive
     /// <summary>True if <see cref="AlertmanagerNames.Silences"/> has silences that still have to be restored.</summary>
     public bool HasSavedSilences { get; init; }
 
+    /// <summary>The names of the alerts that only inhibit rules suppress. Null if no restart needs them, or if the query failed.</summary>
+    public ImmutableSortedSet<string>? InhibitedAlerts { get; init; }
+
     /// <summary>The configuration rendered from Git. <c>AlertmanagerDomain</c> sets this property after the observer has run.</summary>
     public RenderedConfiguration Rendered { get; init; } = RenderedConfiguration.None;
 

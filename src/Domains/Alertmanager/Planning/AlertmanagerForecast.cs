@@ -7,17 +7,20 @@ using GitOpsOperator.Reconcile.Plans;
 
 namespace GitOpsOperator.Domains.Alertmanager.Planning;
 
-/// <summary>Adds the configuration changes and warnings of an Alertmanager to the shared forecast.</summary>
+/// <summary>Adds the configuration changes and risks of an Alertmanager to the shared forecast.</summary>
 public static class AlertmanagerForecast
 {
-    public static PlanForecast ForecastPlan(AlertmanagerDesired desired, AlertmanagerLive live) =>
-        CreateServerForecast(desired, live)
+    public static PlanForecast ForecastPlan(AlertmanagerDesired desired, AlertmanagerLive live)
+    {
+        var plan = CreateServerForecast(desired, live)
             .ComputePlan(
                 AlertmanagerBlockers.Messages.Name,
                 () => ListChanges(live.Confirmed!, live.Rendered.Files!),
-                steps => RestartAdvice.ListWarnings(desired, live, steps),
+                warnings: [],
                 outages: []
             );
+        return RestartAdvice.AddFindings(plan, desired, live);
+    }
 
     internal static ServerFacts CaptureFacts(AlertmanagerDesired desired, AlertmanagerLive live, Decision<ServerStep> decision) =>
         CreateServerForecast(desired, live)

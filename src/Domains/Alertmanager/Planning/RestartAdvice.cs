@@ -1,11 +1,13 @@
 using GitOpsOperator.Domains.Alertmanager.Live;
+using GitOpsOperator.Monitoring.Health;
+using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Specs.Configuration;
 
 namespace GitOpsOperator.Domains.Alertmanager.Planning;
 
 /// <summary>
-/// Warns if a restart can send inhibited alerts. Replicas neither store nor share alerts, so a restarted replica may receive an inhibited
-/// alert before the alert that inhibits it.
+/// Names the inhibited alerts that a restart can send. Replicas neither store nor share alerts, so a restarted replica may receive an
+/// inhibited alert before the alert that inhibits it.
 /// </summary>
 internal static class RestartAdvice
 {
@@ -15,27 +17,36 @@ internal static class RestartAdvice
     /// <summary>The first minor version that receives <c>minReadySeconds</c> as <c>--dispatch.start-delay</c>.</summary>
     private const int StartDelayMinor = 30;
 
-    public static IEnumerable<string> ListWarnings(AlertmanagerDesired desired, AlertmanagerLive live, IEnumerable<ServerStep> steps)
+    public static PlanForecast AddFindings(PlanForecast plan, AlertmanagerDesired desired, AlertmanagerLive live)
     {
-        var canDelay = desired.Version.Minor >= StartDelayMinor;
+        if (plan.Summary.Restart == 0 || live.InhibitedAlerts is { IsEmpty: true } || !CanMissInhibition(desired, live))
+        {
+            return plan;
+        }
+
+        if (live.InhibitedAlerts is not { } names)
+        {
+            return plan with
+            {
+                NotChecked = plan.NotChecked.Add("whether a restart sends inhibited alerts: no replica has listed its alerts"),
+            };
+        }
+
+        var upgradeAdvice = desired.Version.Minor >= StartDelayMinor ? "" : "upgrade to Alertmanager 0.30 or later and ";
+        var risk = PlanEffect.AtRisk(
+            $"{HealthText.FormatNames(names)} can notify despite the inhibit rules, because a restarted replica may receive the inhibiting "
+                + $"alerts later. To prevent this, {upgradeAdvice}set spec.minReadySeconds to {ResendSeconds} or more"
+        );
+        return plan with { ChangeEffects = plan.ChangeEffects.Add(risk) };
+    }
+
+    public static bool CanMissInhibition(AlertmanagerDesired desired, AlertmanagerLive live)
+    {
         var requestsDelay =
             desired.Spec["additionalArgs"].Items.Any(argument => argument["name"].Text == "dispatch.start-delay")
             || desired.Spec["minReadySeconds"].WholeNumber >= ResendSeconds;
-        if (canDelay && requestsDelay)
-        {
-            yield break;
-        }
-
-        var restartsWithInhibitRules = steps.Any(step => step is ServerStep.Restart) && HasInhibitRules(live);
-        if (!restartsWithInhibitRules)
-        {
-            yield break;
-        }
-
-        var upgradeAdvice = canDelay ? "" : "upgrade to Alertmanager 0.30 or later and ";
-        yield return "a restarted replica can send inhibited alerts until Prometheus has resent the inhibiting alerts. To prevent this, "
-            + upgradeAdvice
-            + $"set spec.minReadySeconds to {ResendSeconds} or more, which delays the replica's first notifications";
+        var delaysNotifications = requestsDelay && desired.Version.Minor >= StartDelayMinor;
+        return !delaysNotifications && HasInhibitRules(live);
     }
 
     private static bool HasInhibitRules(AlertmanagerLive live) =>

@@ -43,6 +43,9 @@ public sealed record PrometheusProcess(
     /// <summary>The jobs, rules and alerting settings that the health checks judge.</summary>
     public LoadedWork Work { get; init; } = LoadedWork.None;
 
+    /// <summary>The names of the alerts that another replica fires, and that this recently started process has yet to fire.</summary>
+    public ImmutableSortedSet<string> AwaitedAlerts { get; init; } = [];
+
     /// <summary>
     /// The target counts, or null if the operator did not query them. The operator queries the counts only while the replicas of a shard
     /// run different versions.
@@ -68,6 +71,8 @@ public static class PrometheusReplicas
 {
     /// <summary>Returns the status of the replica's Prometheus process, or null if the process is unresponsive.</summary>
     public static PrometheusProcess? GetProcess(this ReplicaLive replica) => (PrometheusProcess?)replica.Server;
+
+    public static ImmutableArray<LoadedAlertRule> ListAlertRules(this ReplicaLive replica) => replica.GetProcess()?.Work.AlertRules ?? [];
 
     /// <summary>Returns the marker that a process reports after it loads the shard's current configuration.</summary>
     public static string? GetConfigurationMark(this ShardLive shard) =>

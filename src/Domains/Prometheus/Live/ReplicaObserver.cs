@@ -45,7 +45,17 @@ internal sealed class ReplicaObserver(
     )
     {
         var replicas = await base.ReadAsync(desired, pods, filesWrittenAt, inferStatus, cancellationToken);
+        var readyTimesByUid = pods.ToDictionary(numberedPod => numberedPod.Pod.Uid(), numberedPod => GetReadyTime(numberedPod.Pod));
+        var catchUp = new AlertCatchUp(endpoints, replica => readyTimesByUid[replica.PodUid]);
+        replicas = await catchUp.AddAwaitedAlertsAsync(replicas, cancellationToken);
         return await AddTargetCountsIfVersionsDifferAsync(replicas, cancellationToken);
+    }
+
+    /// <summary>Unlike the age of the process, this time excludes the replay of the write-ahead log.</summary>
+    private TimeSpan GetReadyTime(V1Pod pod)
+    {
+        var readySince = pod.Status?.Conditions?.FirstOrDefault(condition => condition.Type == "Ready")?.LastTransitionTime;
+        return Time.GetUtcNow().UtcDateTime - (readySince ?? pod.CreationTimestamp()) ?? TimeSpan.Zero;
     }
 
     /// <summary>

@@ -19,23 +19,18 @@ public static class PrometheusForecast
         var plan = forecast.ComputePlan(
             desired.Kind,
             () => ConfigurationChanges.ListChanges(live.Confirmed!, live.Rendered.Files!),
-            steps => ListWarnings(desired, live, hashes, steps),
+            ListWarnings(desired, live, hashes),
             [.. ShardingAdvice.ListScrapeGaps(desired, live), .. ReceiverAdvice.ListLostSenders(desired, live)]
         );
+        plan = RestartAdvice.AddFindings(plan, desired, live);
         var isChanging = !plan.Steps.IsEmpty && desired.Tombstone is null;
         return isChanging && VolumeLimit.FindAdvice(desired.Cluster, desired.Spec) is { } advice ? plan with { Notes = [advice] } : plan;
     }
 
-    private static List<string> ListWarnings(
-        PrometheusDesired desired,
-        PrometheusLive live,
-        PrometheusHashes hashes,
-        IEnumerable<ServerStep> steps
-    ) =>
+    private static List<string> ListWarnings(PrometheusDesired desired, PrometheusLive live, PrometheusHashes hashes) =>
         [
             .. UpgradeAdvice.ListWarnings(desired, live),
             .. UpgradeRules.ListDowngradeWarnings(new(desired, live, hashes)),
-            .. RestartAdvice.ListWarnings(desired, live, steps),
             .. ThanosAdvice.ListWarnings(desired, live),
             .. ListSupportWarnings(desired),
         ];

@@ -1,62 +1,89 @@
+using GitOpsOperator.Domains.Prometheus.Health;
 using GitOpsOperator.Domains.Prometheus.Live;
+using GitOpsOperator.Domains.Prometheus.Live.Access;
 using GitOpsOperator.Domains.Prometheus.Spec;
+using GitOpsOperator.Monitoring.Health;
+using GitOpsOperator.Reconcile.Plans;
+using GitOpsOperator.Reconcile.Status;
 
 namespace GitOpsOperator.Domains.Prometheus.Planning;
 
-/// <summary>Warns if a rolling restart can resolve alerts that are still firing.</summary>
+/// <summary>Names the firing alerts that a change can resolve, because no other replica keeps firing them.</summary>
 internal static class RestartAdvice
 {
-    public static IEnumerable<string> ListWarnings(PrometheusDesired desired, PrometheusLive live, IEnumerable<ServerStep> steps)
+    /// <summary>The assumed time from the deletion of a pod to the first scrapes of its successor.</summary>
+    private static readonly TimeSpan Downtime = TimeSpan.FromMinutes(1);
+
+    public static PlanForecast AddFindings(PlanForecast plan, PrometheusDesired desired, PrometheusLive live)
     {
-        var restartedUids = steps.OfType<ServerStep.Restart>().Select(step => step.PodUid).ToHashSet();
-        var restartedReplicas = live
-            .Shards.SelectMany(shard => shard.Replicas)
-            .Where(replica => restartedUids.Contains(replica.PodUid))
-            .ToList();
-        var files = live.Rendered.Files;
-        var restartsServingReplica = restartedReplicas.Exists(ProcessComparison.IsServing);
-        if (!restartsServingReplica || files is null)
+        if (plan.DeletesCluster || !PrometheusHealth.ListChecks(desired).Contains(HealthCheck.Alerts))
         {
-            yield break;
+            return plan;
         }
 
-        var hasVolumes = restartedReplicas.TrueForAll(replica => !replica.DataInPod);
-        var delays = ListFiringDelays(desired, files, hasVolumes);
-        var maxDelaySeconds = (long)Math.Ceiling(delays.DefaultIfEmpty().Max().TotalSeconds);
-        var keepsFiring = desired.Replicas >= 2 && (desired.Spec["minReadySeconds"].WholeNumber ?? 0) >= maxDelaySeconds;
-        if (maxDelaySeconds > 0 && !keepsFiring)
+        var restartedUids = plan.Trace.Select(entry => entry.Step).OfType<ServerStep.Restart>().Select(step => step.PodUid);
+        var replicas = live.Shards.SelectMany(shard => shard.Replicas).ToList();
+        var restartedReplicas = replicas.IntersectBy(restartedUids, replica => replica.PodUid).ToList();
+        var isPacedByUser = desired.Replicas > 1 && desired.Spec["minReadySeconds"].WholeNumber > 0;
+        string[] skippedChecks =
+            restartedReplicas.Exists(replica => replica.Server is { IsAssumed: true }) && !isPacedByUser
+                ? ["whether the restarts resolve firing alerts: spec.listenLocal prevents the operator from reading the alerts"]
+                : [];
+        return plan with
         {
-            var replicaAdvice = desired.Replicas < 2 ? "run two replicas and " : "";
-            yield return $"the restart can resolve firing alerts, because a restarted replica needs up to {maxDelaySeconds} seconds "
-                + $"to fire them again. To keep them firing, {replicaAdvice}set spec.minReadySeconds to {maxDelaySeconds} or more";
+            ChangeEffects =
+            [
+                .. ListRestartEffects(desired, restartedReplicas),
+                .. ListShardEffects(desired, live, replicas),
+                .. plan.ChangeEffects,
+            ],
+            NotChecked = [.. plan.NotChecked, .. skippedChecks],
+        };
+    }
+
+    private static IEnumerable<PlanEffect> ListRestartEffects(PrometheusDesired desired, List<ReplicaLive> restartedReplicas)
+    {
+        var expiringRules = restartedReplicas.SelectMany(replica =>
+            replica.ListAlertRules().Where(rule => rule.IsFiring && CanExpire(desired, rule, hasVolume: !replica.DataInPod))
+        );
+        if (desired.Replicas == 1 && FormatNames(expiringRules) is { Length: > 0 } names)
+        {
+            yield return PlanEffect.Outage(
+                $"{names} can resolve and then notify again, because the only replica needs too long to fire again after its restart. "
+                    + "To prevent this, set spec.replicas to 2"
+            );
+        }
+    }
+
+    private static IEnumerable<PlanEffect> ListShardEffects(PrometheusDesired desired, PrometheusLive live, List<ReplicaLive> replicas)
+    {
+        var movesTargets = live.Confirmed is { Shards: [var firstShard, ..] } && Math.Max(1, firstShard.ScrapingShards) != desired.Shards;
+        var delayedRules = replicas
+            .SelectMany(replica => replica.ListAlertRules())
+            .Where(rule => rule is { IsFiring: true, PendingPeriod.Ticks: > 0 });
+        if (movesTargets && FormatNames(delayedRules) is { Length: > 0 } names)
+        {
+            yield return PlanEffect.AtRisk(
+                $"{names} can resolve and then notify again, because an alert is pending again on its new shard"
+            );
         }
     }
 
     /// <summary>
-    /// Returns the time that each alerting rule needs to fire again after a restart. Prometheus restores an alert's state from its volume
-    /// after two evaluations, but only if the rule's <c>for</c> is at least the grace period (rules/group.go).
+    /// An alert is valid for four resend periods (rules/alerting.go), and the resend delay may have passed before the restart. After two
+    /// evaluations, Prometheus restores the alert from its volume, but only if <c>for</c> is at least the grace period (rules/group.go).
     /// </summary>
-    private static IEnumerable<TimeSpan> ListFiringDelays(PrometheusDesired desired, PrometheusFiles files, bool hasVolumes)
+    private static bool CanExpire(PrometheusDesired desired, LoadedAlertRule rule, bool hasVolume)
     {
-        const int EvaluationsUntilRestored = 2;
-        var gracePeriod = ParseDuration(desired.Spec["rules"]["alert"]["forGracePeriod"].Text) ?? TimeSpan.FromMinutes(10);
-        var defaultInterval = ParseDuration(desired.Spec["evaluationInterval"].Text) ?? TimeSpan.FromSeconds(30);
-        var ruleGroups = files.ListRuleFiles().Values.SelectMany(text => ListItems(ConfigParser.Parse(text), "groups"));
-        foreach (var ruleGroup in ruleGroups)
-        {
-            foreach (var alertingRule in ListItems(ruleGroup, "rules").Where(rule => rule["alert"] is not null))
-            {
-                var pendingPeriod = ParseDuration((alertingRule["for"] as ConfigScalar)?.Text) ?? TimeSpan.Zero;
-                var interval = ParseDuration((ruleGroup["interval"] as ConfigScalar)?.Text) ?? defaultInterval;
-                var isStateRestored = hasVolumes && pendingPeriod >= gracePeriod;
-                var repeatedPendingPeriod = isStateRestored ? TimeSpan.Zero : pendingPeriod;
-                yield return repeatedPendingPeriod + (EvaluationsUntilRestored * interval);
-            }
-        }
+        var settings = desired.Spec["rules"]["alert"];
+        var resendDelay = ParseDuration(settings["resendDelay"].Text) ?? TimeSpan.FromMinutes(1);
+        var gracePeriod = ParseDuration(settings["forGracePeriod"].Text) ?? TimeSpan.FromMinutes(10);
+        var validity = 4 * (resendDelay > rule.Interval ? resendDelay : rule.Interval);
+        var pendingTime = hasVolume && rule.PendingPeriod >= gracePeriod ? 2 * rule.Interval : rule.PendingPeriod;
+        return resendDelay + Downtime + rule.Interval + pendingTime > validity;
     }
 
-    private static IEnumerable<ConfigMapping> ListItems(ConfigNode? parent, string key) =>
-        (parent as ConfigMapping)?[key] is ConfigSequence items ? items.OfType<ConfigMapping>() : [];
+    private static string FormatNames(IEnumerable<LoadedAlertRule> rules) => HealthText.FormatNames(rules.Select(rule => rule.Name));
 
     private static TimeSpan? ParseDuration(string? text) => PrometheusDuration.TryParse(text, out var duration) ? duration : null;
 }

@@ -77,12 +77,21 @@ public sealed class PrometheusModel(PrometheusDesired desired, PrometheusHashes 
         };
     }
 
-    /// <summary>Assumes that a replica that is still discovering its targets will scrape the same targets as the other replicas.</summary>
+    /// <summary>Assumes that a new replica will scrape the same targets and fire the same alerts as the other replicas.</summary>
     protected override IEnumerable<ReplicaLive> SimulatePeers(ImmutableArray<ReplicaLive> replicas)
     {
         var maxTargets = replicas.Select(replica => replica.GetProcess()?.Targets).OfType<ScrapedTargets>().MaxBy(targets => targets.Known);
-        return maxTargets is null ? replicas : replicas.Select(replica => SimulateFinishedDiscovery(replica, maxTargets));
+        var firingReplicas = replicas.Select(SimulateFiring);
+        return maxTargets is null ? firingReplicas : firingReplicas.Select(replica => SimulateFinishedDiscovery(replica, maxTargets));
     }
+
+    private static ReplicaLive SimulateFiring(ReplicaLive replica) =>
+        replica.GetProcess() is { AwaitedAlerts.IsEmpty: false } process
+            ? replica with
+            {
+                Server = process with { AwaitedAlerts = [] },
+            }
+            : replica;
 
     private static ReplicaLive SimulateFinishedDiscovery(ReplicaLive replica, ScrapedTargets allTargets)
     {

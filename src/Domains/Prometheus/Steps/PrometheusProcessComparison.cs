@@ -1,4 +1,5 @@
 using GitOpsOperator.Domains.Prometheus.Live;
+using GitOpsOperator.Monitoring.Health;
 
 namespace GitOpsOperator.Domains.Prometheus.Steps;
 
@@ -29,6 +30,9 @@ public sealed class PrometheusProcessComparison(PrometheusComparison context) : 
         replica.GetProcess() is { ReloadSucceeded: true, Ready: true } server
         && HasPublishedMarks(shard, server)
         && server.JobMarks.SetEquals(shard.ListJobMarks());
+
+    public override string? DescribeLag(ReplicaLive replica) =>
+        replica.GetProcess() is { AwaitedAlerts: { IsEmpty: false } names } ? $"to fire {HealthText.FormatNames(names)}" : null;
 
     public override bool IsLoading(ShardLive shard, ReplicaLive replica) =>
         replica.GetProcess() is { } server && HasPublishedMarks(shard, server);

@@ -22,7 +22,7 @@ public abstract class ProcessComparison
     /// <summary>Returns true if a replica is serving and has run long enough to cover for the other replicas in its shard.</summary>
     public virtual bool HasCaughtUp(ReplicaLive replica) => IsServing(replica) && replica.HasBeenReady && replica.Server!.HasSettled;
 
-    /// <summary>Describes how an operational replica must still catch up, as an infinitive clause. Returns null if unknown.</summary>
+    /// <summary>Describes what a replica must still do before a peer may stop, as an infinitive clause, or returns null.</summary>
     public virtual string? DescribeLag(ReplicaLive replica) => null;
 
     /// <summary>Returns whether a replica is fully operational, so that the planner does not need to wait for it.</summary>

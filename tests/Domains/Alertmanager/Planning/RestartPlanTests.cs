@@ -4,6 +4,7 @@ using GitOpsOperator.Domains.Alertmanager.Rendering;
 using GitOpsOperator.Domains.Alertmanager.Steps;
 using GitOpsOperator.Reconcile.Decisions;
 using GitOpsOperator.Reconcile.Plans;
+using GitOpsOperator.Reconcile.Reviews;
 using GitOpsOperator.TestKit;
 using static GitOpsOperator.Domains.Alertmanager.Tests.AlertmanagerTestStates;
 
@@ -101,18 +102,31 @@ public sealed class RestartPlanTests
     }
 
     [Theory]
-    [InlineData("", Inhibiting, true)]
-    [InlineData("minReadySeconds: 90", Inhibiting, false)]
-    [InlineData("minReadySeconds: 90\nversion: v0.28.0", Inhibiting, true)]
-    [InlineData("", Base, false)]
-    public async Task Plan_warns_if_a_restart_can_send_inhibited_alerts(string spec, string configuration, bool warns)
+    [InlineData("", Inhibiting, "DiskFilling", ReviewVerdict.AtRisk)]
+    [InlineData("", Inhibiting, "", ReviewVerdict.Safe)]
+    [InlineData("", Inhibiting, null, ReviewVerdict.PartlyChecked)]
+    [InlineData("minReadySeconds: 90", Inhibiting, null, ReviewVerdict.Safe)]
+    [InlineData("minReadySeconds: 90\nversion: v0.28.0", Inhibiting, "DiskFilling", ReviewVerdict.AtRisk)]
+    [InlineData("", Base, null, ReviewVerdict.Safe)]
+    public async Task Plan_names_the_inhibited_alerts_that_a_restart_can_send(
+        string spec,
+        string routes,
+        string? alert,
+        ReviewVerdict expected
+    )
     {
-        var live = await ReachedAsync(Desired($"replicas: 2\n{spec}"));
         var desired = Desired($"replicas: 2\nlogLevel: debug\n{spec}");
+        var live = await (await ReachedAsync(Desired($"replicas: 2\n{spec}"))).SeenByAsync(desired, routes);
+        live = live with { InhibitedAlerts = alert is null ? null : [.. alert.Split(' ', StringSplitOptions.RemoveEmptyEntries)] };
 
-        var plan = AlertmanagerForecast.ForecastPlan(desired, await live.SeenByAsync(desired, configuration));
+        var plan = AlertmanagerForecast.ForecastPlan(desired, live);
 
-        Assert.Equal(warns, plan.Warnings.Any(line => line.Contains("set spec.minReadySeconds", StringComparison.Ordinal)));
+        var risk = plan.Effects.SingleOrDefault(effect => effect.Kind == EffectKind.AtRisk);
+        Assert.Equal(expected == ReviewVerdict.AtRisk, risk?.Text.Contains("DiskFilling", StringComparison.Ordinal) ?? false);
+        Assert.Equal(
+            expected == ReviewVerdict.PartlyChecked,
+            plan.NotChecked.Any(check => check.Contains("inhibited", StringComparison.Ordinal))
+        );
     }
 
     [Theory]

@@ -1,4 +1,5 @@
 using GitOpsOperator.Domains.Prometheus.Live;
+using GitOpsOperator.Domains.Prometheus.Live.Access;
 using GitOpsOperator.Domains.Prometheus.Planning;
 using GitOpsOperator.Domains.Prometheus.Steps;
 using GitOpsOperator.Reconcile.Decisions;
@@ -10,24 +11,70 @@ namespace GitOpsOperator.Domains.Prometheus.Tests.Planning;
 public sealed class RestartPlanTests
 {
     private const string Volumes = "storage: {volumeClaimTemplate: {spec: {resources: {requests: {storage: 1Gi}}}}}";
+    private const string Alerting = "alerting: {alertmanagers: [{name: alertmanager-operated, port: web}]}";
 
     [Theory]
-    [InlineData("replicas: 2", "2m", "set spec.minReadySeconds to 180 ")]
-    [InlineData("replicas: 2", "1h", "set spec.minReadySeconds to 3660 ")]
-    [InlineData($"replicas: 2, {Volumes}", "1h", "set spec.minReadySeconds to 60 ")]
-    [InlineData("replicas: 1, minReadySeconds: 180", "2m", "run two replicas")]
-    [InlineData("replicas: 2, minReadySeconds: 180", "2m", null)]
-    public async Task Plan_warns_if_a_restart_can_resolve_firing_alerts(string spec, string pending, string? remedy)
+    [InlineData("replicas: 1", "replicas: 1, logLevel: debug", "firing", 5, EffectKind.Outage)]
+    [InlineData("replicas: 1", "replicas: 1, logLevel: debug", "firing", 60, EffectKind.Outage)]
+    [InlineData("replicas: 1", "replicas: 1, logLevel: debug", "firing", 0, null)]
+    [InlineData("replicas: 1", "replicas: 1, logLevel: debug", "pending", 5, null)]
+    [InlineData("replicas: 1", "replicas: 1, scrapeInterval: 20s", "firing", 5, null)]
+    [InlineData("replicas: 1", "replicas: 2, logLevel: debug", "firing", 5, null)]
+    [InlineData("replicas: 2", "replicas: 2, logLevel: debug", "firing", 5, null)]
+    [InlineData($"replicas: 1, {Volumes}", $"replicas: 1, {Volumes}, logLevel: debug", "firing", 60, null)]
+    [InlineData($"replicas: 2, {Volumes}", $"replicas: 1, {Volumes}, logLevel: debug", "firing", 5, EffectKind.Outage)]
+    [InlineData("replicas: 2", "replicas: 2, shards: 2", "firing", 5, EffectKind.AtRisk)]
+    [InlineData("replicas: 2", "replicas: 2, shards: 2", "firing", 0, null)]
+    [InlineData("replicas: 2, shards: 2", "replicas: 2, shards: 2, logLevel: debug", "firing", 5, null)]
+    public async Task Plan_names_the_alerts_that_can_resolve(string before, string after, string state, int minutes, EffectKind? expected)
     {
-        var desired = WithAlert($"{spec}, logLevel: debug", pending);
-        var live = await (await RunningAsync(WithAlert(spec, pending))).SeenByAsync(desired);
+        var desired = WithAlert($"{after}, {Alerting}", $"{minutes}m");
+        var live = await (await RunningAsync(WithAlert($"{before}, {Alerting}", $"{minutes}m"))).SeenByAsync(desired);
+        var work = LoadedWork.None with { AlertRules = [new("Down", state, TimeSpan.FromMinutes(minutes), TimeSpan.FromSeconds(30))] };
+        live = live.With(0, 0, replica => replica with { Server = replica.GetProcess()! with { Work = work } });
 
-        var warning = PrometheusForecast
-            .ComputeForecast(desired, live)
-            .Warnings.SingleOrDefault(line => line.Contains("firing alerts", StringComparison.Ordinal));
+        var plan = PrometheusForecast.ComputeForecast(desired, live);
 
-        Assert.Equal(remedy is null, warning is null);
-        Assert.Contains(remedy ?? "", warning ?? "", StringComparison.Ordinal);
+        Assert.Equal(PlanVerdict.Changes, plan.Verdict);
+        Assert.Equal(expected, plan.Effects.SingleOrDefault(effect => effect.Text.Contains("\"Down\"", StringComparison.Ordinal))?.Kind);
+    }
+
+    [Theory]
+    [InlineData("", true)]
+    [InlineData(", minReadySeconds: 400", false)]
+    public async Task Plan_reports_alerts_behind_listenLocal_as_not_checked(string pacing, bool expected)
+    {
+        var spec = $"replicas: 2, listenLocal: true, {Alerting}{pacing}";
+        var desired = WithAlert($"{spec}, logLevel: debug", "5m");
+
+        var plan = PrometheusForecast.ComputeForecast(desired, await (await RunningAsync(WithAlert(spec, "5m"))).SeenByAsync(desired));
+
+        Assert.Equal(expected, plan.NotChecked.Any(check => check.Contains("firing alerts", StringComparison.Ordinal)));
+    }
+
+    [Theory]
+    [InlineData("logLevel: debug", 1)]
+    [InlineData("replicas: 1", 0)]
+    public async Task Replica_keeps_running_until_its_peer_fires_its_alerts(string change, int newOrdinal)
+    {
+        var desired = Desired(change);
+        var live = await RunUntilHeldAsync(desired, newOrdinal);
+
+        var wait = Assert.IsType<Decision<ServerStep>.Progress>(PrometheusPlanner.DecideNext(desired, live));
+
+        Assert.Contains("\"Down\"", wait.Expected, StringComparison.Ordinal);
+        Assert.Equal(PlanVerdict.Changes, PrometheusForecast.ComputeForecast(desired, live).Verdict);
+    }
+
+    [Fact]
+    public async Task Replica_that_is_down_restarts_although_its_peer_awaits_alerts()
+    {
+        var desired = Desired("logLevel: debug");
+        var live = (await RunUntilHeldAsync(desired, newOrdinal: 1)).With(0, 0, replica => replica.AsUnresponsive());
+
+        var action = Assert.IsType<Decision<ServerStep>.Act>(PrometheusPlanner.DecideNext(desired, live));
+
+        Assert.Equal(0, Assert.IsType<PrometheusStep.RestartReplica>(action.Step).Ordinal);
     }
 
     [Theory]
@@ -95,6 +142,14 @@ public sealed class RestartPlanTests
 
         Assert.Equal(4, report.Members.Length);
         Assert.StartsWith("2/2 ready", report.Summary, StringComparison.Ordinal);
+    }
+
+    /// <summary>Returns the state in which the operator would stop the other replica, except that one replica awaits an alert.</summary>
+    private static async Task<PrometheusLive> RunUntilHeldAsync(PrometheusDesired desired, int newOrdinal)
+    {
+        var plan = PrometheusForecast.ComputeForecast(desired, await (await RunningAsync(Desired())).SeenByAsync(desired));
+        var live = (PrometheusLive)plan.Trace.Last(entry => entry.Step is ServerStep.Restart or ServerStep.ApplySet).Before;
+        return live.With(0, newOrdinal, replica => replica with { Server = replica.GetProcess()! with { AwaitedAlerts = ["Down"] } });
     }
 
     private static PrometheusDesired WithAlert(string spec, string pending) =>

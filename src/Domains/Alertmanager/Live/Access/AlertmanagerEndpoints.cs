@@ -43,6 +43,19 @@ public sealed class AlertmanagerEndpoints(TimeProvider time, PodConnections? con
     public async Task<long?> CountAlertsAsync(ServerAddress server, CancellationToken cancellationToken) =>
         (long?)(await GetMetricsAsync(server, [AlertsMetric], cancellationToken))?.ListSeries(AlertsMetric).Sum(series => series.Value);
 
+    /// <summary>Returns the names of the alerts that are inhibited and not silenced, or null if the request fails.</summary>
+    public Task<ImmutableSortedSet<string>?> ListInhibitedAlertsAsync(ServerAddress server, CancellationToken cancellationToken) =>
+        _client.TryQueryAsync<ImmutableSortedSet<string>>(
+            server,
+            async (session, token) =>
+                [
+                    .. from alert in (await session.GetJsonAsync("api/v2/alerts?active=false&silenced=false", token)).EnumerateArray()
+                    where alert.GetProperty("status").GetProperty("state").GetString() == "suppressed"
+                    select alert.GetProperty("labels").TryGetProperty("alertname", out var name) ? name.ToString() : "",
+                ],
+            cancellationToken
+        );
+
     /// <inheritdoc cref="ServerClient.ReloadAndGetErrorAsync"/>
     public Task<string?> ReloadAsync(ServerAddress server, CancellationToken cancellationToken) =>
         _client.ReloadAndGetErrorAsync(server, cancellationToken);

@@ -6,15 +6,17 @@ namespace GitOpsOperator.Domains.Prometheus.Live.Access;
 /// <summary>The work that a Prometheus process has loaded, according to its configuration and rules APIs.</summary>
 /// <param name="HasAlertmanagers">True if the configuration has at least one entry in <c>alerting.alertmanagers</c>.</param>
 /// <param name="UnhealthyRules">The rules whose last evaluation failed, and the rules that have not been evaluated yet.</param>
-/// <param name="HasActiveAlerts">True if any alert is pending or firing. After a restart, an alert with <c>for</c> is pending.</param>
 public sealed partial record LoadedWork(
     ImmutableArray<string> Jobs,
     bool HasAlertmanagers,
     ImmutableArray<UnhealthyRule> UnhealthyRules,
-    bool HasActiveAlerts
+    ImmutableArray<LoadedAlertRule> AlertRules
 )
 {
-    public static readonly LoadedWork None = new([], false, [], false);
+    public static readonly LoadedWork None = new([], false, [], []);
+
+    /// <summary>True if any alert is pending or firing. After a restart, an alert with <c>for</c> is pending.</summary>
+    public bool HasActiveAlerts => AlertRules.Any(rule => rule.IsActive);
 
     /// <param name="configuration">The loaded configuration, which omits the jobs in separate files.</param>
     /// <param name="pools">The names of the scrape pools, which include the jobs in separate files.</param>
@@ -22,12 +24,16 @@ public sealed partial record LoadedWork(
     internal static LoadedWork Read(string configuration, IEnumerable<string> pools, IEnumerable<JsonElement> groups)
     {
         var unhealthyRules = new List<UnhealthyRule>();
-        var rules = new List<JsonElement>();
+        var alertRules = new List<LoadedAlertRule>();
         foreach (var group in groups)
         {
             foreach (var rule in group.GetProperty("rules").EnumerateArray())
             {
-                rules.Add(rule);
+                if (GetText(rule, "state") is { Length: > 0 } state)
+                {
+                    alertRules.Add(new(GetText(rule, "name"), state, GetSeconds(rule, "duration"), GetSeconds(group, "interval")));
+                }
+
                 var health = GetText(rule, "health");
                 if (health is "err" or "unknown")
                 {
@@ -39,8 +45,7 @@ public sealed partial record LoadedWork(
         }
 
         var jobNames = JobNameRegex().Matches(configuration).Select(match => match.Groups[1].Value).Union(pools);
-        var hasActiveAlerts = rules.Exists(rule => GetText(rule, "state") is "pending" or "firing");
-        return new([.. jobNames], AlertmanagersRegex().IsMatch(configuration), [.. unhealthyRules], hasActiveAlerts);
+        return new([.. jobNames], AlertmanagersRegex().IsMatch(configuration), [.. unhealthyRules], [.. alertRules]);
     }
 
     /// <summary>Prometheus quotes series in its errors. Their labels may be confidential, so only the kind of error is kept.</summary>
@@ -61,11 +66,23 @@ public sealed partial record LoadedWork(
 
     private static string GetText(JsonElement data, string name) => data.TryGetProperty(name, out var value) ? value.GetString() ?? "" : "";
 
+    private static TimeSpan GetSeconds(JsonElement data, string name) =>
+        TimeSpan.FromSeconds(data.TryGetProperty(name, out var value) ? Math.Clamp(value.GetDouble(), 0, int.MaxValue) : 0);
+
     [GeneratedRegex(@"^- job_name: (\S+)$", RegexOptions.Multiline)]
     private static partial Regex JobNameRegex();
 
     [GeneratedRegex(@"^  alertmanagers:\n  - ", RegexOptions.Multiline)]
     private static partial Regex AlertmanagersRegex();
+}
+
+/// <param name="State">The most advanced state among the rule's alerts.</param>
+/// <param name="PendingPeriod">The rule's <c>for</c>.</param>
+public sealed record LoadedAlertRule(string Name, string State, TimeSpan PendingPeriod, TimeSpan Interval)
+{
+    public bool IsFiring => State == "firing";
+
+    public bool IsActive => State is "pending" or "firing";
 }
 
 /// <param name="File">The name of the rule file, without its folder.</param>

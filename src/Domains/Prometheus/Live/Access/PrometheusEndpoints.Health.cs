@@ -30,6 +30,22 @@ public sealed partial class PrometheusEndpoints
             cancellationToken
         );
 
+    /// <summary>Returns the pending and firing alerts, or null if the request fails.</summary>
+    internal Task<HashSet<ActiveAlert>?> ListAlertsAsync(ServerAddress server, CancellationToken cancellationToken) =>
+        _client.TryQueryAsync<HashSet<ActiveAlert>>(
+            server,
+            async (session, token) =>
+                [.. (await GetApiDataAsync(session, "api/v1/alerts", token)).GetProperty("alerts").EnumerateArray().Select(ReadAlert)],
+            cancellationToken
+        );
+
+    private static ActiveAlert ReadAlert(JsonElement alert)
+    {
+        var labels = alert.GetProperty("labels");
+        var pairs = labels.EnumerateObject().Select(label => $"{label.Name}={label.Value}").Order(StringComparer.Ordinal);
+        return new(GetText(labels, "alertname") ?? "", string.Join('\n', pairs), IsFiring: GetText(alert, "state") == "firing");
+    }
+
     /// <summary>Returns the result of each active target's last scrape, or null if the request fails.</summary>
     internal Task<List<TargetScrape>?> ListScrapesAsync(ServerAddress server, CancellationToken cancellationToken) =>
         _client.TryQueryAsync<List<TargetScrape>>(
@@ -70,6 +86,8 @@ public sealed partial class PrometheusEndpoints
     private static ILookup<string, string> ReadDiscoveredLabels(JsonElement target) =>
         target.GetProperty("discoveredLabels").EnumerateObject().ToLookup(label => label.Name, label => label.Value.GetString() ?? "");
 }
+
+internal sealed record ActiveAlert(string Name, string Labels, bool IsFiring);
 
 /// <param name="Health"><c>up</c>, <c>down</c>, or <c>unknown</c> before the first scrape.</param>
 /// <param name="StartedAt">The Unix time at which the scrape started.</param>
