@@ -118,6 +118,22 @@ public sealed class MergeQueueTests
         );
     }
 
+    [GitHubFact]
+    public async Task Entry_is_reviewed_together_with_held_commits()
+    {
+        static (string, string?) Define(string name, int size) => ($"clusters/{name}.yaml", ReviewedRepository.Document(size, name));
+        await using var repository = await ReviewedRepository.StartAsync(_time);
+        repository.Limit = 1;
+        repository.Clusters.HeldAt = repository.Git.Commit("Three clusters", Define("a", 3), Define("b", 3), Define("c", 3));
+        repository.Git.Commit("Two of them grow", Define("a", 5), Define("b", 5));
+        await repository.FollowAsync();
+        Queue(repository, 7, Define("c", 5));
+
+        await repository.PassAsync();
+
+        Assert.StartsWith("Needs approval: 3 clusters", Assert.Single(repository.Forge.Statuses).Description, StringComparison.Ordinal);
+    }
+
     /// <summary>Simulates GitHub's merge queue by creating a branch that contains the result of the merge.</summary>
     private static string Queue(ReviewedRepository repository, int number, params (string Path, string? Content)[] files)
     {

@@ -43,8 +43,8 @@ internal sealed class ModeledLiveClusters : ILiveClusters
 
     public IOException? RecordsFailure { get; set; }
 
-    public Task<string?> FindHeldRevisionAsync(CancellationToken cancellationToken) =>
-        RecordsFailure is null ? Task.FromResult(HeldAt) : throw RecordsFailure;
+    public Task<PlanInput<string>> ReadAdmittedRevisionAsync(CancellationToken cancellationToken) =>
+        RecordsFailure is null ? Task.FromResult(new PlanInput<string>(HeldAt)) : throw RecordsFailure;
 
     /// <summary>Called before each plan.</summary>
     public Action BeforePlan { get; set; } = () => { };

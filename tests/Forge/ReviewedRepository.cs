@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using GitOpsOperator.Domains.Etcd.Tests.Planning;
 using GitOpsOperator.Operator;
 using GitOpsOperator.Operator.Configuration;
+using GitOpsOperator.Operator.Planning;
 using GitOpsOperator.Operator.PullRequests;
 using GitOpsOperator.Operator.Rollouts;
 using GitOpsOperator.Operator.State;
@@ -301,6 +302,8 @@ internal sealed class ReviewedRepository : IAsyncDisposable
                 new(Limit),
                 new(Waves, new Proposals(_mirror, Modules.AllKinds, ManifestPolicy.Everything).FindManifests, null),
                 Clusters,
+                new(_mirror, Modules.AllKinds, ManifestPolicy.Everything),
+                new(previewer: null, Time),
                 _reviewerLog,
                 NewChartReviewer()
             ),

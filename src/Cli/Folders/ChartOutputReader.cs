@@ -6,17 +6,17 @@ namespace GitOpsOperator.Cli;
 /// <summary>Reads the file of <c>--chart-output</c> as a changed release.</summary>
 internal static class ChartOutputReader
 {
-    public static ReleaseChange Read(SourceFile file, List<ClusterManifest> manifests, CommandResult result)
+    public static ReleaseChange Read(SourceFile file, List<ClusterManifest> manifests, List<string> skippedChecks)
     {
         using var reader = new StreamReader(new MemoryStream(file.Content.ToArray()));
         var parts = DocumentSplitter.Split(reader.ReadToEnd());
         var documents = parts.ConvertAll(part => YamlDocument.ReadConfiguration(file.Path, part.Text, new(), part.FirstLine));
-        var @namespace = ChooseNamespace(ListObjects(documents, ""), manifests, result);
+        var @namespace = ChooseNamespace(ListObjects(documents, ""), manifests, skippedChecks);
 
         // The parser's messages could quote a Secret.
         var unreadableLines = parts.Zip(documents).Where(pair => !pair.Second.IsComplete).Select(pair => pair.First.FirstLine);
-        result.SkippedCheckNotes.AddRange(
-            unreadableLines.Select(line => $"Not checked: the unreadable object at {file.Path}:{line}. The plan uses its live version.")
+        skippedChecks.AddRange(
+            unreadableLines.Select(line => $"the unreadable object at {file.Path}:{line}. The plan uses its live version")
         );
         return new("the chart's output", Name: "", @namespace, new(file.Path, Line: 1, Column: 1))
         {
@@ -30,7 +30,7 @@ internal static class ChartOutputReader
         [.. documents.Where(document => document.IsComplete).SelectMany(document => ChartObject.ListInDocument(document.Root, @namespace))];
 
     /// <summary>Helm's output omits the release's namespace, so objects without one are assumed to be next to the servers.</summary>
-    private static string ChooseNamespace(List<ChartObject> objects, List<ClusterManifest> manifests, CommandResult result)
+    private static string ChooseNamespace(List<ChartObject> objects, List<ClusterManifest> manifests, List<string> skippedChecks)
     {
         var followers = manifests.Where(manifest => manifest.AwaitsSpec).Select(manifest => manifest.Key).ToList();
         var server = objects.Find(item =>
@@ -38,7 +38,7 @@ internal static class ChartOutputReader
         );
         if (server is null)
         {
-            result.SkippedCheckNotes.Add("Not checked: the chart's servers, because no manifest in the folder follows one of them.");
+            skippedChecks.Add("the chart's servers, because no manifest in the folder follows one of them");
             return "default";
         }
 

@@ -1,6 +1,5 @@
 using GitOpsOperator.Operator.Outputs.Reports;
 using GitOpsOperator.Operator.Planning;
-using GitOpsOperator.Reconcile.Commands;
 using GitOpsOperator.Reconcile.Engine;
 using GitOpsOperator.Sync.Rendering;
 
@@ -8,9 +7,12 @@ namespace GitOpsOperator.Cli;
 
 /// <summary>Adds Helm releases to <c>plan PATH</c>: those that the checkout changes, or the output of Helm.</summary>
 /// <param name="chartOutput">The file of <c>--chart-output</c>, or null.</param>
-internal sealed class FolderCharts(LocalFolder localFolder, SourceFile? chartOutput, CommandResult result)
+internal sealed class FolderCharts(LocalFolder localFolder, SourceFile? chartOutput)
 {
     public bool HasOutput => chartOutput is not null;
+
+    /// <summary>The parts of the chart's output that were not read.</summary>
+    public List<string> SkippedChecks { get; } = [];
 
     public async Task<ChartReview> ReviewAsync(
         FolderManifests folder,
@@ -22,7 +24,7 @@ internal sealed class FolderCharts(LocalFolder localFolder, SourceFile? chartOut
         var manifests = folder.Manifests.Select(item => item.Manifest).ToList();
         var review = chartOutput is null
             ? await ReadCheckoutAsync(folder, status, session, cancellationToken)
-            : new([ChartOutputReader.Read(chartOutput, manifests, result)], []);
+            : new([ChartOutputReader.Read(chartOutput, manifests, SkippedChecks)], []);
         foreach (var manifest in review.Releases.IsEmpty ? [] : manifests)
         {
             if (session.DomainsByName[manifest.Key.Domain] is IChartConsumer consumer)
@@ -34,19 +36,7 @@ internal sealed class FolderCharts(LocalFolder localFolder, SourceFile? chartOut
             }
         }
 
-        AddToResult(review);
         return review;
-    }
-
-    private void AddToResult(ChartReview review)
-    {
-        result.Findings.AddRange(review.Findings);
-        result.Releases.AddRange(chartOutput is null ? review.ListReleases() : []);
-        result.SkippedCheckNotes.AddRange(review.NotChecked.Select(check => $"Not checked: {check}."));
-        var failures = review.Effects.Where(effect => effect.Error is not null);
-        result.Problems.AddRange(
-            failures.Select(effect => new Problem(Verdict.Unknown, $"cannot plan {effect.Manifest.Key}: {effect.Error}"))
-        );
     }
 
     /// <summary>Compares the checkout with the commit at which it left the operator's revision.</summary>

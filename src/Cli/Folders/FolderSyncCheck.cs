@@ -39,8 +39,8 @@ internal sealed class FolderSyncCheck(RepositoryScopes scopes, IReadOnlyDictiona
         var hasLimit = maxChangedClusters > 0;
         if (hasLimit && mayExceedLimit)
         {
-            yield return $"Not checked: the limit on the number of clusters that one commit may change ({maxChangedClusters}). "
-                + "Use plan --revision to check this limit.";
+            yield return $"the limit on the number of clusters that one commit may change ({maxChangedClusters}). "
+                + "Use plan --revision to check this limit";
         }
 
         var uncheckedManifests = folder
@@ -60,7 +60,7 @@ internal sealed class FolderSyncCheck(RepositoryScopes scopes, IReadOnlyDictiona
             _ => "Another repository or configuration entry is the current owner. To transfer a cluster, first remove it from that owner",
         };
         var clusters = string.Join(", ", uncheckedManifests.Select(sourcedManifest => sourcedManifest.Cluster));
-        yield return $"Not checked: whether this repository may manage {clusters}. {reason}.";
+        yield return $"whether this repository may manage {clusters}. {reason}";
     }
 
     /// <summary>Returns the clusters that another repository still defines, each with the reason and the fix.</summary>

@@ -6,6 +6,7 @@ using GitOpsOperator.Operator.Configuration;
 using GitOpsOperator.Operator.Hosting;
 using GitOpsOperator.Operator.Outputs.Reports;
 using GitOpsOperator.Operator.Planning;
+using GitOpsOperator.Operator.PullRequests;
 using GitOpsOperator.Operator.State;
 using GitOpsOperator.Reconcile.Commands;
 using GitOpsOperator.Reconcile.Objects;
@@ -60,7 +61,7 @@ internal sealed class AppliedPlan(LocalManifests input, string? namespaceOption,
         var change = new AppliedChange(
             [.. releases, .. helm.Deletions],
             ProposedObjects.None.With(input.Prerequisites.Select(item => item.WithDefaultNamespace(@namespace))),
-            (_, error) => error is SecretsDeniedException or KubernetesCallException ? error.Message : null
+            DescribeError
         )
         {
             FindManager = FindManager,
@@ -75,22 +76,21 @@ internal sealed class AppliedPlan(LocalManifests input, string? namespaceOption,
                 ),
             ],
         };
-        var review = await session.Applied.ReviewAsync(change, cancellationToken);
         var parsedNames = change.Releases.SelectMany(release => release.After!.Objects).Select(item => item.Name).ToHashSet<string?>();
         var syntaxErrors = input
             .ParseDesiredState(new(Modules.AllKinds))
             .Findings.Where(finding => finding.Severity == FindingSeverity.Error && !parsedNames.Contains(finding.Subject?.Name));
-        review = review with
-        {
-            Findings = [.. syntaxErrors, .. review.Findings],
-            SkippedChecks = [.. review.SkippedChecks, .. helm.NotChecked],
-        };
-        if (review.Clusters.IsEmpty && review.Findings.IsEmpty && review.SkippedChecks.IsEmpty)
+        ChangeSet[] changeSets =
+        [
+            ChangeSet.FromDiagnostics(syntaxErrors, helm.NotChecked),
+            await session.Applied.ReadChangesAsync(change, cancellationToken),
+        ];
+        var review = await session.Reviews.BuildAsync(changeSets, merge: null, ReviewOptions.Local, cancellationToken);
+        if (review.Clusters.IsEmpty && review.Findings.IsEmpty && helm.NotChecked.Count == 0)
         {
             throw new CommandException("Cannot create a plan: the input contains no cluster manifests");
         }
 
-        result.IsApply = true;
         result.Add(review);
         result.Problems.AddRange(
             from cluster in review.Clusters
@@ -98,6 +98,10 @@ internal sealed class AppliedPlan(LocalManifests input, string? namespaceOption,
             select new Problem(Verdict.Waiting, $"{cluster.Cluster} will not become ready until it is resumed")
         );
     }
+
+    /// <inheritdoc cref="AppliedChange.DescribeError"/>
+    public static string? DescribeError(ClusterKey cluster, Exception error) =>
+        error is SecretsDeniedException or KubernetesCallException ? error.Message : null;
 
     /// <summary>Each document becomes a release of its own, so that findings have its line.</summary>
     private List<ReleaseChange> ListReleases(string @namespace)

@@ -5,11 +5,13 @@ using GitOpsOperator.Operator.Clusters;
 using GitOpsOperator.Operator.Configuration;
 using GitOpsOperator.Operator.Outputs.Reports;
 using GitOpsOperator.Operator.Planning;
+using GitOpsOperator.Operator.PullRequests;
 using GitOpsOperator.Operator.Repositories;
 using GitOpsOperator.Operator.State;
 using GitOpsOperator.Reconcile.Commands;
 using GitOpsOperator.Reconcile.Objects;
 using GitOpsOperator.Reconcile.Plans;
+using GitOpsOperator.Reconcile.Reviews;
 using GitOpsOperator.Reconcile.Status;
 using GitOpsOperator.Sync.Git;
 using GitOpsOperator.Sync.Rendering;
@@ -52,15 +54,26 @@ internal sealed class FolderPlan(LocalFolder localFolder, CommandResult result, 
             }
 
             result.Warnings.AddRange(StaleCheckout.FindWarnings(localFolder.Path, folder.Files, folder.Location, status));
-            result.Findings.AddRange(
-                folder.Findings.Where(finding => finding.Subject is null || IsManagedByOperator(finding.Subject.Value))
-            );
-            folder = folder with { Manifests = folder.Manifests.RemoveAll(manifest => !IsManagedByOperator(manifest.Cluster)) };
+            folder = folder with
+            {
+                Manifests = folder.Manifests.RemoveAll(manifest => !IsManagedByOperator(manifest.Cluster)),
+                Findings = folder.Findings.RemoveAll(finding => finding.Subject is { } subject && !IsManagedByOperator(subject)),
+            };
             var hasClustersToPlan = !folder.Manifests.IsEmpty || !folder.RemovedClusters.IsEmpty;
             if (hasClustersToPlan)
             {
                 hasPlannedClusters = true;
                 await AddLivePlansAsync(folder, configuration, status, cancellationToken);
+            }
+            else if (folder.Findings.Any(finding => finding.Severity == FindingSeverity.Error))
+            {
+                var builder = new ReviewBuilder(previewer: null, TimeProvider.System);
+                var errors = ChangeSet.FromDiagnostics(folder.Findings, []);
+                result.Add(await builder.BuildAsync([errors], merge: null, ReviewOptions.Local, cancellationToken));
+            }
+            else
+            {
+                result.Findings.AddRange(folder.Findings);
             }
         }
 
@@ -122,16 +135,8 @@ internal sealed class FolderPlan(LocalFolder localFolder, CommandResult result, 
         var knownOrigins = session.DomainsByName.Values.SelectMany(domain => domain.KnownOrigins);
         var outcome = syncCheck.PredictSyncOutcome(folder, status?.Clusters ?? [], knownOrigins);
         var reports = status?.Reports ?? [];
-        AddRemovedAndReplacedClusters(outcome, reports);
-        var hasOtherClusters = originsByCluster.Keys.Except(clusters).Any();
-        if (status is null && folder.Location is not null && hasOtherClusters)
-        {
-            result.SkippedCheckNotes.Add("Not checked: whether manifests were removed from the folder. The operator does not respond.");
-        }
-
+        var mayMissRemovals = status is null && folder.Location is not null && originsByCluster.Keys.Except(clusters).Any();
         var folderToPlan = folder with { Manifests = outcome.SelectManifestsForPlans(folder.Manifests) };
-        result.Findings.AddRange(outcome.ConflictErrors);
-        result.SkippedCheckNotes.AddRange(syncCheck.DescribeSkippedChecks(folderToPlan, configuration.Limits.ClustersChangedAtOnce));
         var chartReview = await charts.ReviewAsync(folderToPlan, status, session, cancellationToken);
         var objects = ProposedObjects.None.With(folder.Prerequisites.Concat(chartReview.Prerequisites));
         var links = ClusterLink.ListEssential([.. folder.Manifests.Select(item => item.Manifest)], after: []);
@@ -154,8 +159,49 @@ internal sealed class FolderPlan(LocalFolder localFolder, CommandResult result, 
             return new(chartReview.Find(item.Cluster)?.Manifest ?? item.Manifest, item.ManifestRevision, inputs);
         }
 
-        var requests = folderToPlan.Manifests.Where(item => chartReview.Find(item.Cluster)?.CanBePlanned != false).Select(CreateRequest);
-        await new LiveResults(session, result, simulatedLoss).AddClusterResultsAsync(requests, reports, cancellationToken);
+        var requests = folderToPlan
+            .Manifests.Where(item => chartReview.Find(item.Cluster)?.CanBePlanned != false)
+            .Select(CreateRequest)
+            .ToList();
+        var unplannedClusters = ListUnplannedClusters(outcome, reports, chartReview);
+        string[] skippedChecks =
+        [
+            .. mayMissRemovals ? ["whether manifests were removed from the folder. The operator does not respond"] : (string[])[],
+            .. syncCheck.DescribeSkippedChecks(folderToPlan, configuration.Limits.ClustersChangedAtOnce),
+            .. charts.SkippedChecks,
+            .. chartReview.NotChecked,
+            .. from item in folderToPlan.Manifests
+            where ChangeSet.IsServer(item.Cluster) && ManifestReferences.ListEditedObjects(item.Manifest, objects).Any()
+            select $"whether the folder changes a Secret or ConfigMap of {item.Cluster}: {FolderOnlyReason}",
+        ];
+        var unplannedChanges = ChangeSet.FromDiagnostics(
+            [.. folder.Findings, .. outcome.ConflictErrors, .. chartReview.Findings],
+            skippedChecks
+        ) with
+        {
+            TotalClusterCount = unplannedClusters.Length,
+            Clusters = unplannedClusters,
+            Releases = charts.HasOutput ? [] : [.. chartReview.ListReleases()],
+        };
+        var liveResults = new LiveResults(session, result, simulatedLoss);
+        if (simulatedLoss is not null)
+        {
+            result.AddWithoutHeadline(
+                await session.Reviews.BuildAsync([unplannedChanges], merge: null, ReviewOptions.Local, cancellationToken)
+            );
+            await liveResults.AddDriftOrLossPlansAsync(requests, cancellationToken);
+            return;
+        }
+
+        // The alert preview also needs the servers that the folder does not define.
+        var noApply = new AppliedChange(Releases: [], ProposedObjects.None, AppliedPlan.DescribeError) { GitClusters = clusters };
+        ChangeSet[] changeSets =
+        [
+            unplannedChanges,
+            liveResults.CreateChangeSet(requests, reports),
+            .. clusters.Any(ChangeSet.IsServer) ? [await session.Applied.ReadChangesAsync(noApply, cancellationToken)] : (ChangeSet[])[],
+        ];
+        result.Add(await session.Reviews.BuildAsync(changeSets, merge: null, ReviewOptions.Local, cancellationToken));
     }
 
     private static PlanInput<string[]> FindHalts(RepositoryConfiguration? repository, OperatorStatusDto? status, string? stopReason)
@@ -166,14 +212,22 @@ internal sealed class FolderPlan(LocalFolder localFolder, CommandResult result, 
         return new(PlanInputs.ListHalts(stopReason, isRejected ? report!.Error : null), absenceReason);
     }
 
-    private void AddRemovedAndReplacedClusters(RevisionOutcome outcome, IEnumerable<ClusterReport> reports)
+    /// <summary>Lists the removed and the replaced clusters, and the servers whose charts prevent a plan.</summary>
+    private static ImmutableArray<ClusterChange> ListUnplannedClusters(
+        RevisionOutcome outcome,
+        IEnumerable<ClusterReport> reports,
+        ChartReview chartReview
+    )
     {
         var orphanKeys = reports.Where(report => report.Phase == ClusterPhase.Orphaned).Select(report => report.Cluster);
         var replacedKeys = outcome.Renames.Select(rename => rename.Former).Except(orphanKeys);
-        foreach (var unmanagedCluster in outcome.RemovedKeys.Union(replacedKeys))
-        {
-            result.AddUnmanagedCluster(unmanagedCluster);
-        }
+        return
+        [
+            .. outcome.RemovedKeys.Union(replacedKeys).Select(key => new ClusterChange(new(key, ManifestChangeKind.Removed, Fields: []))),
+            .. from effect in chartReview.Effects
+            where effect.Error is not null
+            select new ClusterChange(new(effect.Manifest.Key, ManifestChangeKind.Changed, Fields: [], Error: effect.Error)),
+        ];
     }
 
     /// <summary>Only the running operator knows whether it has kept an earlier render mode for a repository.</summary>

@@ -33,7 +33,7 @@ internal sealed class LiveClusterSession : IAsyncDisposable
 
     public AppliedPlanner Applied => _services.GetRequiredService<AppliedPlanner>();
 
-    public AlertPreviewer Previewer => _services.GetRequiredService<AlertPreviewer>();
+    public ReviewBuilder Reviews => _services.GetRequiredService<ReviewBuilder>();
 
     /// <summary>The commits that were read, with one line for each repository.</summary>
     public ImmutableArray<string> CommitDescriptions { get; private set; } = [];

@@ -4,11 +4,12 @@ using GitOpsOperator.Drift.Ledger;
 using GitOpsOperator.Operator.ChangeControl;
 using GitOpsOperator.Operator.Outputs.Commands;
 using GitOpsOperator.Operator.Planning;
-using GitOpsOperator.Preview;
+using GitOpsOperator.Operator.PullRequests;
 using GitOpsOperator.Reconcile.Commands;
 using GitOpsOperator.Reconcile.Decisions;
 using GitOpsOperator.Reconcile.Engine;
 using GitOpsOperator.Reconcile.Plans;
+using GitOpsOperator.Reconcile.Reviews;
 using GitOpsOperator.Reconcile.Status;
 
 namespace GitOpsOperator.Cli;
@@ -30,63 +31,59 @@ internal sealed class LiveResults(LiveClusterSession session, CommandResult resu
         var status = result.IsDiff ? null : await shards.ReadStatusAsync(cancellationToken).ReturnNullOnFailureAsync();
         var requests = session.PlanRequests.ToList();
         result.AddProblemIfNothingSelected([.. requests.Select(request => $"{request.Manifest.Key}")]);
-        await AddClusterResultsAsync(
-            requests.Where(request => result.Selection.Contains(request.Manifest.Key)),
-            status?.Reports ?? [],
-            cancellationToken
-        );
-    }
-
-    /// <param name="reports">The running operator's cluster reports. Empty if the operator does not respond.</param>
-    public async Task AddClusterResultsAsync(
-        IEnumerable<PlanRequest> requests,
-        IEnumerable<ClusterReport> reports,
-        CancellationToken cancellationToken
-    )
-    {
-        var sortedRequests = requests.OrderBy(request => request.Manifest.Key).ToList();
+        requests.RemoveAll(request => !result.Selection.Contains(request.Manifest.Key));
         if (result.IsDiff || loss is not null)
         {
-            foreach (var request in sortedRequests)
-            {
-                await AddDriftOrLossPlansAsync(request, cancellationToken);
-            }
-
-            if (loss is not null && result.Clusters.Count == 0)
-            {
-                result.Problems.Add(new(Verdict.Unknown, "Cannot simulate the loss for any cluster"));
-            }
-
+            await AddDriftOrLossPlansAsync(requests, cancellationToken);
             return;
         }
 
-        await AddPlansAsync(sortedRequests, reports, cancellationToken);
-        var clusters = sortedRequests.Select(request => new PreviewedCluster(request.Manifest, PreviousManifest: null));
-        result.Alerts = result.Alerts.Concat(await session.Previewer.PreviewAsync(() => clusters, cancellationToken));
+        var changes = CreateChangeSet(requests, status?.Reports ?? []);
+        result.AddWithoutHeadline(await session.Reviews.BuildAsync([changes], merge: null, ReviewOptions.Local, cancellationToken));
     }
 
-    private async Task AddPlansAsync(List<PlanRequest> requests, IEnumerable<ClusterReport> reports, CancellationToken cancellationToken)
+    public async Task AddDriftOrLossPlansAsync(IEnumerable<PlanRequest> requests, CancellationToken cancellationToken)
+    {
+        foreach (var request in requests.OrderBy(request => request.Manifest.Key))
+        {
+            await AddDriftOrLossPlansAsync(request, cancellationToken);
+        }
+
+        if (loss is not null && result.Clusters.Count == 0)
+        {
+            result.Problems.Add(new(Verdict.Unknown, "Cannot simulate the loss for any cluster"));
+        }
+    }
+
+    /// <summary>Describes manifests that have no baseline, so that their plans show which of them change.</summary>
+    /// <param name="reports">The running operator's cluster reports. Empty if the operator does not respond.</param>
+    public ChangeSet CreateChangeSet(List<PlanRequest> requests, IEnumerable<ClusterReport> reports)
     {
         var reportsByCluster = reports.DistinctBy(report => report.Cluster).ToDictionary(report => report.Cluster);
         async Task<PlanDraft> DraftAsync(ClusterManifest manifest, ManifestRevision revision, CancellationToken cancellationToken)
         {
             var draft = await session.DomainsByName[manifest.Key.Domain].PlanAsync(manifest, revision, cancellationToken);
-            var report = reportsByCluster.GetValueOrDefault(manifest.Key);
-            return draft with { ReportedBlocker = FindOperatorOnlyBlocker(draft.Simulation, revision, report) };
+            return draft with
+            {
+                Simulation = WithLocalPath(draft.Simulation, manifest, revision),
+                ReportedBlocker = FindOperatorOnlyBlocker(draft.Simulation, revision, reportsByCluster.GetValueOrDefault(manifest.Key)),
+            };
         }
 
-        var planner = new ChangePlanner(DraftAsync, (_, error) => (error as SecretsDeniedException)?.Message);
-        foreach (var (request, review) in requests.Zip(await planner.PlanAsync(requests, cancellationToken)))
+        return ChangeSet.FromDiagnostics([], []) with
         {
-            if (review.Plan is { } plan)
-            {
-                AddPlan(plan, request);
-            }
-            else
-            {
-                result.Problems.Add(new(Verdict.Unknown, review.Error!));
-            }
-        }
+            TotalClusterCount = requests.Count,
+            Clusters =
+            [
+                .. from request in requests
+                orderby request.Manifest.Key
+                select new ClusterChange(new(request.Manifest.Key, ManifestChangeKind.Changed, Fields: []), request)
+                {
+                    MayBeUnaffected = true,
+                },
+            ],
+            Planner = new(DraftAsync, (_, error) => (error as SecretsDeniedException)?.Message),
+        };
     }
 
     private async Task AddDriftOrLossPlansAsync(PlanRequest request, CancellationToken cancellationToken)
@@ -110,7 +107,7 @@ internal sealed class LiveResults(LiveClusterSession session, CommandResult resu
 
             foreach (var plan in plans)
             {
-                AddPlan(plan, request);
+                result.Add(WithLocalPath(plan, request.Manifest, request.Source));
             }
         }
         catch (SecretsDeniedException exception)
@@ -118,9 +115,6 @@ internal sealed class LiveResults(LiveClusterSession session, CommandResult resu
             result.Problems.Add(new(Verdict.Unknown, exception.Message));
         }
     }
-
-    private void AddPlan(PlanForecast plan, PlanRequest request) =>
-        result.Add(request.Source.IsDraft ? WithLocalPath(plan, request.Manifest, request.Source) : plan);
 
     /// <summary>
     /// Returns true if the manifest in Git has been fully applied. The result can be true even if the plan has steps, because steps also
@@ -170,15 +164,17 @@ internal sealed class LiveResults(LiveClusterSession session, CommandResult resu
     }
 
     /// <summary>
-    /// Labels the plan with the path of the local manifest file. The local path is used even if an identical manifest is already committed
-    /// and applied.
+    /// Labels the plan of a local file with its path. The local path is used even if an identical manifest is already committed and
+    /// applied.
     /// </summary>
     private static PlanForecast WithLocalPath(PlanForecast forecast, ClusterManifest manifest, ManifestRevision manifestRevision) =>
-        forecast with
-        {
-            Source = $"{manifest.Entry.Path}:{manifest.Entry.Line}",
-            Commit = manifestRevision.Commit,
-        };
+        manifestRevision.IsDraft
+            ? forecast with
+            {
+                Source = $"{manifest.Entry.Path}:{manifest.Entry.Line}",
+                Commit = manifestRevision.Commit,
+            }
+            : forecast;
 
     /// <summary>
     /// Returns the blocker that the running operator reports for the same commit, if any. The operator observes clusters continuously,

@@ -26,9 +26,11 @@ internal static class PlanCommand
             specify neither PATH nor a configuration file, the command shows the operator's own plans. If the operator
             does not respond, the command prints the settings that it assumes.
 
+            With PATH or --revision, the output ends with the same verdict as a pull request comment.
+
             If appliedObjects is enabled and no repository tracks PATH, the command plans kubectl apply or helm upgrade
-            instead of a commit, and ends with a verdict. With - or --namespace, it always plans an apply. Objects
-            without a namespace use --namespace, or else the namespace of the kubeconfig context.
+            instead of a commit. With - or --namespace, it always plans an apply. Objects without a namespace use
+            --namespace, or else the namespace of the kubeconfig context.
 
             If PATH is in a Git checkout that is behind the operator's current commit, the output starts with a warning,
             because the plan would appear to undo the missing commits. With json or json-list output, the warning is
@@ -50,6 +52,10 @@ internal static class PlanCommand
         var jsonFile = command.AddOption<string?>("--json-file", "File to which the result is also written as JSON");
         var revision = command.AddOption<string?>("--revision", "Branch or ref to plan as if it were merged, such as refs/heads/feature");
         var repository = command.AddOption<string?>("--repository", "Repository that --revision refers to");
+        var author = command.AddOption<string?>(
+            "--author",
+            "Author whose rule in passingVerdicts applies to --revision. Defaults to the rule without authors"
+        );
         var documentsOnly = command.AddOption<bool>(
             "--documents-only",
             "Validate the manifests and show the changed fields without reading the live state. Requires --revision"
@@ -73,6 +79,7 @@ internal static class PlanCommand
             isSet => !isSet(revision) && (isSet(repository) || isSet(documentsOnly)),
             "--repository and --documents-only require --revision"
         );
+        command.RejectCombination(isSet => isSet(author) && !isSet(revision), "--author requires --revision");
         command.RejectCombination(isSet => isSet(revision) && isSet(path), "specify either a folder or --revision, but not both");
         command.RejectCombination(
             isSet => isSet(revision) && isSet(whatIf),
@@ -85,7 +92,7 @@ internal static class PlanCommand
             async (parsed, terminal, cancellationToken) =>
             {
                 _ = PlanWarmUp.RunAsync(modules);
-                var result = new CommandResult { IsVerbose = parsed.GetValue(verbose) };
+                var result = new CommandResult { IsVerbose = parsed.GetValue(verbose), IsMerge = parsed.GetValue(revision) is not null };
                 var loss = parsed.GetValue(whatIf) is { } lossName ? LossesByName[lossName] : (Loss?)null;
                 if (parsed.GetValue(revision) is { } proposedRef)
                 {
@@ -94,7 +101,7 @@ internal static class PlanCommand
                     var configuration = readsLiveState
                         ? await options.ReadConfigurationAsync(parsed, shards, cancellationToken)
                         : options.ReadConfigurationWithoutOperator(parsed);
-                    var revisionPlan = new RevisionPlan(configuration, parsed.GetValue(repository), result);
+                    var revisionPlan = new RevisionPlan(configuration, parsed.GetValue(repository), parsed.GetValue(author), result);
                     await revisionPlan.AddReviewToResultAsync(proposedRef, readsLiveState, terminal, cancellationToken);
                 }
                 else if (parsed.GetValue(path) is { } input && (input == "-" || parsed.GetValue(@namespace) is not null))
@@ -117,7 +124,7 @@ internal static class PlanCommand
                     var chartFile = parsed.GetValue(chartOutput) is { } file
                         ? await ConvertCommand.ReadInputFileAsync(file, cancellationToken)
                         : null;
-                    var folderPlan = new FolderPlan(localFolder, result, loss, terminal, new(localFolder, chartFile, result));
+                    var folderPlan = new FolderPlan(localFolder, result, loss, terminal, new(localFolder, chartFile));
                     await folderPlan.AddPlansToResultAsync(options, parsed, cancellationToken);
                 }
                 else

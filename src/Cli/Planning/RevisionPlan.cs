@@ -22,7 +22,8 @@ namespace GitOpsOperator.Cli;
 /// Implements <c>plan --revision</c>, which shows the effect of merging a branch. The output matches the operator's comment on a pull
 /// request.
 /// </summary>
-internal sealed class RevisionPlan(OperatorConfiguration configuration, string? repository, CommandResult result)
+/// <param name="author">Selects the rule of <c>passingVerdicts</c>. If it is null, only a rule without authors applies.</param>
+internal sealed class RevisionPlan(OperatorConfiguration configuration, string? repository, string? author, CommandResult result)
 {
     /// <summary>The rollout derives failures and skipped resources from cluster reports, which only the running operator has.</summary>
     private const string UncheckedWaveHoldsNote =
@@ -31,7 +32,6 @@ internal sealed class RevisionPlan(OperatorConfiguration configuration, string? 
     private const string OfflineReason = "--documents-only was specified";
 
     private readonly RepositoryConfiguration _repository = SelectRepository(configuration, repository);
-    private readonly List<string> _skippedChecks = [];
 
     /// <param name="isLive">False to validate the manifests without reading the live state.</param>
     public async Task AddReviewToResultAsync(string revision, bool isLive, Terminal terminal, CancellationToken cancellationToken)
@@ -92,15 +92,14 @@ internal sealed class RevisionPlan(OperatorConfiguration configuration, string? 
         CancellationToken cancellationToken
     )
     {
-        var isLive = session is not null;
         var (clusters, rollout) = session is null
             ? new LiveState(new NoClusters(), Rollout: null)
             : await PrepareLiveReviewAsync(session, mirror, cancellationToken);
 
         using var loggers = OperatorLogging.Create(LogLevel.Warning);
         using var charts = _repository.OpenCharts(RepositoryCharts.UserCacheFolder, session?.Capabilities, TimeProvider.System);
-        PlanAppliedChange? planAsync = session is null ? null : session.Applied.ReviewAsync;
-        var applied = new AppliedReviewer(configuration.AppliedKinds, _repository.Scope, proposals, charts, planAsync);
+        ReadAppliedChange? readAsync = session is null ? null : session.Applied.ReadChangesAsync;
+        var applied = new AppliedReviewer(configuration.AppliedKinds, _repository.Scope, proposals, charts, readAsync);
         var reviewer = new Reviewer(
             _repository.Url,
             _repository.Mode,
@@ -108,63 +107,25 @@ internal sealed class RevisionPlan(OperatorConfiguration configuration, string? 
             new(configuration.Limits.ClustersChangedAtOnce),
             new(_repository.RolloutWaves, proposals.FindManifests, rollout),
             clusters,
+            proposals,
+            session?.Reviews ?? new(previewer: null, TimeProvider.System),
             loggers.CreateLogger<Reviewer>(),
             new(charts, proposals, clusters, TimeProvider.System, applied)
         );
         var proposal = proposals.CompareWithTarget(mirror.Revision!, proposedCommit);
-        if (session is not null)
+        if (session is not null && proposal.Blocker is null)
         {
-            proposal = await IncludeHeldChangesAsync(session, mirror, proposals, reviewer, proposal, cancellationToken);
-            await session.Applied.LoadOffersAsync(key => proposal.Changes.Any(change => change.Cluster == key), cancellationToken);
+            var gitClusters = proposals.ListMergedManifests(proposal).Select(manifest => manifest.Key).ToHashSet();
+            await session.Applied.LoadOffersAsync(gitClusters.Contains, cancellationToken);
         }
 
-        var offlineReason = isLive ? null : OfflineReason;
-        var review = await reviewer.ReviewAsync(proposal, offlineReason, cancellationToken) with
-        {
-            Environment = $"{configuration.GetStatusId(_repository)}/{_repository.Name}",
-        };
-        if (session is not null)
-        {
-            var previewer = new ProposalPreviewer(session.Previewer, proposals.FindManifests, clusters, account: null);
-            review = review with { Alerts = await previewer.PreviewAsync(proposal, review, cancellationToken) };
-        }
-
-        var mayBeHeldByWaves = isLive && !_repository.RolloutWaves.IsEmpty && !review.Clusters.IsEmpty;
-        if (mayBeHeldByWaves)
-        {
-            _skippedChecks.Add(UncheckedWaveHoldsNote);
-        }
-
-        result.Add(review with { SkippedChecks = review.SkippedChecks.AddRange(_skippedChecks) });
+        var options = new ReviewOptions(
+            $"{configuration.GetStatusId(_repository)}/{_repository.Name}",
+            session is null ? OfflineReason : null,
+            VerdictRule.FindPassingVerdicts(_repository.VerdictRules, author ?? "")
+        );
+        result.Add((await reviewer.ReviewAsync(proposal, options, cancellationToken)).Review);
         result.Findings.AddRange(ListIgnoredManifestWarnings(mirror, proposal));
-    }
-
-    /// <summary>If the bulk change limit holds the target branch, the merge applies or holds those changes with the proposal's.</summary>
-    private async Task<Proposal> IncludeHeldChangesAsync(
-        LiveClusterSession session,
-        GitMirror mirror,
-        Proposals proposals,
-        Reviewer reviewer,
-        Proposal proposal,
-        CancellationToken cancellationToken
-    )
-    {
-        var records = session.GetServices(_repository.Name).GetRequiredService<RepositoryRecords>();
-        var (admitted, isDenied) = await records.TryReadAsync(BulkChangeBaseline.GetRecordKey(_repository.Name), cancellationToken);
-        if (isDenied)
-        {
-            _skippedChecks.Add(
-                $"whether the target branch is held or was force-pushed: missing permission to get ConfigMap {records.Location}"
-            );
-        }
-
-        if (proposal.Blocker is not null || admitted is null || admitted == proposal.Target || !mirror.HasCommit(admitted))
-        {
-            return proposal;
-        }
-
-        var isHeld = reviewer.ExceedsBulkChangeLimit(proposals.CompareWithTarget(admitted, proposal.Target));
-        return isHeld ? proposals.IncludeChangesSince(admitted, proposal) : proposal;
     }
 
     public static RepositoryConfiguration SelectRepository(OperatorConfiguration configuration, string? repositoryName)
@@ -197,12 +158,16 @@ internal sealed class RevisionPlan(OperatorConfiguration configuration, string? 
             supervisor,
             services.GetRequiredService<OperatorState>(),
             repositoryName,
+            records: services.GetRequiredService<RepositoryRecords>(),
             manifests: services.GetRequiredService<RepositoryManifests>()
         )
         {
             Halts = await ReadHaltsAsync(services, mirror, cancellationToken),
         };
-        var rollout = new LiveRollout(services.GetRequiredService<RepositoryRollout>().CreateInputAsync, supervisor.WouldChangeCluster);
+        var rollout = new LiveRollout(services.GetRequiredService<RepositoryRollout>().CreateInputAsync, supervisor.WouldChangeCluster)
+        {
+            SkippedCheck = UncheckedWaveHoldsNote,
+        };
         return new(clusters, rollout);
     }
 
@@ -267,7 +232,8 @@ internal sealed class RevisionPlan(OperatorConfiguration configuration, string? 
             CancellationToken cancellationToken
         ) => throw new InvalidOperationException("Cannot read the live state with --documents-only");
 
-        public Task<string?> FindHeldRevisionAsync(CancellationToken cancellationToken) => Task.FromResult<string?>(null);
+        public Task<PlanInput<string>> ReadAdmittedRevisionAsync(CancellationToken cancellationToken) =>
+            Task.FromResult(new PlanInput<string>(Value: null));
 
         public ClusterReport? FindReport(ClusterKey cluster) => null;
 

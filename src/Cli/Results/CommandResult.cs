@@ -17,8 +17,8 @@ internal sealed class CommandResult
 {
     public bool IsDiff { get; init; }
 
-    /// <summary>True if <see cref="Review"/> describes an apply instead of a merge.</summary>
-    public bool IsApply { get; set; }
+    /// <summary>True for <c>plan --revision</c>, whose Markdown output is a pull request comment.</summary>
+    public bool IsMerge { get; init; }
 
     public ClusterSelection Selection { get; init; } = new(Cluster: null, Namespace: null);
 
@@ -43,15 +43,15 @@ internal sealed class CommandResult
 
     public List<ReleaseReview> Releases { get; } = [];
 
-    /// <summary>The effect of the planned changes on alerts. It does not change the exit code.</summary>
-    public AlertPreview Alerts { get; set; } = AlertPreview.Empty;
+    /// <summary>The effect of the planned changes on alerts.</summary>
+    public AlertPreview Alerts { get; private set; } = AlertPreview.Empty;
 
-    /// <summary>The review of the merge for <c>plan --revision</c>, or of an apply. Null for all other results.</summary>
-    public Review? Review { get; private set; }
+    /// <summary>The reviews of a proposed change. A folder has one for each operator that manages some of its clusters.</summary>
+    public List<Review> Reviews { get; } = [];
 
     public Verdict Verdict =>
         Verdicts.Combine([
-            Review is null ? Verdict.Done : Verdicts.From(Review),
+            .. Reviews.Select(review => review.CommandVerdict),
             .. Clusters.Select(cluster => cluster.Verdict),
             .. Findings.Select(Verdicts.From),
             .. Problems.Select(problem => problem.Verdict),
@@ -60,20 +60,20 @@ internal sealed class CommandResult
     public IEnumerable<string> ListProblems(Verdict verdict) =>
         Problems.Where(problem => problem.Verdict == verdict).Select(problem => problem.Text).Distinct();
 
-    /// <param name="reviewVerdict">The verdict of a review, which ignores errors that the proposed change did not cause.</param>
-    public void Add(ClusterKey cluster, CommandResponse response, Verdict? reviewVerdict = null)
+    public void Add(ClusterKey cluster, CommandResponse response) => Add(cluster, response, response.DecideVerdict(cluster));
+
+    public void Add(PlanForecast plan) => Add(plan.Cluster, CommandResponse.FromForecast(plan, IsVerbose));
+
+    private void Add(ClusterKey cluster, CommandResponse response, ReviewVerdict reviewVerdict)
     {
         var text = IsVerbose ? response.VerboseText ?? response.Text : response.Text;
-        var verdict = reviewVerdict ?? Verdicts.From(response.ExactVerdict ?? response.Verdict, response.NeedsCommit);
+        var verdict = reviewVerdict.ToCommandVerdict();
         Clusters.Add(new(verdict, text, response.Markdown, response.Json, HasNoSteps: response.Verdict == PlanVerdict.NothingToDo));
         if (verdict == Verdict.Unknown)
         {
             Problems.Add(new(verdict, $"{cluster}: cannot compute the plan"));
         }
     }
-
-    public void Add(PlanForecast plan, Verdict? reviewVerdict = null) =>
-        Add(plan.Cluster, CommandResponse.FromForecast(plan, IsVerbose), reviewVerdict);
 
     /// <summary>Adds a cluster whose manifest was removed, unless the result already lists that cluster.</summary>
     public void AddUnmanagedCluster(ClusterKey cluster)
@@ -89,18 +89,32 @@ internal sealed class CommandResult
 
     public void Add(Review review)
     {
-        Review = review;
-        Alerts = review.Alerts;
+        Reviews.Add(review);
+        AddWithoutHeadline(review);
+    }
+
+    /// <summary>Adds the contents of a review that judges no proposed change, such as the remaining steps of the current commit.</summary>
+    public void AddWithoutHeadline(Review review)
+    {
+        Alerts = Alerts.IsEmpty ? review.Alerts : Alerts.Concat(review.Alerts);
         Releases.AddRange(review.Releases);
         Findings.AddRange(review.Findings);
-        SkippedCheckNotes.AddRange(review.SkippedChecks.Select(check => $"Not checked: {check}."));
+
+        // Each plan prints its own skipped checks.
+        var skippedChecks = review.NotChecked.Except(review.Clusters.SelectMany(cluster => cluster.Plan?.NotChecked ?? []));
+        SkippedCheckNotes.AddRange(review.SkippedChecks.Union(skippedChecks).Select(check => $"Not checked: {check}."));
         Problems.AddRange(review.Skipped.Select(Problem.FromSkipped));
         if (review.Blocker is { Cause: var blocker })
         {
             Problems.Add(new(Verdict.Blocked, $"{blocker.Reason}. {blocker.Remediation}"));
         }
 
-        foreach (var cluster in review.Clusters)
+        if (!review.DisallowedVerdicts.IsEmpty)
+        {
+            Warnings.Add($"pullRequests.passingVerdicts does not list {string.Join(" or ", review.DisallowedVerdicts)} for this author.");
+        }
+
+        foreach (var cluster in review.Clusters.Concat(review.UnaffectedClusters).OrderBy(cluster => cluster.Cluster))
         {
             switch (cluster)
             {
@@ -111,7 +125,7 @@ internal sealed class CommandResult
                     AddUnmanagedCluster(cluster.Cluster);
                     break;
                 case { Plan: { } plan }:
-                    Add(plan, cluster.Verdict.ToCommandVerdict());
+                    Add(plan.Cluster, CommandResponse.FromForecast(plan, IsVerbose), cluster.Verdict);
                     break;
                 default:
                     AddChangedFields(cluster);

@@ -14,11 +14,10 @@ internal static class ResultPrinter
 
     public static Verdict Print(CommandResult result, string format, Terminal terminal)
     {
-        if (format == "markdown" && result is { IsApply: false, Review: { } review })
+        if (format == "markdown" && result is { IsMerge: true, Reviews: [var review] })
         {
             // The review already lists its own problems.
-            var asOf = review.MissingLiveStateReason is null ? TimeProvider.System.GetUtcNow() : (DateTimeOffset?)null;
-            terminal.PrintText(ReviewMarkdown.Render(review with { AsOf = asOf }, MaxReviewLength));
+            terminal.PrintText(ReviewMarkdown.Render(review, MaxReviewLength));
             terminal.Warn(result.Findings.Except(review.Findings).Select(finding => finding.ToString()));
         }
         else if (format is "json" or "json-list")
@@ -63,7 +62,8 @@ internal static class ResultPrinter
         }
 
         paragraphs.AddRange(result.SkippedCheckNotes.Distinct());
-        paragraphs.Add(DescribeConclusion(result));
+        paragraphs.Add(SummarizeProblems(result));
+        paragraphs.AddRange(result.Reviews.Select(DescribeVerdict));
         terminal.PrintText(string.Join("\n\n", paragraphs.OfType<string>().Select(paragraph => paragraph.TrimEnd('\n'))));
     }
 
@@ -78,7 +78,8 @@ internal static class ResultPrinter
     public static string FormatJson(CommandResult result)
     {
         (string, JsonNode?)[] alertFields = result.Alerts.IsEmpty ? [] : [("alertPreview", PreviewJson.Write(result.Alerts))];
-        (string, JsonNode?)[] verdictFields = result.Review is { } review ? [("verdict", ReviewMessages.DescribeVerdict(review))] : [];
+        var worstReview = result.Reviews.MaxBy(review => review.Verdict);
+        (string, JsonNode?)[] verdictFields = worstReview is null ? [] : [("verdict", ReviewMessages.DescribeVerdict(worstReview))];
         (string, JsonNode?)[] releaseFields =
             result.Releases.Count == 0 ? [] : [("releases", ResultJson.ToArray(result.Releases.Select(release => $"{release}")))];
         return ResultJson.Write(
@@ -107,14 +108,12 @@ internal static class ResultPrinter
         return string.Join('\n', lines);
     }
 
-    /// <summary>Returns the verdict of a review or a summary of the problems, or null if there is nothing to add.</summary>
-    private static string? DescribeConclusion(CommandResult result)
-    {
-        if (result.Review is { } review)
-        {
-            return string.Join('\n', review.Waves.Append($"{ReviewMessages.DescribeVerdict(review).ReplaceLineEndings(" ")}."));
-        }
+    private static string DescribeVerdict(Review review) =>
+        string.Join('\n', review.Waves.Append($"{ReviewMessages.DescribeVerdict(review).ReplaceLineEndings(" ")}."));
 
+    /// <summary>Returns null if there is no problem.</summary>
+    private static string? SummarizeProblems(CommandResult result)
+    {
         // If one cluster needs no changes, a reader could overlook that another cluster is blocked.
         var hasUnchangedCluster = result.Clusters.Exists(cluster => cluster.HasNoSteps);
         var blockedCountToReport = hasUnchangedCluster ? result.Clusters.Count(cluster => cluster.Verdict == Verdict.Blocked) : 0;

@@ -1,8 +1,6 @@
 using GitOpsOperator.Operator.ChangeControl;
 using GitOpsOperator.Reconcile.Commands;
 using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Plans;
-using GitOpsOperator.Reconcile.Reviews;
 using GitOpsOperator.Reconcile.Status;
 
 namespace GitOpsOperator.Cli;
@@ -16,31 +14,6 @@ internal static class Verdicts
     public static Verdict Combine(params IEnumerable<Verdict> verdicts) => verdicts.DefaultIfEmpty().Max();
 
     public static Verdict From(Finding finding) => finding.Severity == FindingSeverity.Error ? Verdict.Blocked : Verdict.Done;
-
-    /// <summary>Returns the verdict that produces the review's exit code. Each exit code belongs to exactly one verdict.</summary>
-    public static Verdict From(Review review) => Enum.GetValues<Verdict>().Single(verdict => ExitCodes.From(verdict) == review.ExitCode);
-
-    /// <param name="needsCommit">True if an approval is missing or the cluster skips a selected resource.</param>
-    public static Verdict From(PlanVerdict planVerdict, bool needsCommit)
-    {
-        // A newer operator can return a value that this CLI does not know.
-        if (planVerdict == PlanVerdict.Unknown || !Enum.IsDefined(planVerdict))
-        {
-            return Verdict.Unknown;
-        }
-
-        if (needsCommit || planVerdict == PlanVerdict.Refused)
-        {
-            return Verdict.Blocked;
-        }
-
-        return planVerdict switch
-        {
-            PlanVerdict.Changes or PlanVerdict.ReportOnly => Verdict.Changes,
-            PlanVerdict.Waits => Verdict.Waiting,
-            _ => Verdict.Done,
-        };
-    }
 
     /// <summary>
     /// Returns the verdict of a command that has stopped waiting for a cluster. If the operator is not allowed to change the cluster, the

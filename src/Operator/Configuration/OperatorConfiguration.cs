@@ -182,7 +182,7 @@ public sealed class OperatorConfiguration
     /// reviews pull requests on behalf of all shards.
     /// </summary>
     internal PullRequestConfiguration? FindReviewSettings(RepositoryConfiguration repository) =>
-        Shard.Index == 0 ? repository.PullRequests : null;
+        Shard.Index == 0 && !IsReadOnly ? repository.PullRequests : null;
 
     /// <summary>
     /// Returns the ID that identifies this operator in the status branch name, pull request comments and commit statuses. The ID prevents

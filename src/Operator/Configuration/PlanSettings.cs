@@ -108,9 +108,11 @@ internal static class PlanSettings
             OperatorConfiguration settings when option == AppliedSource.Name => settings.AppliedObjects.Enabled,
             AppliedObjectsConfiguration => option is not "impersonate",
             OperatorConfiguration => ExportedOperatorOptions.Contains(option),
-            // Commands of earlier releases reject these two options, so they are exported only if they are set.
+            // Commands of earlier releases reject these options, so they are exported only if they are set.
             AlertPreviewConfiguration preview when option == "history" => preview.History != PreviewLimits.DefaultHistory,
             RepositoryConfiguration repository when option == "argoDestinations" => repository.ArgoDestinations.Count > 0,
+            RepositoryConfiguration repository when option == "pullRequests" => repository.PullRequests is { PassingVerdicts.Count: > 0 },
+            PullRequestConfiguration => option is "passingVerdicts",
             RepositoryConfiguration => ExportedRepositoryOptions.Contains(option),
             ChartLocationConfiguration => option is "url",
             LeaderElectionConfiguration => option is "namespace" or "name",

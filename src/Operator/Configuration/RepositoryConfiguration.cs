@@ -195,6 +195,9 @@ public sealed class RepositoryConfiguration
 
     internal Waves RolloutWaves => new(Waves.Select(wave => wave.Wave), StopAfterFailures);
 
+    internal IEnumerable<VerdictRule> VerdictRules =>
+        PullRequests?.PassingVerdicts.Select(rule => new VerdictRule(rule.Authors, rule.Verdicts)) ?? [];
+
     internal IEnumerable<MaintenanceWindow> Windows => MaintenanceWindows.Select(window => window.Window);
 
     /// <param name="capabilities">Null if the live state must not be read.</param>

@@ -77,12 +77,13 @@ internal static class RepositoryServices
                         provider.GetRequiredService<RepositoryBudgets>().GetShare(repository.Name)
                     )
             )
+            .AddSingleton<ReviewBuilder>()
             .AddSingleton<AppliedPlanner>()
             .AddScoped(
                 (provider, _) =>
                     provider.Create<AppliedReviewer>(
                         configuration.AppliedKinds,
-                        (PlanAppliedChange)provider.GetRequiredService<AppliedPlanner>().ReviewAsync
+                        (ReadAppliedChange)provider.GetRequiredService<AppliedPlanner>().ReadChangesAsync
                     )
             )
             .AddScoped<ChartReviewer>()
@@ -182,7 +183,7 @@ internal static class RepositoryServices
         {
             Links = ForgeLinks.FromUrl(repository.Url, pullRequests.Forge),
             PageUrl = configuration.Http.PageUrl is { Length: > 0 } pageUrl ? pageUrl : null,
-            VerdictRules = [.. pullRequests.PassingVerdicts.Select(rule => new VerdictRule(rule.Authors, rule.Verdicts))],
+            VerdictRules = [.. repository.VerdictRules],
         };
         var forge = ForgeFactory.Open(forgeOptions, provider.GetRequiredService<TimeProvider>());
         return new(
@@ -200,12 +201,6 @@ internal static class RepositoryServices
         )
         {
             Rollouts = pullRequests.ReportRollouts ? CreateRolloutStatuses(provider, settings, forge) : null,
-            Previewer = new(
-                provider.GetRequiredService<AlertPreviewer>(),
-                proposals.FindManifests,
-                clusters,
-                repository.Scope.ServiceAccount
-            ),
         };
     }
 

@@ -56,6 +56,7 @@ internal sealed record PlanInputs
         (bool Matters, string Subject, string? Reason)[] checks =
         [
             (isHeld, "whether the target branch has the same problem", Baselines.AbsenceReason),
+            (plan.Summary.Restart > 0, "whether an image moves to another repository", Baselines.AbsenceReason),
             (isHeld, "other objects that the same change adds", Objects.AbsenceReason),
             (plan.Summary.Add > 0, "whether the cluster was lost and needs an approval to start empty", Statuses.AbsenceReason),
             (hasSteps, "maintenance windows", Windows.AbsenceReason),

@@ -17,17 +17,16 @@ internal sealed partial class AlertPreviewer(
     ILogger<AlertPreviewer> logger
 )
 {
-    public TimeSpan RefreshInterval => settings.RefreshInterval;
+    public bool IsEnabled => settings.IsEnabled;
 
-    /// <summary>Returns true if the preview is enabled and the cluster evaluates or routes alerts.</summary>
-    public bool CanPreview(ClusterKey cluster) => settings.IsEnabled && FindDomain(cluster) is IAlertSource or IAlertRouter;
+    public TimeSpan RefreshInterval => settings.RefreshInterval;
 
     /// <param name="listClusters">Lists all clusters that the preview may read, including those that do not change.</param>
     public async Task<AlertPreview> PreviewAsync(Func<IEnumerable<PreviewedCluster>> listClusters, CancellationToken cancellationToken)
     {
         try
         {
-            var clusters = listClusters().Where(cluster => CanPreview(cluster.Key)).OrderBy(cluster => cluster.Key).ToList();
+            var clusters = listClusters().OrderBy(cluster => cluster.Key).ToList();
             var builder = new AlertPreviewBuilder(
                 PairWithDomain<IAlertSource>(clusters),
                 PairWithDomain<IAlertRouter>(clusters),

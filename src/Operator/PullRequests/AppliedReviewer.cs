@@ -7,17 +7,17 @@ using GitOpsOperator.Specs.Kubernetes;
 
 namespace GitOpsOperator.Operator.PullRequests;
 
-internal delegate Task<Review> PlanAppliedChange(AppliedChange change, CancellationToken cancellationToken);
+internal delegate Task<ChangeSet> ReadAppliedChange(AppliedChange change, CancellationToken cancellationToken);
 
-/// <summary>Adds the applied clusters that a pull request changes through a Helm release or a Kustomization to its review.</summary>
+/// <summary>Finds the applied clusters that a pull request changes through a Helm release or a Kustomization.</summary>
 /// <param name="kinds">The kinds whose applied objects define clusters. Empty if applied objects are disabled.</param>
-/// <param name="planAsync">Null if the live state must not be read.</param>
+/// <param name="readAsync">Null if the live state must not be read.</param>
 internal sealed class AppliedReviewer(
     ImmutableArray<ManifestKind> kinds,
     RepositoryScope repository,
     Proposals proposals,
     RepositoryCharts charts,
-    PlanAppliedChange? planAsync
+    ReadAppliedChange? readAsync
 )
 {
     public bool IsEnabled => !kinds.IsEmpty;
@@ -39,18 +39,19 @@ internal sealed class AppliedReviewer(
     }
 
     /// <param name="describeError">Returns the message for an error that affects only one cluster, or null if the error is fatal.</param>
-    public async Task<Review> AddToAsync(
-        Review review,
+    public async Task<ChangeSet> ReadChangesAsync(
         Proposal proposal,
         ChartReview chartReview,
+        bool canUseLiveState,
         Func<ClusterKey, Exception, string?> describeError,
         CancellationToken cancellationToken
     )
     {
+        // The alert preview of a server in Git also needs the applied servers.
         List<ReleaseChange> releases = [.. chartReview.Releases, .. chartReview.Kustomizations];
-        if (!IsEnabled || releases.Count == 0)
+        if (!IsEnabled || (releases.Count == 0 && !proposal.Changes.Any(change => ChangeSet.IsServer(change.Cluster))))
         {
-            return review;
+            return ChangeSet.FromDiagnostics([], []);
         }
 
         var change = new AppliedChange(releases, ListPrerequisites(proposal, releases), describeError)
@@ -58,36 +59,24 @@ internal sealed class AppliedReviewer(
             Repository = repository,
             GitClusters = ListGitClusters(proposal),
         };
-        var applied = review.MissingLiveStateReason is null ? await planAsync!(change, cancellationToken) : ReviewOffline(change);
-        var failures = chartReview.Kustomizations.Where(source => source.After is null);
-        return review with
-        {
-            TotalClusterCount = review.TotalClusterCount + applied.TotalClusterCount,
-            Clusters = [.. review.Clusters.Concat(applied.Clusters).OrderBy(cluster => cluster.Cluster)],
-            Findings = review.Findings.AddRange(applied.Findings),
-            SkippedChecks =
-            [
-                .. review.SkippedChecks.Union(applied.SkippedChecks),
-                .. failures.Select(source => $"the applied clusters of {source.Source}: {source.AfterFailure}"),
-            ],
-        };
+        var changeSet = canUseLiveState ? await readAsync!(change, cancellationToken) : ReadOffline(change);
+        var failures =
+            from source in chartReview.Kustomizations
+            where source.After is null
+            select $"the applied clusters of {source.Source}: {source.AfterFailure}";
+        return changeSet with { SkippedChecks = changeSet.SkippedChecks.AddRange(failures) };
     }
 
-    private Review ReviewOffline(AppliedChange change)
+    private ChangeSet ReadOffline(AppliedChange change)
     {
         var clusters = ObjectChange
             .ListByRelease(change.Releases)
             .DistinctBy(objects => objects.Latest.Key)
-            .Select(objects => new ClusterReview(FindCluster(objects.Latest)!.Value, ManifestChangeKind.Changed, Fields: []))
+            .Select(objects => new ClusterChange(new(FindCluster(objects.Latest)!.Value, ManifestChangeKind.Changed, Fields: [])))
             .ToImmutableArray();
         var helmReleases = change.Releases.Where(release => !release.IsKustomization);
-        return new()
-        {
-            Head = "",
-            TotalClusterCount = clusters.Length,
-            Clusters = clusters,
-            SkippedChecks = [.. helmReleases.Select(release => $"whether {release.Source} changes or deletes an applied cluster")],
-        };
+        var skippedChecks = helmReleases.Select(release => $"whether {release.Source} changes or deletes an applied cluster");
+        return ChangeSet.FromDiagnostics([], skippedChecks) with { TotalClusterCount = clusters.Length, Clusters = clusters };
     }
 
     private static ProposedObjects ListPrerequisites(Proposal proposal, List<ReleaseChange> releases)

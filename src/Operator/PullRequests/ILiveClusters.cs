@@ -9,6 +9,9 @@ namespace GitOpsOperator.Operator.PullRequests;
 
 internal interface ILiveClusters
 {
+    /// <inheritdoc cref="ReviewOptions.Account"/>
+    string? Account => null;
+
     PlanInput<RecordedClusterStatuses> Statuses { get; }
 
     /// <inheritdoc cref="PlanInputs.Halts"/>
@@ -32,12 +35,9 @@ internal interface ILiveClusters
     /// <summary>The repository's applied revision, or null if no revision has been applied yet.</summary>
     string? AppliedRevision { get; }
 
-    /// <summary>
-    /// If the bulk change limit blocks the newest commits, returns the older revision that the clusters still run. Returns null if no
-    /// commit is blocked.
-    /// </summary>
+    /// <summary>Returns the last revision that passed the bulk change limit. Has no value if no commit can be held.</summary>
     /// <exception cref="IOException">The API server does not respond.</exception>
-    Task<string?> FindHeldRevisionAsync(CancellationToken cancellationToken);
+    Task<PlanInput<string>> ReadAdmittedRevisionAsync(CancellationToken cancellationToken);
 
     /// <summary>Returns whether another shard manages the cluster. This shard has no status for the clusters of other shards.</summary>
     bool BelongsToAnotherShard(ClusterKey cluster);

@@ -15,7 +15,7 @@ namespace GitOpsOperator.Operator.PullRequests;
 
 /// <param name="repository">The name of the repository whose pull requests are reviewed.</param>
 /// <param name="account">The service account to impersonate, as <c>NAMESPACE/NAME</c>, or null to use the operator's own account.</param>
-/// <param name="records">The ConfigMap that stores the last revision that passed the bulk change limit. Null in a CLI command.</param>
+/// <param name="records">The ConfigMap that stores the last revision that passed the bulk change limit.</param>
 internal sealed class LiveClusters(
     IEnumerable<IClusterDomain> domains,
     ClusterSupervisor supervisor,
@@ -26,6 +26,8 @@ internal sealed class LiveClusters(
     RepositoryManifests? manifests = null
 ) : ILiveClusters
 {
+    public string? Account => account;
+
     public PlanInput<RecordedClusterStatuses> Statuses => manifests?.Statuses ?? new(null, "the status branch was not read");
 
     /// <summary>A command sets this property, because it does not sync the repository.</summary>
@@ -47,12 +49,18 @@ internal sealed class LiveClusters(
 
     public string? AppliedRevision => state.Repositories[repository].Applied?.Revision;
 
-    public async Task<string?> FindHeldRevisionAsync(CancellationToken cancellationToken)
+    public async Task<PlanInput<string>> ReadAdmittedRevisionAsync(CancellationToken cancellationToken)
     {
-        var isHeld = state.Repositories[repository].Report.Findings.Any(finding => finding.Rule == BulkChangeLimit.Rule.Id);
-        return isHeld && records is not null
-            ? await records.ReadAsync(BulkChangeBaseline.GetRecordKey(repository), cancellationToken)
-            : null;
+        // A command does not sync the repository, so it always needs the record.
+        var snapshot = state.Repositories[repository];
+        var mayBeHeld = !snapshot.IsPolled || snapshot.Report.Findings.Any(finding => finding.Rule == BulkChangeLimit.Rule.Id);
+        if (!mayBeHeld || records is null)
+        {
+            return new(Value: null);
+        }
+
+        var (revision, isDenied) = await records.TryReadAsync(BulkChangeBaseline.GetRecordKey(repository), cancellationToken);
+        return new(revision, isDenied ? $"missing permission to get ConfigMap {records.Location}" : null);
     }
 
     public Task<PlanDraft> PlanAsync(ClusterManifest manifest, ManifestRevision manifestRevision, CancellationToken cancellationToken) =>

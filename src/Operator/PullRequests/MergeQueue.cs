@@ -80,16 +80,11 @@ internal sealed class MergeQueue(
             return;
         }
 
-        // Only a user with write access can queue a pull request, so the entry is trusted regardless of its author.
-        var review = await reviewer.ReviewAsync(proposal, offlineReason: null, cancellationToken);
-        if (!settings.VerdictRules.IsEmpty)
-        {
-            // The entry does not name its author.
-            var pull = await forge.FindPullAsync(merge.Pull.Number, cancellationToken);
-            review = settings.ApplyVerdictRules(review, pull?.Author ?? "");
-        }
-
-        var plans = PullOutcome.ListReviewedPlans(merge.Pull.Number, proposal, review, reviewedPlans.Find);
+        // The entry does not name its author. Only a user with write access can queue a pull request, so every entry is trusted.
+        var pull = settings.VerdictRules.IsEmpty ? null : await forge.FindPullAsync(merge.Pull.Number, cancellationToken);
+        var options = settings.CreateReviewOptions(pull?.Author ?? "", offlineReason: null);
+        var (fullProposal, review) = await reviewer.ReviewAsync(proposal, options, cancellationToken);
+        var plans = PullOutcome.ListReviewedPlans(merge.Pull.Number, fullProposal, review, reviewedPlans.Find);
         reviewedPlans.SetPlans(merge.Pull.Number, plans, isQueued: true);
         await SetStatusIfChangedAsync(merge.Pull, cache, CreateStatus(proposal, review), cancellationToken);
         if (proposal.IsOverBudget)

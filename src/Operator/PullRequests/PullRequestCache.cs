@@ -1,4 +1,3 @@
-using GitOpsOperator.Preview;
 using GitOpsOperator.Reconcile.Reviews;
 using GitOpsOperator.Sync.Forges;
 
@@ -28,9 +27,6 @@ internal sealed class PullRequestCache
     public DateTimeOffset? ReadAgainAt { get; set; }
 
     public Review? Review { get; set; }
-
-    /// <summary>The alert preview of <see cref="Proposal"/> and the time when it was computed, or null if there is none yet.</summary>
-    public (AlertPreview Alerts, DateTimeOffset Time)? Preview { get; set; }
 
     public string? ReviewText { get; set; }
 

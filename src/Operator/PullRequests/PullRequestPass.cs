@@ -39,16 +39,12 @@ internal sealed partial class PullRequestPass(
     /// <summary>The repository's name in the configuration.</summary>
     public string Repository => settings.Repository;
 
-    /// <summary>Adds an alert preview to the reviews of trusted pull requests. Null if reviews have no preview.</summary>
-    public ProposalPreviewer? Previewer { get; init; }
-
     /// <summary>Null if applied commits get no status.</summary>
     public RolloutStatuses? Rollouts { get; init; }
 
     private ReviewPublisher Publisher => field ??= new(settings, forge, reviewedPlans, _tracker, _comments, time, logger);
 
-    private PullRequestReviewer PullReviewer =>
-        field ??= new(settings, forge, mirror, proposals, clusters, reviewer, Previewer, Publisher, _tracker, time);
+    private PullRequestReviewer PullReviewer => field ??= new(settings, forge, mirror, proposals, reviewer, Publisher, _tracker, time);
 
     private ReviewScheduler Scheduler => field ??= new(settings.Repository, forge, mirror, PullReviewer, _tracker, time, logger);
 

@@ -1,19 +1,15 @@
-using GitOpsOperator.Reconcile.Reviews;
 using GitOpsOperator.Sync.Forges;
 using GitOpsOperator.Sync.Git.Mirror;
 
 namespace GitOpsOperator.Operator.PullRequests;
 
 /// <summary>Fetches the changes of one open pull request, reviews them and publishes the result.</summary>
-/// <param name="previewer">Adds an alert preview to the reviews of trusted pull requests. Null if reviews have no preview.</param>
 internal sealed class PullRequestReviewer(
     PullRequestSettings settings,
     IForge forge,
     GitMirror mirror,
     Proposals proposals,
-    ILiveClusters clusters,
     Reviewer reviewer,
-    ProposalPreviewer? previewer,
     ReviewPublisher publisher,
     PullRequestTracker tracker,
     TimeProvider time
@@ -51,28 +47,10 @@ internal sealed class PullRequestReviewer(
         }
 
         cache.RecordLockState(pull.IsLocked);
-        var fullProposal = await IncludeHeldChangesAsync(proposal, cancellationToken);
+        var options = settings.CreateReviewOptions(pull.Author, settings.FindUntrustedReason(pull));
+        var (fullProposal, review) = await reviewer.ReviewAsync(proposal, options, cancellationToken);
         cache.FullProposal = fullProposal;
-        var review = await CreateReviewAsync(pull, cache, fullProposal, cancellationToken);
         await publisher.PublishAsync(pull, cache, fullProposal, review, cancellationToken);
-    }
-
-    private async Task<Review> CreateReviewAsync(
-        PullRequest pull,
-        PullRequestCache cache,
-        Proposal proposal,
-        CancellationToken cancellationToken
-    )
-    {
-        var untrustedReason = settings.FindUntrustedReason(pull);
-        var undatedReview = await reviewer.ReviewAsync(proposal, untrustedReason, cancellationToken);
-        var review = undatedReview with { Environment = settings.Environment, AsOf = untrustedReason is null ? time.GetUtcNow() : null };
-        if (previewer is not null && review.MissingLiveStateReason is null)
-        {
-            review = review with { Alerts = await previewer.PreviewAsync(proposal, review, cache, time.GetUtcNow(), cancellationToken) };
-        }
-
-        return settings.ApplyVerdictRules(review, pull.Author);
     }
 
     /// <returns>Null if the head commit has changed in the meantime.</returns>
@@ -100,25 +78,7 @@ internal sealed class PullRequestReviewer(
 
         cache.Proposal = proposals.MeasureOrRejectOverBudget(proposal, isTrusted: settings.FindUntrustedReason(pull) is null);
         cache.FullProposal = null;
-        cache.Preview = null;
         cache.ReadAgainAt = cache.Proposal.IsOverBudget ? time.GetUtcNow() + OverBudgetPause : null;
         return cache.Proposal;
-    }
-
-    /// <summary>
-    /// Extends the pull request's changes with any changes on the target branch that are still blocked by the bulk change limit. After the
-    /// merge, both sets of changes are either applied together or blocked together.
-    /// </summary>
-    private async Task<Proposal> IncludeHeldChangesAsync(Proposal proposal, CancellationToken cancellationToken)
-    {
-        if (proposal.Blocker is not null)
-        {
-            return proposal;
-        }
-
-        var heldRevision = await clusters.FindHeldRevisionAsync(cancellationToken);
-        return heldRevision is not null && mirror.HasCommit(heldRevision)
-            ? proposals.IncludeChangesSince(heldRevision, proposal)
-            : proposal;
     }
 }

@@ -1,4 +1,4 @@
-using GitOpsOperator.Reconcile.Reviews;
+using GitOpsOperator.Operator.Planning;
 using GitOpsOperator.Sync.Forges;
 
 namespace GitOpsOperator.Operator.PullRequests;
@@ -29,13 +29,8 @@ internal sealed record PullRequestSettings(string OperatorId, string Repository,
     /// <summary>The name of an applied commit's status. It must not match a required check such as <c>gitops-operator/*</c>.</summary>
     public string RolloutContext => $"gitops-rollout/{Environment}";
 
-    public Review ApplyVerdictRules(Review review, string author)
-    {
-        var rule = VerdictRules.FirstOrDefault(rule =>
-            rule.Authors.Count == 0 || rule.Authors.Contains(author, StringComparer.OrdinalIgnoreCase)
-        );
-        return rule is null ? review : review with { DisallowedVerdicts = [.. PassingVerdicts.ListRequired(review).Except(rule.Verdicts)] };
-    }
+    public ReviewOptions CreateReviewOptions(string author, string? offlineReason) =>
+        new(Environment, offlineReason, VerdictRule.FindPassingVerdicts(VerdictRules, author));
 
     /// <summary>
     /// Returns the reason why a pull request must not be planned against the live clusters, or null if the pull request is trusted.
@@ -52,6 +47,3 @@ internal sealed record PullRequestSettings(string OperatorId, string Repository,
             : null;
     }
 }
-
-/// <param name="Authors">Empty if the rule applies to all authors.</param>
-internal sealed record VerdictRule(IList<string> Authors, IList<string> Verdicts);

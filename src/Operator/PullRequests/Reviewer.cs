@@ -11,7 +11,10 @@ using GitOpsOperator.Specs.Charts;
 
 namespace GitOpsOperator.Operator.PullRequests;
 
-/// <summary>Plans a pull request's changes against the current state of the live clusters.</summary>
+/// <param name="Proposal">The reviewed changes, including the commits that the bulk change limit holds on the target branch.</param>
+internal sealed record ReviewedProposal(Proposal Proposal, Review Review);
+
+/// <summary>Collects the inputs of <see cref="ReviewBuilder"/> for a pull request, a merge queue entry or <c>plan --revision</c>.</summary>
 /// <param name="mode">The repository's default drift mode, for manifests that do not specify one.</param>
 internal sealed partial class Reviewer(
     string repositoryUrl,
@@ -20,75 +23,97 @@ internal sealed partial class Reviewer(
     BulkChangeLimit limit,
     WaveReviewer waveReviewer,
     ILiveClusters clusters,
+    Proposals proposals,
+    ReviewBuilder builder,
     ILogger<Reviewer> logger,
     ChartReviewer? chartReviewer = null
 )
 {
     public ChartReviewer? Charts => chartReviewer;
 
-    /// <param name="offlineReason">The reason why live state must not be used, or null if it may be used.</param>
-    public async Task<Review> ReviewAsync(Proposal proposal, string? offlineReason, CancellationToken cancellationToken)
+    public async Task<ReviewedProposal> ReviewAsync(Proposal ownProposal, ReviewOptions options, CancellationToken cancellationToken)
     {
-        var canUseLiveState = offlineReason is null;
-        var definedClusters = proposal.Changes.Select(change => change.Manifest).OfType<ClusterManifest>();
-        var conflicts = canUseLiveState ? clusters.FindOwnedByOthers(definedClusters) : ImmutableDictionary<ClusterKey, string>.Empty;
         string? DescribeError(ClusterKey cluster, Exception error) =>
             cancellationToken.IsCancellationRequested ? null : ReportClusterError(cluster, error);
+        var isLive = options.OfflineReason is null;
+        var admitted = ownProposal.Blocker is null ? await clusters.ReadAdmittedRevisionAsync(cancellationToken) : new(Value: null);
+        var proposal = IncludeHeldChanges(ownProposal, admitted.Value);
+        var definedClusters = proposal.Changes.Select(change => change.Manifest).OfType<ClusterManifest>();
+        var conflicts = isLive ? clusters.FindOwnedByOthers(definedClusters) : ImmutableDictionary<ClusterKey, string>.Empty;
+        var outcome = RevisionEvaluation.Evaluate(CreateInput(proposal) with { Conflicts = conflicts });
+        var rollout = await waveReviewer.ForecastRolloutAsync(proposal, isLive, cancellationToken);
         var charts = chartReviewer is null
             ? ChartReview.None
-            : await chartReviewer.ReviewAsync(proposal, offlineReason, DescribeError, cancellationToken);
+            : await chartReviewer.ReviewAsync(proposal, options.OfflineReason, DescribeError, cancellationToken);
 
         // Chart changes bypass waves and the bulk change limit, so only the plans include them.
         var changes = ProposedChanges.AddChartEffects(
             proposal.Changes.RemoveAll(change => conflicts.ContainsKey(change.Cluster)),
             charts.Effects
         );
-        var planner = new ChangePlanner(clusters.PlanAsync, DescribeError);
-        var plannedClusters = canUseLiveState ? await PlanClustersAsync(planner, proposal, changes, charts, cancellationToken) : [];
-        var restrictedClusters = plannedClusters
-            .Values.ExceptBy(changes.Select(change => change.Cluster), review => review.Cluster)
-            .ToList();
-        var outcome = RevisionEvaluation.Evaluate(CreateInput(proposal) with { Conflicts = conflicts });
-        var rolloutForecast = await waveReviewer.ForecastRolloutAsync(proposal, canUseLiveState, cancellationToken);
-        var gitReview = new Review
+        var clusterChanges = isLive
+            ? ListLiveChanges(proposal, changes, charts)
+            : [.. changes.Select(change => new ClusterChange(DescribeChange(change, charts)))];
+        var gitChanges = new ChangeSet
         {
-            Head = proposal.Head,
             TotalClusterCount = proposal.TotalClusters,
-            Clusters =
-            [
-                .. changes.Select(change =>
-                    DescribeChange(change, plannedClusters.GetValueOrDefault(change.Cluster), charts.Find(change.Cluster), canUseLiveState)
-                ),
-                .. restrictedClusters.Where(review => review.Verdict != ReviewVerdict.NothingToDo),
-            ],
+            Clusters = clusterChanges,
+            Planner = new(clusters.PlanAsync, DescribeError),
+            ListUnchangedManifests = () => ExceptForeign(proposals.ListMergedManifests(proposal)),
+            UnreadClusters = proposal.InvalidClusters,
             Releases = [.. charts.ListReleases()],
             Findings = ListFindings(proposal, outcome).AddRange(charts.Findings),
-            RemainingWarnings = proposal.RemainingWarnings,
-            ResolvedWarnings = proposal.ResolvedWarnings,
-            HoldReason = outcome.BulkRefusal?.Reason ?? rolloutForecast.BlockedReason,
-            Waves = rolloutForecast.Lines,
-            SkippedChecks =
-            [
-                .. charts.NotChecked,
-                .. proposal.UncheckedEdits,
-                .. restrictedClusters.Select(DescribeReleasedChange).OfType<string>(),
-                .. canUseLiveState ? DescribeOtherShards(proposal) : [],
-                .. restrictedClusters.SelectMany(review => review.Plan?.NotChecked ?? []).Distinct(),
-                .. canUseLiveState || proposal.RestrictedManifests.IsEmpty
-                    ? []
-                    : (string[])["whether the pods of unchanged clusters can still restart"],
-            ],
-            UnreadPaths = proposal.UnreadPaths.RemoveAll(path => charts.Releases.Any(release => IsInput(path, release))),
-            ExistingErrorCount = proposal.ErrorsBefore,
-            Blocker = proposal.Blocker,
-            MissingLiveStateReason = offlineReason,
+            SkippedChecks = [.. charts.NotChecked, .. ListSkippedChecks(proposal, clusterChanges, admitted.AbsenceReason, isLive)],
         };
-        return chartReviewer?.Applied is { } applied
-            ? await applied.AddToAsync(gitReview, proposal, charts, DescribeError, cancellationToken)
-            : gitReview;
+        ChangeSet[] changeSets = chartReviewer?.Applied is { } applied
+            ? [gitChanges, await applied.ReadChangesAsync(proposal, charts, isLive, DescribeError, cancellationToken)]
+            : [gitChanges];
+        var unreadPaths = proposal.UnreadPaths.RemoveAll(path => charts.Releases.Any(release => IsInput(path, release)));
+        var merge = new MergeFacts(
+            proposal with
+            {
+                UnreadPaths = unreadPaths,
+            },
+            outcome.BulkRefusal?.Reason ?? rollout.BlockedReason,
+            rollout.Lines
+        );
+        return new(proposal, await builder.BuildAsync(changeSets, merge, options with { Account = clusters.Account }, cancellationToken));
     }
 
-    public bool ExceedsBulkChangeLimit(Proposal proposal) => RevisionEvaluation.Evaluate(CreateInput(proposal)).BulkRefusal is not null;
+    /// <summary>If the bulk change limit holds the target branch, the merge applies or holds those changes with the proposal's.</summary>
+    private Proposal IncludeHeldChanges(Proposal proposal, string? admittedRevision)
+    {
+        if (admittedRevision is null || admittedRevision == proposal.Target)
+        {
+            return proposal;
+        }
+
+        var unappliedChanges = proposals.CompareRevisions(admittedRevision, proposal.Target);
+        var isHeld = unappliedChanges is not null && RevisionEvaluation.Evaluate(CreateInput(unappliedChanges)).BulkRefusal is not null;
+        return isHeld ? proposals.IncludeChangesSince(admittedRevision, proposal) : proposal;
+    }
+
+    private IEnumerable<string> ListSkippedChecks(
+        Proposal proposal,
+        ImmutableArray<ClusterChange> changes,
+        string? unreadRecordsReason,
+        bool isLive
+    )
+    {
+        string?[] checks =
+        [
+            .. proposal.UncheckedEdits,
+            .. changes.Where(change => change.ChecksOnlyRestrictions).Select(change => DescribeReleasedChange(change.Review)),
+            .. isLive ? DescribeOtherShards(proposal) : [],
+            isLive || proposal.RestrictedManifests.IsEmpty ? null : "whether the pods of unchanged clusters can still restart",
+            unreadRecordsReason is null ? null : $"whether the target branch is held or was force-pushed: {unreadRecordsReason}",
+            changes.All(change => change.ChecksOnlyRestrictions) ? null : waveReviewer.SkippedCheck,
+        ];
+        return checks.OfType<string>();
+    }
+
+    private IEnumerable<ClusterManifest> ExceptForeign(IReadOnlyList<ClusterManifest> manifests) =>
+        manifests.ExceptBy(clusters.FindOwnedByOthers(manifests).Keys, manifest => manifest.Key);
 
     private static bool IsInput(string path, ReleaseChange release) =>
         release.Inputs.Append(release.Location.Path).Any(input => $"{path}/".StartsWith($"{input}/", StringComparison.Ordinal));
@@ -156,24 +181,15 @@ internal sealed partial class Reviewer(
         };
     }
 
-    private ClusterReview DescribeChange(ProposedChange change, ClusterReview? plannedCluster, ChartEffect? chartEffect, bool isLive) =>
-        (plannedCluster ?? new(change.Cluster, change.Change, change.Fields)) with
+    private static ClusterReview DescribeChange(ProposedChange change, ChartReview charts) =>
+        new(change.Cluster, change.Change, change.Fields, Error: charts.Find(change.Cluster)?.Error)
         {
-            Change = change.Change,
-            Fields = change.Fields,
-            IsDeleted = isLive && clusters.FindReport(change.Cluster) is { IsDeleted: true },
             Location = change.Manifest?.Location,
-            Error = chartEffect?.Error ?? plannedCluster?.Error,
-            ChartManifest = chartEffect is { IsEmpty: false } ? chartEffect.Manifest : null,
+            ChartManifest = charts.Find(change.Cluster) is { IsEmpty: false } effect ? effect.Manifest : null,
         };
 
-    private async Task<Dictionary<ClusterKey, ClusterReview>> PlanClustersAsync(
-        ChangePlanner planner,
-        Proposal proposal,
-        ImmutableArray<ProposedChange> changes,
-        ChartReview charts,
-        CancellationToken cancellationToken
-    )
+    /// <summary>Requests a plan for each changed cluster, and for each unchanged cluster that a changed object restricts.</summary>
+    private ImmutableArray<ClusterChange> ListLiveChanges(Proposal proposal, ImmutableArray<ProposedChange> changes, ChartReview charts)
     {
         var edits = changes.Where(change => change.PreviousManifest is not null);
         var objects = ProposedObjects.None.With(proposal.Prerequisites.Concat(charts.Prerequisites));
@@ -187,21 +203,20 @@ internal sealed partial class Reviewer(
             Halts = clusters.Halts,
         };
         var source = new ManifestRevision(repositoryUrl, proposal.Head, mode) { Approvals = proposal.Approvals, IsProposal = true };
-        var manifests = changes
-            .Where(change => charts.Find(change.Cluster)?.CanBePlanned != false)
-            .Select(change => change.Manifest)
-            .OfType<ClusterManifest>();
         var restrictedManifests = proposal.RestrictedManifests.ExceptBy(changes.Select(change => change.Cluster), manifest => manifest.Key);
-        var foreignClusters = clusters.FindOwnedByOthers(restrictedManifests);
-        PlanRequest[] requests =
+        return
         [
-            .. manifests.Select(manifest => new PlanRequest(manifest, source, inputs)),
-            .. from manifest in restrictedManifests
-            where !foreignClusters.ContainsKey(manifest.Key)
-            select new PlanRequest(manifest, source with { ChecksOnlyRestrictions = true }, inputs),
+            .. from change in changes
+            let review = DescribeChange(change, charts) with
+            {
+                IsDeleted = clusters.FindReport(change.Cluster) is { IsDeleted: true },
+            }
+            let canBePlanned = change.Manifest is not null && charts.Find(change.Cluster)?.CanBePlanned != false
+            select new ClusterChange(review, canBePlanned ? new(change.Manifest!, source, inputs) : null),
+            .. from manifest in ExceptForeign([.. restrictedManifests])
+            let request = new PlanRequest(manifest, source with { ChecksOnlyRestrictions = true }, inputs)
+            select new ClusterChange(new(manifest.Key, ManifestChangeKind.Changed, Fields: []), request),
         ];
-        var reviews = await planner.PlanAsync(requests, cancellationToken);
-        return reviews.ToDictionary(review => review.Cluster);
     }
 
     /// <returns>The message for the comment, or null if the error affects all clusters.</returns>

@@ -10,7 +10,11 @@ namespace GitOpsOperator.Operator.PullRequests;
 internal sealed record LiveRollout(
     Func<RolloutTarget, CancellationToken, Task<RolloutInput>> CreateInputAsync,
     Func<ClusterManifest, bool> IsLive
-);
+)
+{
+    /// <summary>The check that is impossible without the clusters' reports, or null if the input has the reports.</summary>
+    public string? SkippedCheck { get; init; }
+}
 
 /// <summary>Describes the waves of a pull request by running the rollout planner on the result of the merge.</summary>
 /// <param name="readManifests">Returns the valid manifests of a revision. The result is empty if the revision is missing.</param>
@@ -33,6 +37,8 @@ internal sealed class WaveReviewer(
     private string? _cachedTargetRevision;
 
     public bool HasWaves => !waves.IsEmpty;
+
+    public string? SkippedCheck => HasWaves ? currentRollout?.SkippedCheck : null;
 
     /// <param name="canUseLiveState">False if the review must not reveal the state of the clusters.</param>
     /// <exception cref="IOException">The API server does not respond, or the local Git mirror is damaged.</exception>

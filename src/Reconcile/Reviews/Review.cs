@@ -18,6 +18,9 @@ public sealed record Review
     /// <summary>The changed clusters, ordered by key.</summary>
     public required ImmutableArray<ClusterReview> Clusters { get; init; }
 
+    /// <summary>The other clusters of a folder. They were planned too, but need no change.</summary>
+    public ImmutableArray<ClusterReview> UnaffectedClusters { get; init; } = [];
+
     /// <summary>The validation errors and warnings that the pull request introduces, with file and line.</summary>
     public ImmutableArray<Finding> Findings { get; init; } = [];
 
@@ -102,11 +105,14 @@ public sealed record Review
         }
     }
 
-    /// <summary>
-    /// The exit code of <c>plan --revision</c>. The code covers the verdict of every cluster, with the precedence that all commands share.
-    /// </summary>
-    public ExitCode ExitCode =>
-        ExitCodes.From(Clusters.Select(cluster => cluster.Verdict).Append(Verdict).Select(ReviewVerdicts.ToCommandVerdict));
+    /// <summary>The result of <c>plan</c>. It covers the verdict of every cluster, with the precedence that all commands share.</summary>
+    public Verdict CommandVerdict =>
+        Clusters
+            .Select(cluster => cluster.Verdict)
+            .Append(DisallowedVerdicts.IsEmpty ? Verdict : ReviewVerdict.Refused)
+            .Max(ReviewVerdicts.ToCommandVerdict);
+
+    public ExitCode ExitCode => ExitCodes.From(CommandVerdict);
 }
 
 public sealed record ReviewBlocker(Blocker Cause, ImmutableArray<string> Paths)

@@ -92,6 +92,8 @@ public sealed class LiveClustersTests
             new(0),
             new(new([], 0), _ => new Dictionary<ClusterKey, ClusterManifest>(), null),
             new LiveClusters([new RecordingDomain()], supervisor, state, "platform"),
+            proposals: null!,
+            new(previewer: null, TimeProvider.System),
             NullLogger<Reviewer>.Instance
         );
         var proposal = new Proposal(
@@ -104,7 +106,8 @@ public sealed class LiveClustersTests
             null
         );
 
-        var comment = ReviewMarkdown.Render(await reviewer.ReviewAsync(proposal, null, TestContext.Current.CancellationToken), 10_000);
+        var (_, review) = await reviewer.ReviewAsync(proposal, ReviewOptions.Local, TestContext.Current.CancellationToken);
+        var comment = ReviewMarkdown.Render(review, 10_000);
 
         Assert.Equal(!shard.Contains(document.Key), comment.Contains("Not checked: whether this repository may", StringComparison.Ordinal));
     }

@@ -10,12 +10,13 @@ using GitOpsOperator.Reconcile.Engine;
 using GitOpsOperator.Reconcile.Objects;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Reviews;
+using GitOpsOperator.Specs.Charts;
 using k8s;
 using k8s.Models;
 
 namespace GitOpsOperator.Operator.Applied;
 
-/// <summary>Plans the applied clusters of a change, for a pull request or for the <c>plan</c> command.</summary>
+/// <summary>Finds and drafts the applied clusters of a change, for a pull request or for the <c>plan</c> command.</summary>
 internal sealed class AppliedPlanner(
     OperatorConfiguration configuration,
     IKubernetes client,
@@ -25,32 +26,46 @@ internal sealed class AppliedPlanner(
     TimeProvider time
 )
 {
-    public async Task<Review> ReviewAsync(AppliedChange change, CancellationToken cancellationToken)
+    public async Task<ChangeSet> ReadChangesAsync(AppliedChange change, CancellationToken cancellationToken)
     {
         var prediction = new AppliedPrediction(configuration, client, domains, change.FindManager ?? supervisor.Owners.FindManager, change);
-        var effects = await prediction.PredictAsync(cancellationToken);
-        var effectsByCluster = effects.ToDictionary(effect => effect.Review.Cluster);
+        var objectEffects = await prediction.PredictAsync(cancellationToken);
+        var otherServers = prediction.ListVisibleServers().Except(objectEffects.Select(effect => effect.Review.Cluster)).ToList();
+        var serverEffects = await prediction.ReadUnchangedServersAsync(otherServers, cancellationToken);
         var account = change.Repository?.ServiceAccount ?? configuration.AppliedObjects.Scope.ServiceAccount;
-        var planner = new ChangePlanner(
-            (manifest, revision, token) =>
-                Impersonation.RunAsync(account, () => DraftAsync(effectsByCluster[manifest.Key], manifest, revision, change, token)),
-            change.DescribeError
-        );
-        var inputs = CreateInputs(change.Objects, effects);
-        var requests = effects.Where(effect => effect.Object is not null).Select(effect => CreateRequest(effect, change, inputs));
-        var plans = (await planner.PlanAsync([.. requests], cancellationToken)).ToDictionary(review => review.Cluster);
-        var reviews =
-            from effect in effects
-            let review = Combine(effect.Review, plans.GetValueOrDefault(effect.Review.Cluster))
-            where !effect.IsUnchanged || review.Verdict != ReviewVerdict.NothingToDo
-            select review;
+        Dictionary<ClusterKey, AppliedEffect> effects = [];
+        foreach (var candidate in objectEffects.Concat(serverEffects))
+        {
+            var effect = await Impersonation.RunAsync(account, () => prediction.AddSelectedObjectsAsync(candidate, cancellationToken));
+            if (!effect.IsUnchanged || objectEffects.Contains(candidate))
+            {
+                effects[effect.Review.Cluster] = effect;
+            }
+        }
+
+        var inputs = CreateInputs(change.Objects, [.. effects.Values]);
+        var unreadServers = otherServers.Except(serverEffects.Select(effect => effect.Review.Cluster)).ToImmutableArray();
+        var hasSelectableObjects = ObjectChange
+            .List(change.Releases)
+            .Exists(objects => Modules.AllKinds.Any(kind => !kind.DefinesCluster && kind.Name == objects.Latest.Kind));
         return new()
         {
-            Head = "",
             TotalClusterCount = effects.Count,
-            Clusters = [.. reviews.OrderBy(review => review.Cluster)],
+            Clusters = [.. effects.Values.Select(effect => new ClusterChange(effect.Review, CreateRequest(effect, change, inputs)))],
+            Planner = new(
+                (manifest, revision, token) =>
+                    Impersonation.RunAsync(account, () => DraftAsync(effects[manifest.Key], manifest, revision, change, token)),
+                change.DescribeError
+            ),
+            ListUnchangedManifests = () => serverEffects.Select(effect => effect.Previous!),
+            UnreadClusters = unreadServers,
             Findings = [.. prediction.Findings],
-            SkippedChecks = [.. prediction.NotChecked.Distinct()],
+            SkippedChecks =
+            [
+                .. prediction.NotChecked,
+                .. from key in hasSelectableObjects ? unreadServers : []
+                select $"the effect on alerts: {key} may select the changed objects, but the input contains no valid manifest of it",
+            ],
         };
     }
 
@@ -122,15 +137,20 @@ internal sealed class AppliedPlanner(
             Halts = new(PlanInputs.ListHalts(stopSwitch.StopDenial?.Reason, branchError: null)),
         };
 
-    private PlanRequest CreateRequest(AppliedEffect effect, AppliedChange change, PlanInputs inputs)
+    private PlanRequest? CreateRequest(AppliedEffect effect, AppliedChange change, PlanInputs inputs)
     {
-        var source = CreateSource(effect.Object!) with
+        if (effect.Object is null)
+        {
+            return null;
+        }
+
+        var source = CreateSource(effect.Object) with
         {
             IsDraft = true,
             IsProposal = change.Repository is not null,
             ChecksOnlyRestrictions = effect.IsUnchanged,
         };
-        return new(effect.Object!.Manifest!, source, inputs);
+        return new(effect.Review.ChartManifest!, source, inputs);
     }
 
     private async Task<PlanDraft> DraftAsync(
@@ -142,11 +162,6 @@ internal sealed class AppliedPlanner(
     )
     {
         var domain = domains.Single(candidate => candidate.Domain == manifest.Key.Domain);
-        if (domain is IChartConsumer consumer && !ReferenceEquals(manifest, effect.Previous))
-        {
-            manifest = (await consumer.PredictAsync(manifest, change.Releases, cancellationToken)).Manifest;
-        }
-
         var draft = await domain.PlanAsync(manifest, revision, cancellationToken);
         if (effect.DeleteWithUid is not null && draft.Simulation.Stop?.Fixes is [BlockerFix.DeleteCluster { Uid: var uid }])
         {
@@ -171,7 +186,12 @@ internal sealed class AppliedPlanner(
         var hold = stop is null ? effect.Hold : new(stop.Rule, stop.Reason, stop.Remediation!);
         return draft with
         {
-            Simulation = draft.Simulation with { Stop = AddApprovalHint(draft.Simulation.Stop, manifest.Key) },
+            Simulation = draft.Simulation with
+            {
+                Source = $"{effect.Review.Location}",
+                Commit = "the next apply",
+                Stop = AddApprovalHint(draft.Simulation.Stop, manifest.Key),
+            },
             Findings = draft.Findings.Add(keepsRunning ? PlanFindings.None : effect.Findings),
             ReportedBlocker = hold is null ? draft.ReportedBlocker : (hold, PlanVerdict.Waits),
         };
@@ -185,18 +205,6 @@ internal sealed class AppliedPlanner(
                 Remediation = $"{stop.Remediation}. In a Helm chart, set spec.approve: \"{digest}\" instead",
             }
             : stop;
-
-    private static ClusterReview Combine(ClusterReview change, ClusterReview? planned) =>
-        planned is null
-            ? change
-            : planned with
-            {
-                Change = change.Change,
-                Fields = change.Fields,
-                Location = change.Location,
-                ChartManifest = change.ChartManifest,
-                Plan = planned.Plan is { } plan ? plan with { Source = $"{change.Location}", Commit = "the next apply" } : null,
-            };
 }
 
 internal sealed record LiveObject(ManifestKind Kind, ClusterKey Key, CustomObject Resource);
@@ -217,7 +225,7 @@ internal sealed record AppliedEffect(ClusterReview Review)
     /// <summary>The consequences that the simulation does not show.</summary>
     public PlanFindings Findings { get; init; } = PlanFindings.None;
 
-    /// <summary>True if a pull request changes only other objects of the cluster's release.</summary>
+    /// <summary>True if the change edits neither the cluster's object nor an object that the cluster selects.</summary>
     public bool IsUnchanged { get; init; }
 
     /// <summary>Creates the manifest that deletes the cluster with a given UID. Null unless the change stops the cluster.</summary>

@@ -37,6 +37,10 @@ internal sealed class AppliedPrediction(
 
     private bool IsPullRequest => change.Repository is not null;
 
+    /// <summary>A server's plan lists the resources that it selects in all namespaces of the applied objects.</summary>
+    private bool MayReadServers =>
+        change.Repository?.Policy.Namespaces is not { } patterns || patterns.Contains("*") || !_policy.Namespaces.Except(patterns).Any();
+
     public async Task<List<AppliedEffect>> PredictAsync(CancellationToken cancellationToken)
     {
         var effects = new Dictionary<ClusterKey, AppliedEffect>();
@@ -56,6 +60,89 @@ internal sealed class AppliedPrediction(
         }
 
         return [.. effects.Values];
+    }
+
+    /// <summary>A pull request sees only the applied servers that its repository may plan. A user's own command sees all servers.</summary>
+    public IEnumerable<ClusterKey> ListVisibleServers() =>
+        from entry in domains.SelectMany(domain => domain.ManagedClusters)
+        join kind in Modules.AllKinds.Where(kind => kind.DefinesCluster) on entry.Key.Domain equals kind.Domain
+        where ChangeSet.IsServer(entry.Key) && !change.GitClusters.Contains(entry.Key)
+        where
+            change.Repository is null
+            || (
+                entry.Value.Repository == AppliedSource.Url
+                && change.Repository.Policy.Allows(kind.Name, entry.Key.Namespace)
+                && MayReadServers
+            )
+        select entry.Key;
+
+    /// <summary>Omits each server that has no valid applied object, or whose object cannot be read.</summary>
+    public async Task<List<AppliedEffect>> ReadUnchangedServersAsync(List<ClusterKey> servers, CancellationToken cancellationToken)
+    {
+        List<AppliedEffect> effects = [];
+        var appliedServers =
+            from key in servers
+            join kind in configuration.AppliedKinds on key.Domain equals kind.Domain
+            where FindOwner(key) == AppliedSource.Name
+            select (kind, key);
+        foreach (var (kind, key) in appliedServers)
+        {
+            try
+            {
+                var live = await AppliedObjectReader.FindAsync(client, kind, key, cancellationToken);
+                if (live is not null && AppliedManifest.Read(kind, live, _policy) is { Manifest: { } manifest } applied)
+                {
+                    var review = new ClusterReview(key, ManifestChangeKind.Changed, Fields: []) { ChartManifest = manifest };
+                    effects.Add(
+                        new(review)
+                        {
+                            Object = applied,
+                            Previous = manifest,
+                            IsUnchanged = true,
+                        }
+                    );
+                }
+            }
+            catch (Exception error) when (change.DescribeError(key, error) is { } message)
+            {
+                NotChecked.Add($"the effect on {key}: {message}");
+            }
+        }
+
+        return effects;
+    }
+
+    /// <summary>Adds the changed monitors, rules and Secrets that a server reads. They can change it without its object.</summary>
+    public async Task<AppliedEffect> AddSelectedObjectsAsync(AppliedEffect effect, CancellationToken cancellationToken)
+    {
+        var review = effect.Review;
+        var consumer = domains.Single(domain => domain.Domain == review.Cluster.Domain) as IChartConsumer;
+        if (consumer is null || effect.Object is null || change.Releases.Count == 0)
+        {
+            return effect;
+        }
+
+        try
+        {
+            var chart = await consumer.PredictAsync(effect.Object.Manifest!, change.Releases, cancellationToken);
+            NotChecked.AddRange(chart.NotChecked);
+            return effect with
+            {
+                Review = review with
+                {
+                    Fields = review.Fields.AddRange(chart.Fields),
+                    Location = review.Location ?? chart.Suppliers.FirstOrDefault()?.Location,
+                    ChartManifest = chart.Manifest,
+                    Error = chart.Error,
+                },
+                Object = chart.Error is null ? effect.Object : null,
+                IsUnchanged = effect.IsUnchanged && chart.IsEmpty,
+            };
+        }
+        catch (Exception error) when (change.DescribeError(review.Cluster, error) is { } message)
+        {
+            return new(review with { Error = message });
+        }
     }
 
     private IEnumerable<Candidate> ListRenderedCandidates()
@@ -169,9 +256,7 @@ internal sealed class AppliedPrediction(
             );
         }
 
-        // A server's plan lists the resources that it selects in all namespaces of the applied objects.
-        var patterns = change.Repository?.Policy.Namespaces ?? ["*"];
-        if (kind.ControllerAnnotation is not null && !patterns.Contains("*") && _policy.Namespaces.Except(patterns).Any())
+        if (kind.ControllerAnnotation is not null && !MayReadServers)
         {
             NotChecked.Add($"{key}: it can read namespaces that the allow settings of this repository exclude");
             return null;

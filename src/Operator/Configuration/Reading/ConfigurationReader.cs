@@ -67,6 +67,7 @@ public static class ConfigurationReader
         var configuration = ConfigurationBinder.Bind(effectiveSettings, modules, isStrict: false);
         if (path is not null && shouldValidate)
         {
+            configuration.IsReadOnly = true;
             return OverrideAndValidate(configuration, path, environment, @override, mayBeMissing: file => file.IsMountedInPod);
         }
 

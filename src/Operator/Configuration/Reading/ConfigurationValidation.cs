@@ -96,7 +96,12 @@ internal static partial class ConfigurationValidation
     {
         foreach (var (index, repository) in configuration.Repositories.Index())
         {
-            var repositoryErrors = RepositoryValidation.Validate(repository, $"repositories[{index}]", configuration.Modules);
+            var repositoryErrors = RepositoryValidation.Validate(
+                repository,
+                $"repositories[{index}]",
+                configuration.Modules,
+                configuration.IsReadOnly
+            );
             var webhookErrors = repository.Webhook?.Validate($"repositories[{index}].webhook", configuration.Http) ?? [];
             foreach (var error in repositoryErrors.Concat(webhookErrors))
             {

@@ -68,7 +68,7 @@ internal static class PullRequestValidation
         }
     }
 
-    private static IEnumerable<string> ValidateVerdictRules(IList<VerdictRuleConfiguration> rules, string path)
+    public static IEnumerable<string> ValidateVerdictRules(IList<VerdictRuleConfiguration> rules, string path)
     {
         var advice = $"List any of: {string.Join(", ", PassingVerdicts.Names)}";
         foreach (var (index, rule) in rules.Index())

@@ -5,10 +5,15 @@ namespace GitOpsOperator.Operator.Configuration;
 
 internal static class RepositoryValidation
 {
-    public static IEnumerable<string> Validate(RepositoryConfiguration repository, string path, ImmutableArray<IDomainModule> modules) =>
+    public static IEnumerable<string> Validate(
+        RepositoryConfiguration repository,
+        string path,
+        ImmutableArray<IDomainModule> modules,
+        bool isReadOnly
+    ) =>
         ValidateNamesAndRemote(repository, path)
             .Concat(ValidateServiceAccount($"{path}.impersonate", repository.Impersonate))
-            .Concat(ValidatePullRequests(repository, $"{path}.pullRequests"))
+            .Concat(ValidatePullRequests(repository, $"{path}.pullRequests", isReadOnly))
             .Concat(repository.Allow.Validate($"{path}.allow", Modules.ListKinds(modules)))
             .Concat(ValidateApiGroups(repository, path, Modules.ListForeignGroups(modules)))
             .Concat(repository.Helm?.Validate($"{path}.helm") ?? [])
@@ -53,8 +58,17 @@ internal static class RepositoryValidation
         && ConfigurationValidation.IsValidName(@namespace)
         && ConfigurationValidation.IsValidName(name);
 
-    private static IEnumerable<string> ValidatePullRequests(RepositoryConfiguration repository, string path) =>
-        repository.PullRequests is { } settings ? PullRequestValidation.Validate(repository, settings, path) : [];
+    /// <summary>A command that only plans needs no access to the Git provider's API, unless an app authenticates it to Git.</summary>
+    private static IEnumerable<string> ValidatePullRequests(RepositoryConfiguration repository, string path, bool isReadOnly) =>
+        repository.PullRequests switch
+        {
+            null => [],
+            { App: null } settings when isReadOnly => PullRequestValidation.ValidateVerdictRules(
+                settings.PassingVerdicts,
+                $"{path}.passingVerdicts"
+            ),
+            var settings => PullRequestValidation.Validate(repository, settings, path),
+        };
 
     private static IEnumerable<string> ValidateApiGroups(
         RepositoryConfiguration repository,

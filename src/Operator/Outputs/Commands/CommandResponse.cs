@@ -2,6 +2,7 @@ using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using GitOpsOperator.Reconcile.Plans;
+using GitOpsOperator.Reconcile.Reviews;
 
 namespace GitOpsOperator.Operator.Outputs.Commands;
 
@@ -42,6 +43,18 @@ internal sealed record CommandResponse(PlanVerdict Verdict, string Text, string 
             NeedsCommit = forecast.NeedsCommit,
             VerboseText = isVerbose && forecast.Faults is not null ? PlanText.Render(forecast, verbose: true) : null,
         };
+
+    /// <summary>Applies the rules of reviews to the plan's ending, which is all that the response tells about the plan.</summary>
+    public ReviewVerdict DecideVerdict(ClusterKey cluster)
+    {
+        var ending = ExactVerdict ?? Verdict;
+        var isRefused = NeedsCommit && ending != PlanVerdict.Unknown;
+        var plan = new PlanForecast(cluster, "", "", [], [], default, [], isRefused ? PlanVerdict.Refused : ending, Stop: null)
+        {
+            Noun = "",
+        };
+        return new ClusterReview(cluster, ManifestChangeKind.Changed, Fields: [], plan).Verdict;
+    }
 
     private static PlanVerdict ToCompatibleVerdict(PlanForecast forecast) =>
         forecast.Verdict switch

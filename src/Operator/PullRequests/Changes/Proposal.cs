@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+using GitOpsOperator.Preview;
 using GitOpsOperator.Reconcile.Reviews;
 using GitOpsOperator.Specs.Kubernetes;
 
@@ -20,6 +22,9 @@ internal sealed record Proposal(
 {
     /// <summary>Is shared by all copies of the proposal, so that a cache can use it as a key.</summary>
     public object Identity { get; } = new();
+
+    /// <summary>The latest alert preview, which all copies of the proposal share.</summary>
+    public StrongBox<CachedPreview?> Preview { get; } = new();
 
     /// <summary>The digests in the approval annotations of all manifests after the merge.</summary>
     public ImmutableArray<string> Approvals { get; init; } = [];
@@ -93,3 +98,6 @@ internal sealed record ProposedChange(
     /// <summary>The file that defined or included a valid manifest that the merge removes. Null for other changes.</summary>
     public string? RemovedEntryPath { get; init; }
 }
+
+/// <param name="Inputs">The servers and the rendered releases that the preview covers.</param>
+internal sealed record CachedPreview(AlertPreview Alerts, string[] Inputs, DateTimeOffset Time);

@@ -199,6 +199,22 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<ManifestKind> k
     /// <exception cref="IOException">The revision is missing, or the local Git mirror is damaged.</exception>
     public bool IsWithdrawn(string revision, ClusterKey cluster) => ReadState(revision).IsRemovedFromGit(cluster);
 
+    /// <summary>Returns the changes between two revisions of the target branch, or null if the mirror lacks the older one.</summary>
+    public Proposal? CompareRevisions(string older, string newer)
+    {
+        if (!mirror.HasCommit(older))
+        {
+            return null;
+        }
+
+        var (olderState, newerState) = (ReadState(older), ReadState(newer));
+        var changes = ProposedChanges.Compute(olderState, newerState, FindDefiningFiles(olderState));
+        return new(older, newer, changes.Length, changes, Findings: [], ErrorsBefore: 0, Blocker: null)
+        {
+            Approvals = newerState.Approvals,
+        };
+    }
+
     /// <summary>
     /// Extends a pull request's changes with the unapplied changes on the target branch. <c>effectiveRevision</c> is the revision that the
     /// clusters still run.

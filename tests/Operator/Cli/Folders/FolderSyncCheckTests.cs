@@ -13,7 +13,7 @@ namespace GitOpsOperator.Operator.Tests.Commands;
 public sealed class FolderSyncCheckTests : IDisposable
 {
     private const string Elsewhere = "/srv/git/a.git";
-    private const string NotChecked = "Not checked: whether this repository may manage etcd/orders.";
+    private const string NotChecked = "whether this repository may manage etcd/orders.";
 
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory();
 

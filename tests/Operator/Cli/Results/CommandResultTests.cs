@@ -95,13 +95,13 @@ public sealed class CommandResultTests
 
     [Fact]
     public void Verdict_from_a_newer_operator_is_unknown() =>
-        Assert.Equal(Verdict.Unknown, Verdicts.From((PlanVerdict)99, needsCommit: false));
+        Assert.Equal(ReviewVerdict.Unknown, new CommandResponse((PlanVerdict)99, "", "", "").DecideVerdict(Orders));
 
     [Theory]
     [InlineData("text"), InlineData("markdown"), InlineData("json"), InlineData("json-list")]
     public void Untrusted_text_is_harmless_in_every_part_of_a_result(string format)
     {
-        var revision = new CommandResult();
+        var revision = new CommandResult { IsMerge = true };
         revision.Add(
             CreateReview(
                 new(Orders, ManifestChangeKind.Changed, [new(Hostile, null, Hostile)]) { Skipped = [new(Hostile)] },
