@@ -1,0 +1,21 @@
+using System.Text.RegularExpressions;
+
+namespace GitOpsOperator.Operator.Tests.Preview.Installations;
+
+/// <summary>What a command tells its user about a change.</summary>
+/// <param name="Headline">The verdict and its reason.</param>
+/// <param name="Text">The complete output.</param>
+internal sealed record Judgement(string Headline, string Text)
+{
+    private const string PartlyChecked = "Partly checked. ";
+
+    public bool IsSafe => Headline.Split(':', '.')[0] is "Safe" or "No changes needed" or "No clusters are affected";
+
+    public bool IsOutage => Verdict == "Outage";
+
+    public bool IsAlarm => Verdict is "Outage" or "At risk";
+
+    private string Verdict => Headline.Replace(PartlyChecked, "", StringComparison.Ordinal).Split(':')[0];
+
+    public bool Names(string alert) => Regex.IsMatch($"{Headline}\n{Text}", $@"\b{Regex.Escape(alert)}\b");
+}
