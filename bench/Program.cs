@@ -28,6 +28,7 @@ if (args is [GitServerProcess.Command, var root])
     ("validate", ValidateBench.RunAsync),
     ("plan", PlanBench.RunAsync),
     ("preview", PreviewBench.RunAsync),
+    ("alerts", AlertImpactBench.RunAsync),
     ("overlay", OverlayBench.RunAsync),
     ("helm", HelmBench.RunAsync),
     ("large", LargeRepositoryBench.RunAsync),

@@ -5,6 +5,7 @@ internal static class Targets
 {
     private const string Upstream = "`PROMETHEUS_OPERATOR`";
     private const string Released = "`BASELINE`";
+    private const string WithoutAlerts = "the same plan without the alert analysis";
 
     private static readonly List<Target> All = [];
 
@@ -38,6 +39,8 @@ internal static class Targets
     public static readonly Target FleetPlan = Add("Plan with 101 clusters: seconds", "one cluster", 1.3);
     public static readonly Target LargePlan = Add("Plan with 101 clusters and 10,000 commits: seconds", "one cluster", 1.5);
     public static readonly Target LargePlanMemory = Add("Plan with 101 clusters and 10,000 commits: MiB", "one cluster", 1.5);
+    public static readonly Target MonitorImpact = Add("Plan for one changed monitor: seconds", WithoutAlerts, 1.25);
+    public static readonly Target IntervalImpact = Add("Plan for a changed global scrape interval: seconds", WithoutAlerts, 3);
     public static readonly Target HelmRelease = Add("One changed Helm release of 100: seconds", "two runs of `helm template`", 1.5);
 
     public static void Print()
