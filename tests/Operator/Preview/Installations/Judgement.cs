@@ -5,7 +5,7 @@ namespace GitOpsOperator.Operator.Tests.Preview.Installations;
 /// <summary>What a command tells its user about a change.</summary>
 /// <param name="Headline">The verdict and its reason.</param>
 /// <param name="Text">The complete output.</param>
-internal sealed record Judgement(string Headline, string Text)
+internal sealed partial record Judgement(string Headline, string Text)
 {
     private const string PartlyChecked = "Partly checked. ";
 
@@ -17,5 +17,9 @@ internal sealed record Judgement(string Headline, string Text)
 
     private string Verdict => Headline.Replace(PartlyChecked, "", StringComparison.Ordinal).Split(':')[0];
 
-    public bool Names(string alert) => Regex.IsMatch($"{Headline}\n{Text}", $@"\b{Regex.Escape(alert)}\b");
+    /// <summary>An alert that only appears in the diff of a file does not count as named.</summary>
+    public bool Names(string alert) => Regex.IsMatch($"{Headline}\n{FileDiff().Replace(Text, "")}", $@"\b{Regex.Escape(alert)}\b");
+
+    [GeneratedRegex(@"^Configuration file changes\n(?:  .*\n)*", RegexOptions.Multiline)]
+    private static partial Regex FileDiff();
 }
