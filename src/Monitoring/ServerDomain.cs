@@ -247,9 +247,13 @@ public abstract class ServerDomain<TDesired, TLive, TContext>(
             RestoreManifest(desired.Cluster, stored),
             new(desired.Repository, stored.Commit, desired.RepositoryMode)
         );
-        var rendered = await RenderAsync(previous, end with { Confirmed = observed.Confirmed }, Referenced, cancellationToken);
+        var rendered = await RenderRevertAsync(previous, end with { Confirmed = observed.Confirmed }, cancellationToken);
         return Plan(previous, rendered with { Confirmed = end.Confirmed });
     }
+
+    /// <summary>Renders a stored manifest. Its selected resources are not stored, so they keep their last known good versions.</summary>
+    protected virtual Task<TLive> RenderRevertAsync(TDesired previous, TLive live, CancellationToken cancellationToken) =>
+        RenderAsync(previous, live, Referenced, cancellationToken);
 
     protected abstract PolicyViolations ValidateStoredManifest(ManifestPolicy policy, TDesired accepted);
 

@@ -35,7 +35,8 @@ public sealed class BotUpgradeTests
         await repository.PassAsync();
 
         Assert.DoesNotContain("known bug", repository.Comment(7).Split("<details>")[0], StringComparison.Ordinal);
-        Assert.Matches("(?s)resolves 1 existing warning.*corrupt its data.*does not affect.*TLS handshakes", repository.Comment(7));
+        Assert.Matches("(?s)resolves 1 existing warning.*corrupt its data", repository.Comment(7));
+        Assert.DoesNotContain("TLS handshakes", repository.Comment(7), StringComparison.Ordinal);
     }
 
     [GitHubFact]

@@ -66,7 +66,10 @@ public sealed partial class ReviewTests
         await repository.PassAsync();
 
         var status = Assert.Single(repository.Forge.Statuses);
-        Assert.Equal(("success", "Outage: restart orders-0 with 3.5.30"), (status.State, status.Description));
+        Assert.Equal(
+            ("success", "Outage: reads and writes fail until the cluster's only member has restarted"),
+            (status.State, status.Description)
+        );
         Golden(repository, 7, head, "upgrade-of-the-only-member.md");
     }
 
@@ -82,7 +85,7 @@ public sealed partial class ReviewTests
         var status = Assert.Single(repository.Forge.Statuses);
         Assert.Equal("success", status.State);
         Assert.StartsWith(
-            "Cannot be undone: restart orders-0 with 3.5.30, which permanently raises the cluster version",
+            "Cannot be undone: etcd releases before 3.5 can no longer read the data",
             status.Description,
             StringComparison.Ordinal
         );
@@ -285,6 +288,36 @@ public sealed partial class ReviewTests
 
     [GitHubFact]
     [Tier(Tier.Test)]
+    public async Task Comment_omits_the_warnings_that_the_target_branch_has_too()
+    {
+        await using var repository = await ReviewedRepository.StartAsync();
+        repository.Clusters.Amend = (manifest, plan) =>
+            plan with
+            {
+                Warnings = ["standing advice", $"size {manifest.Fields["spec.size"]}"],
+            };
+        repository.Propose(7, files: (ReviewedRepository.File, ReviewedRepository.Document(5)));
+
+        await repository.PassAsync();
+
+        Assert.Contains("- size 5", repository.Comment(7), StringComparison.Ordinal);
+        Assert.DoesNotMatch("standing advice|TLS is disabled", repository.Comment(7));
+    }
+
+    [GitHubFact]
+    [Tier(Tier.Test)]
+    public async Task Larger_etcd_volume_is_safe_because_its_revert_completes()
+    {
+        await using var repository = await ReviewedRepository.StartAsync();
+        repository.Propose(7, files: (ReviewedRepository.File, ReviewedRepository.Document(3).Replace("1Gi", "2Gi")));
+
+        await repository.PassAsync();
+
+        Assert.StartsWith("Safe: ", repository.Forge.Statuses.Single().Description, StringComparison.Ordinal);
+    }
+
+    [GitHubFact]
+    [Tier(Tier.Test)]
     public async Task Pull_request_that_changes_only_a_quota_checks_the_clusters_in_its_namespace()
     {
         const string Quota = "{apiVersion: v1, kind: ResourceQuota, metadata: {name: team}, spec: {hard: {pods: '1'}}}";
@@ -443,7 +476,7 @@ public sealed partial class ReviewTests
 
         var status = Assert.Single(repository.Forge.Statuses);
         Assert.Equal("pending", status.State);
-        Assert.StartsWith("Needs approval: 1 of 1 changed cluster", status.Description, StringComparison.Ordinal);
+        Assert.StartsWith("Needs approval: spec.restore would replace all data", status.Description, StringComparison.Ordinal);
         Assert.Contains("**After approval**", repository.Comment(7), StringComparison.Ordinal);
         Golden(repository, 7, head, "needs-approval.md");
     }

@@ -26,6 +26,8 @@ internal sealed class ObservedCluster(ManualEditRunner api, string namespaceName
 
     public IKubernetes Client => api.Client;
 
+    public KubernetesClientConfiguration Configuration => api.Configuration;
+
     public RawObjects Raw => new(Client, namespaceName);
 
     private WritableKinds Kinds => api.Objects.Kinds;

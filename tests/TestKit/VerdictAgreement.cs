@@ -69,6 +69,7 @@ public static class VerdictAgreement
         (bool Holds, string Rule)[] rules =
         [
             (plans.TrueForAll(HasMatchingStop), "A plan must have a stop exactly if it does not converge"),
+            (steps.SelectMany(step => step.ListEffects()).All(StatesLoss), "An effect must state a loss instead of quoting its step"),
             (review.Clusters.All(cluster => cluster.Verdict <= verdict), "No cluster may be rated worse than the pull request"),
             ((advice == MergeAdvice.DoNotMerge) == isRejected, "The check must fail exactly if a change is rejected"),
             ((advice == MergeAdvice.Merge) == (mayMerge && !isRisky), "A merge must be advised exactly if it completes without risk"),
@@ -89,6 +90,9 @@ public static class VerdictAgreement
 
         bool Ends(PlanVerdict ending) => plans.Exists(plan => plan.Verdict == ending);
     }
+
+    public static bool StatesLoss(PlanEffect effect) =>
+        effect.Text.Length > 0 && effect.Text != effect.Step?.Sentence && !effect.Text.StartsWith("none", StringComparison.Ordinal);
 
     private static bool HasMatchingStop(PlanForecast plan) =>
         (plan.Stop is null) == (plan.Verdict is PlanVerdict.NothingToDo or PlanVerdict.Changes);

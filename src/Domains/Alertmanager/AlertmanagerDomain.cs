@@ -129,6 +129,16 @@ public sealed class AlertmanagerDomain : ServerDomain<AlertmanagerDesired, Alert
             Rendered = await _assembly.WithReader(references).RenderAsync(desired.WithLiveState(live).Manifest, live, cancellationToken),
         };
 
+    /// <summary>A revert also restores the AlertmanagerConfig of the base, which only the last known good files contain.</summary>
+    protected override Task<AlertmanagerLive> RenderRevertAsync(
+        AlertmanagerDesired previous,
+        AlertmanagerLive live,
+        CancellationToken cancellationToken
+    ) =>
+        previous.Manifest.HasBaseResource && live.Confirmed is { } files
+            ? Task.FromResult(live with { Rendered = new(files, Refusal: null, Selection: [], Notes: []) })
+            : base.RenderRevertAsync(previous, live, cancellationToken);
+
     protected override async Task<AlertmanagerLive> ObserveHealthAsync(
         AlertmanagerDesired desired,
         AlertmanagerLive live,

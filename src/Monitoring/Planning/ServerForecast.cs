@@ -66,6 +66,7 @@ public sealed class ServerForecast<TLive>(ServerModel<TLive> model, TLive observ
             Trace = forecast.Trace,
             End = forecast.End,
             ChangeEffects = _context.IsBeingDeleted ? [] : [.. ListEffects(forecast, outages)],
+            EndsFailover = removedCount > 0 && Desired.Replicas == 1 && initialState.Shards.Any(shard => shard.Set?.Replicas > 1),
             FollowsNodes = Desired.OnEachNode,
             HasPrerequisites = !observedState.AssumedObjects.IsEmpty,
             NotChecked = [.. ValidationAdvice.ListSkippedChecks(_context), .. _context.Takeover.SkippedChecks],
@@ -150,7 +151,8 @@ public sealed class ServerForecast<TLive>(ServerModel<TLive> model, TLive observ
         IEnumerable<string> ListServices(TLive live) =>
             from shard in live.Shards
             where shard.Index < Desired.Shards && CountServingReplicas(shard, brokenUids) > 0
-            select $"no replica of {live.Names.GetShardName(shard.Index)} serves";
+            let duty = Desired.SupportsShards ? "scrapes its targets" : "sends notifications"
+            select $"no replica of {live.Names.GetShardName(shard.Index)} {duty}";
 
         var releasedState = ReleaseBlocker is null ? initialState : initialState with { OtherOperator = OtherOperatorState.Released };
         return Forecast.Simulate<TLive, ServerStep>(

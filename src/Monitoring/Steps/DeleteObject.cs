@@ -26,6 +26,7 @@ public abstract partial record ServerStep
                 Subject = Target.Name,
                 ClientImpact = Target.IsClaim ? "the replica's data is deleted" : "the replicas stop serving",
                 Risk = losesData ? RiskClass.Data : RiskClass.Outage,
+                PermanentLoss = losesData ? $"the data of {Target.Name} is deleted" : null,
                 Undo = losesData ? null : "remove the tombstone",
                 IsMinor = false,
                 IsDisruptive = Target.RunsServers,

@@ -17,6 +17,7 @@ public abstract partial record ServerStep
                 Sentence = $"restart {liveBefore.GetPodName(Shard, Ordinal)}",
                 ClientImpact = WithRepairNote(DescribeImpact(liveBefore)),
                 Risk = GetRisk(liveBefore),
+                PermanentLoss = $"{liveBefore.GetPodName(Shard, Ordinal)} loses its {DataNoun}, because it has no persistent volume",
                 Undo = GetRisk(liveBefore) == RiskClass.Data ? null : "restart the replica with the previous pod template",
                 IsMinor = false,
                 IsDisruptive = true,
@@ -40,6 +41,8 @@ public abstract partial record ServerStep
                 Shard,
                 shard => shard with { Replicas = shard.Replicas.RemoveAll(replica => replica.PodUid == PodUid) }
             );
+
+        protected abstract string DataNoun { get; }
 
         protected abstract string DescribeImpact(ServersLive liveBefore);
 

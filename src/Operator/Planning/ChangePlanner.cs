@@ -95,8 +95,11 @@ internal sealed class ChangePlanner(
             return review with { Error = error };
         }
 
+        // The warnings explain a skipped resource, even if the target branch has the same error.
+        var standingWarnings = request.Source.IsProposal && ownPlan.Skipped.IsEmpty ? before?.Draft?.Simulation.Warnings : null;
         var relatedDraft = draft with
         {
+            Simulation = draft.Simulation with { Warnings = draft.Simulation.Warnings.RemoveRange(standingWarnings ?? []) },
             Findings = [request.Inputs.Check(request.Manifest, ownPlan), .. draft.Findings, SharedQuotas.Check(draft, drafts)],
             // An apply waits for its object to become ready, so it also fails at a blocker that it did not cause.
             StopsAtExistingBlocker =
@@ -125,8 +128,8 @@ internal sealed class ChangePlanner(
     }
 
     /// <summary>
-    /// Plans the target branch's manifest, which shows whether the change causes the plan's blocker and skipped resources. The cluster's
-    /// current report is not a reliable baseline, because the cluster may be on an older commit or belong to another shard.
+    /// Plans the target branch's manifest, which shows whether the change causes the plan's blocker, warnings and skipped resources. The
+    /// cluster's current report is not a reliable baseline, because the cluster may be on an older commit or belong to another shard.
     /// </summary>
     private async Task<Attempt?> DraftBaselineAsync(
         PlanRequest request,
@@ -135,7 +138,8 @@ internal sealed class ChangePlanner(
         CancellationToken cancellationToken
     )
     {
-        if (baseline is null || plan is { IsStopped: false, Skipped.IsEmpty: true })
+        var mayRepeatWarnings = request.Source.IsProposal && !plan.Warnings.IsEmpty;
+        if (baseline is null || (plan is { IsStopped: false, Skipped.IsEmpty: true } && !mayRepeatWarnings))
         {
             return null;
         }

@@ -61,7 +61,6 @@ internal sealed class ReviewBuilder(AlertPreviewer? previewer, TimeProvider time
             Waves = merge?.Waves ?? [],
             UnreadPaths = merge?.Proposal.UnreadPaths ?? [],
             ExistingErrorCount = merge?.Proposal.ErrorsBefore ?? 0,
-            RemainingWarnings = merge?.Proposal.RemainingWarnings ?? [],
             ResolvedWarnings = merge?.Proposal.ResolvedWarnings ?? [],
         };
         return options.PassingVerdicts is { } passingVerdicts

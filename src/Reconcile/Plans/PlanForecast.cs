@@ -74,6 +74,9 @@ public sealed record PlanForecast(
     /// </summary>
     public bool FollowsNodes { get; init; }
 
+    /// <summary>True if the change removes the last replica that could take over from a failed one.</summary>
+    public bool EndsFailover { get; init; }
+
     public bool DeletesCluster { get; init; }
 
     /// <summary>The noun for the items that the summary counts, such as <c>member</c> or <c>replica</c>.</summary>

@@ -31,6 +31,9 @@ public sealed record PlannedStep(
 
     public bool ReplacesData { get; init; }
 
+    /// <inheritdoc cref="StepDescription.PermanentLoss"/>
+    public string? PermanentLoss { get; init; }
+
     public bool Reversible => Rollback is not null;
 
     /// <summary>True if the simulated cluster loses a service at this step, whatever risk the step declares.</summary>
@@ -40,12 +43,15 @@ public sealed record PlannedStep(
     {
         if (Risk == RiskClass.Data || !Reversible)
         {
-            yield return new(Risk == RiskClass.Data ? EffectKind.DataLoss : EffectKind.Irreversible, Sentence) { Step = this };
+            yield return new(Risk == RiskClass.Data ? EffectKind.DataLoss : EffectKind.Irreversible, PermanentLoss ?? ClientImpact)
+            {
+                Step = this,
+            };
         }
 
         if (Risk == RiskClass.Outage || InterruptsService)
         {
-            yield return new(EffectKind.Outage, Sentence) { Step = this };
+            yield return new(EffectKind.Outage, ClientImpact) { Step = this };
         }
     }
 
@@ -56,7 +62,8 @@ public sealed record PlannedStep(
         {
             InterruptsService = true,
             Risk = Risk == RiskClass.Data ? Risk : RiskClass.Outage,
-            ClientImpact = Risk >= RiskClass.Outage ? ClientImpact : impact,
+            ClientImpact = Risk >= RiskClass.Outage && ImpactLevel == ImpactLevel.Disruptive ? ClientImpact : impact,
+            PermanentLoss = PermanentLoss ?? (Reversible ? null : ClientImpact),
             ImpactLevel = ImpactLevel.Disruptive,
         };
 
@@ -84,6 +91,7 @@ public sealed record PlannedStep(
         {
             ImpactLevel = description.ClientImpact.Level,
             ReplacesData = description.ReplacesData,
+            PermanentLoss = description.PermanentLoss,
         };
     }
 }

@@ -24,9 +24,6 @@ public sealed record Review
     /// <summary>The validation errors and warnings that the pull request introduces, with file and line.</summary>
     public ImmutableArray<Finding> Findings { get; init; } = [];
 
-    /// <summary>The validation warnings of the changed clusters that the pull request does not affect.</summary>
-    public ImmutableArray<Finding> RemainingWarnings { get; init; } = [];
-
     /// <summary>The validation warnings of the changed clusters that the pull request removes.</summary>
     public ImmutableArray<Finding> ResolvedWarnings { get; init; } = [];
 

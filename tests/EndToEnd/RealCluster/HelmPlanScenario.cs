@@ -33,7 +33,7 @@ internal static class HelmPlanScenario
         ClusterRun.Log(plan.Output + plan.Error);
         Assert.Contains("1.0.0 → 2.0.0", plan.Output);
         Assert.Contains("to 4d", plan.Output);
-        Assert.Contains("Needs approval: 1 of 1 changed cluster", plan.Output);
+        Assert.Contains("Needs approval: reducing the retention", plan.Output);
         Assert.Equal(4, plan.ExitCode);
     }
 

@@ -13,7 +13,9 @@ internal sealed partial record PostedReview(string State, string Headline, strin
 
     /// <summary>The verdict of the checks that ran. It is also <c>Safe</c> if they found no risk, but other checks were skipped.</summary>
     public string Verdict =>
-        Headline.Replace(PartlyChecked, "", StringComparison.Ordinal).Split(':')[0] is var verdict and not "No risk found"
+        Headline.Replace(PartlyChecked, "", StringComparison.Ordinal).Split([":", ". Not checked"], StringSplitOptions.None)[0]
+            is var verdict
+                and not "No risk found"
             ? verdict
             : "Safe";
 

@@ -182,7 +182,9 @@ internal abstract class FieldPairCheck<TDesired, TState>(string baseFields)
 
         var plan = await PlanAsync(start, after.Desired);
         var verdict = GetVerdict(plan, PlanFindings.None);
-        string? violation = null;
+        var violation = plan.Effects.FirstOrDefault(effect => !TestKit.VerdictAgreement.StatesLoss(effect))?.Step is { } silentStep
+            ? $"{silentStep.Kind} states no loss"
+            : null;
         if (verdict == ReviewVerdict.Safe)
         {
             var revert = plan.Steps.IsEmpty ? null : await PlanRevertAsync(start, before.Resumed!, after.Desired, plan);

@@ -95,6 +95,50 @@ public sealed class VerdictRulesTests
     }
 
     [Fact]
+    public void Headline_states_the_loss_instead_of_the_step()
+    {
+        var outage = Restart with { Risk = RiskClass.Outage, ClientImpact = "writes fail. Clients reconnect" };
+        var upgrade = outage with { Rollback = null, PermanentLoss = "older releases cannot read the data" };
+
+        Assert.Equal("Outage: writes fail", ReviewMessages.DescribeVerdict(CreateReview(Change with { Steps = [outage, outage] })));
+        Assert.Equal(
+            "Cannot be undone: older releases cannot read the data",
+            ReviewMessages.DescribeVerdict(CreateReview(Change with { Steps = [upgrade] }))
+        );
+        Assert.Equal("Needs approval: it loses data", ReviewMessages.DescribeVerdict(CreateReview(StopAt(Approval))));
+    }
+
+    [Fact]
+    public void Headline_without_changed_clusters_names_the_skipped_check()
+    {
+        var review = CreateReview(Idle) with { Clusters = [], SkippedChecks = ["the new content of Secret pager", "quota team"] };
+
+        Assert.EndsWith(
+            "Not checked: the new content of Secret pager (and 1 more item)",
+            ReviewMessages.DescribeVerdict(review),
+            StringComparison.Ordinal
+        );
+    }
+
+    [Fact]
+    public void Shortened_values_show_their_difference()
+    {
+        var start = $"sum(rate({new string('x', 200)}[5m])) > ";
+        var cluster = new ClusterReview(Cluster, ManifestChangeKind.Changed, [new("expr", $"{start}111", $"{start}222")], Change);
+
+        var rows = ReviewMarkdown.Render(CreateReview(Change) with { Clusters = [cluster] }, 10_000).Split('\n');
+
+        Assert.Equal(
+            2,
+            rows.Count(row => row.Contains("111 ", StringComparison.Ordinal) && row.Contains("222 ", StringComparison.Ordinal))
+        );
+    }
+
+    [Fact]
+    public void Risk_column_reports_the_end_of_failover() =>
+        Assert.Equal(["no failover afterwards"], RiskMessages.ListRisks(Change with { EndsFailover = true }));
+
+    [Fact]
     public void Unrecognized_ending_is_unknown() =>
         Assert.Equal(ReviewVerdict.Unknown, CreateReview(Change with { Verdict = (PlanVerdict)99 }).Verdict);
 

@@ -22,6 +22,8 @@ public static partial class AlertmanagerStep
         public override ServersLive ApplyTo(ServersLive live, ServerModel model) =>
             base.ApplyTo(SavesSilences ? (AlertmanagerLive)live with { HasSavedSilences = true } : live, model);
 
+        protected override string DataNoun => "silences";
+
         protected override string DescribeImpact(ServersLive liveBefore) =>
             GetBestPeerAvailability(liveBefore) switch
             {

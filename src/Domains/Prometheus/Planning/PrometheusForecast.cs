@@ -23,8 +23,15 @@ public static class PrometheusForecast
             [.. ShardingAdvice.ListScrapeGaps(desired, live), .. ReceiverAdvice.ListLostSenders(desired, live)]
         );
         plan = RestartAdvice.AddFindings(plan, desired, live);
-        var isChanging = !plan.Steps.IsEmpty && desired.Tombstone is null;
-        return isChanging && VolumeLimit.FindAdvice(desired.Cluster, desired.Spec) is { } advice ? plan with { Notes = [advice] } : plan;
+        var createsVolumes = !plan.Steps.IsEmpty && !live.Shards.Any(shard => shard.Set?.Claim is not null);
+        var hadLimit = live.Shards.SelectMany(shard => shard.Replicas).Any(replica => replica.GetProcess()?.Retention?.Bytes is not null);
+        var needsAdvice = (createsVolumes || hadLimit) && desired.Tombstone is null;
+        return needsAdvice && VolumeLimit.FindAdvice(desired.Cluster, desired.Spec) is { } advice
+            ? plan with
+            {
+                Notes = plan.Notes.Add(advice),
+            }
+            : plan;
     }
 
     private static List<string> ListWarnings(PrometheusDesired desired, PrometheusLive live, PrometheusHashes hashes) =>

@@ -56,7 +56,7 @@ internal static class PrometheusLosses
             .Distinct()
             .ToArray();
         var verb = oldRetention == Live.Retention.Unknown ? "changing" : "reducing";
-        var details = estimates.Length > 0 ? $" ({string.Join("; ", estimates)})" : "";
+        var details = estimates.Length > 0 ? $". {string.Join("; ", estimates)}" : "";
         var message =
             $"{verb} the retention from {oldRetention.Text} to {desiredRetention.Text} deletes all data beyond the new limit{details}";
         yield return new(desiredRetention.Effect, oldRetention.Text, message);

@@ -12,6 +12,8 @@ public static partial class PrometheusStep
         /// <summary>Whether the replica is a DaemonSet agent. The agents on other nodes do not share its targets.</summary>
         public bool OnEachNode { get; init; }
 
+        protected override string DataNoun => "samples";
+
         protected override string DescribeImpact(ServersLive liveBefore)
         {
             if (OnEachNode)

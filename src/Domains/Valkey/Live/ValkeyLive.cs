@@ -235,6 +235,11 @@ internal sealed record ValkeyLive(ClusterKey Cluster) : LiveState
         return mayHoldLessData && IsNearlyFull(settings);
     }
 
+    public bool WouldOnlyStopEvicting(ServerSettings settings) =>
+        WouldLackMemory(settings)
+        && settings.RankEvictionPolicy() == 0
+        && settings.GetMaxMemory() >= Primary.Server!.Settings!.GetMaxMemory();
+
     public bool IsNearlyFull(ServerSettings settings) => Primary.Server?.UsedMemory > NearlyFullRatio * settings.GetMaxMemory();
 
     /// <summary>Returns the hash of the template that a member runs, or will run when its pod returns.</summary>

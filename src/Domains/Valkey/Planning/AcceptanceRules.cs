@@ -53,7 +53,10 @@ internal static class AcceptanceRules
         };
 
         // The steps repeat the checks, so a pending approval need not keep out another repair, such as a larger volume.
-        var affectsData = record.Spec.Settings != desired.Spec.Settings || record.ChangesPods(desired.Spec);
+        var affectsData =
+            record.Spec.Settings != desired.Spec.Settings
+            || record.ChangesPods(desired.Spec)
+            || context.Live.WouldOnlyStopEvicting(desired.Spec.Settings);
         return DecideRefusal(context)
             ?? DecideDryRunBlock(context)
             ?? DecideRestoreCancellationBlock(context)

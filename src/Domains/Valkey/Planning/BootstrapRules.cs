@@ -2,7 +2,6 @@ using GitOpsOperator.Domains.Valkey.Live;
 using GitOpsOperator.Domains.Valkey.Spec;
 using GitOpsOperator.Domains.Valkey.Steps;
 using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Status;
 using static GitOpsOperator.Reconcile.Decisions.Decision<GitOpsOperator.Domains.Valkey.Steps.ValkeyStep>;
 
 namespace GitOpsOperator.Domains.Valkey.Planning;
@@ -94,9 +93,7 @@ internal static class BootstrapRules
         }
 
         var maxMemory = settings.GetMaxMemory();
-        var fullMemoryBehavior = DataChecks.DescribeFullMemoryBehavior(settings);
-        var lossDescription = $"maxmemory ({ByteSize.Format(maxMemory)}) leaves no room for new data, so the primary {fullMemoryBehavior}";
         var isNearlyFull = server.Keys > 0 && context.Live.IsNearlyFull(settings);
-        return isNearlyFull ? context.DecideApprovalBlock(new($"maxmemory {maxMemory}", "", lossDescription)) : null;
+        return isNearlyFull ? context.DecideApprovalBlock(new($"maxmemory {maxMemory}", "", settings.DescribeFullMemory())) : null;
     }
 }

@@ -16,8 +16,39 @@ internal static class ClientEffects
             return [];
         }
 
-        var outages = ListClosedConnections(record.Spec, desired.Spec, live).Concat(ListLostLogins(record.Spec, desired.Spec));
+        var outages = ListClosedConnections(record.Spec, desired.Spec, live)
+            .Concat(ListLostLogins(record.Spec, desired.Spec))
+            .Concat(ListLostPermissions(record.Spec, desired.Spec, areIncidental: false));
         return [.. outages.Select(PlanEffect.Outage), .. ListMemoryEffects(desired.Spec.Settings, live, steps)];
+    }
+
+    /// <param name="areIncidental">Selects the losses for which <see cref="AccessRules.FindLoss"/> returns this value.</param>
+    public static IEnumerable<string> ListLostPermissions(ValkeySpec accepted, ValkeySpec desired, bool areIncidental)
+    {
+        const int MaxNames = 5;
+        static IEnumerable<(string Name, string Rules)> ListUsers(ValkeySpec spec) =>
+            (spec.Users ?? [])
+                .Select(user => (user.Name, user.Rules))
+                .Prepend(("default", (spec.DefaultUser ?? DefaultUser.Standard).Rules));
+
+        var keepsDefaultUser = accepted.DefaultUser?.Mode != LoginMode.Disabled && desired.DefaultUser?.Mode != LoginMode.Disabled;
+        return from oldUser in ListUsers(accepted)
+            join newUser in ListUsers(desired) on oldUser.Name equals newUser.Name
+            where oldUser.Name != "default" || keepsDefaultUser
+            let loss = AccessRules.FindLoss(oldUser.Rules, newUser.Rules)
+            where loss.Names.Length > 0 && loss.IsIncidental == areIncidental
+            let omittedNote = loss.Names.Length > MaxNames ? $" and {loss.Names.Length - MaxNames} more" : ""
+            select $"user {oldUser.Name} loses access to {string.Join(", ", loss.Names.Take(MaxNames))}{omittedNote}. "
+                + "Its open connections get NOPERM errors too";
+    }
+
+    /// <summary>The simulated revert starts with today's keys, but a cache grows until it is full.</summary>
+    public static IEnumerable<string> ListRevertNotes(ServerSettings accepted, ServerSettings desired)
+    {
+        if (accepted.RankEvictionPolicy() > 0 && (desired.GetMaxMemory() > accepted.GetMaxMemory() || desired.RankEvictionPolicy() == 0))
+        {
+            yield return "a revert needs an approval if the data nearly fills the previous maxmemory by then, because it evicts keys";
+        }
     }
 
     private static IEnumerable<string> ListClosedConnections(ValkeySpec accepted, ValkeySpec desired, ValkeyLive live)
@@ -82,12 +113,6 @@ internal static class ClientEffects
             };
         }
 
-        var (oldDefault, newDefault) = (accepted.DefaultUser ?? DefaultUser.Standard, desired.DefaultUser ?? DefaultUser.Standard);
-        if (loginMode != LoginMode.Disabled && AccessRules.MayWithdrawPermission(oldDefault.Rules, newDefault.Rules))
-        {
-            yield return "the new rules of the default user also apply to its open connections, so other commands fail with NOPERM";
-        }
-
         foreach (var user in accepted.Users ?? [])
         {
             if (DescribeLostAccess(user, desired.Users?.FirstOrDefault(newUser => newUser.Name == user.Name)) is { } lostAccess)
@@ -101,8 +126,6 @@ internal static class ClientEffects
         desired switch
         {
             null => $"user {accepted.Name} is deleted, and its connections are closed",
-            _ when AccessRules.MayWithdrawPermission(accepted.Rules, desired.Rules) =>
-                $"the new rules of user {accepted.Name} also apply to its open connections, so other commands fail with NOPERM",
             _ when (accepted.Secret, accepted.Key) != (desired.Secret, desired.Key) =>
                 $"new connections of user {accepted.Name} need the password in key {desired.Key} of Secret {desired.Secret}",
             _ => null,
@@ -119,9 +142,7 @@ internal static class ClientEffects
 
         if (live.WouldLackMemory(settings))
         {
-            yield return PlanEffect.Outage(
-                $"maxmemory leaves no room for new data, so the primary {DataChecks.DescribeFullMemoryBehavior(settings)}"
-            );
+            yield return PlanEffect.Outage(settings.DescribeFullMemory());
         }
     }
 }

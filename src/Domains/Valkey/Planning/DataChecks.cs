@@ -3,7 +3,6 @@ using GitOpsOperator.Domains.Valkey.Spec;
 using GitOpsOperator.Domains.Valkey.Steps;
 using GitOpsOperator.Reconcile.Decisions;
 using GitOpsOperator.Reconcile.Members;
-using GitOpsOperator.Reconcile.Status;
 using static GitOpsOperator.Reconcile.Decisions.Decision<GitOpsOperator.Domains.Valkey.Steps.ValkeyStep>;
 
 namespace GitOpsOperator.Domains.Valkey.Planning;
@@ -160,7 +159,9 @@ internal static class DataChecks
 
         var isDataKnown = FailoverRules.HasUndisputedPrimary(context);
         var mayEvict = isDataKnown ? context.Live.WouldLackMemory(nextRecord.Settings) : LowersMemoryOrChangesEviction(context, nextRecord);
-        if (!mayEvict)
+        // A commit may end evictions, because that deletes nothing. The revert of a manual change still needs an approval.
+        var isInGit = spec == context.AcceptedSpec ? !context.Record.IsApplied : LowersMemoryOrChangesEviction(context, nextRecord);
+        if (!mayEvict || (isDataKnown && isInGit && context.Live.WouldOnlyStopEvicting(nextRecord.Settings)))
         {
             return null;
         }
@@ -193,20 +194,11 @@ internal static class DataChecks
                 + "so the primary may evict keys, reject writes or fail to start";
         }
 
-        var maxMemory = ByteSize.Format(nextRecord.Settings.GetMaxMemory());
-        var loss = $"maxmemory ({maxMemory}) leaves no room for new data, so the primary {DescribeFullMemoryBehavior(nextRecord.Settings)}";
+        var loss = nextRecord.Settings.DescribeFullMemory();
         return nextRecord.HeldMaxMemory is null
             ? loss
             : $"{loss}. To avoid this, raise only config.maxmemory, and raise the memory limit in a later change";
     }
-
-    public static string DescribeFullMemoryBehavior(ServerSettings settings) =>
-        settings.RankEvictionPolicy() switch
-        {
-            0 => "rejects new data",
-            1 => "evicts keys that have an expiry, and then rejects new data",
-            _ => "evicts keys until the rest fits",
-        };
 
     /// <summary>A volatile policy runs out of keys with an expiry, which shows only once the primary has the settings.</summary>
     private static bool CanEvict(PlanningContext context, ValkeySpec spec)

@@ -45,8 +45,11 @@ internal static class ValkeyForecast
             End = forecast.End,
             ChangeEffects = [.. ClientEffects.List(desired, initialLive, actions)],
             NotChecked = [.. ImportRules.ListSkippedChecks(desired, initialLive)],
+            EndsFailover = existingSpec?.Size > 1 && forecast.End.Record is { Size: 1, IsDeleted: false },
+            Notes = [.. ClientEffects.ListRevertNotes(baselineSpec.Settings, desired.Spec.Settings)],
             Warnings =
             [
+                .. ClientEffects.ListLostPermissions(baselineSpec, desired.Spec, areIncidental: true),
                 .. ListWarnings(desired, initialLive),
                 .. ImportRules.ListWarnings(desired, initialLive),
                 .. RestoreRules.ListWarnings(desired, initialLive),
@@ -68,7 +71,16 @@ internal static class ValkeyForecast
             Annotations = desired.Manifest.Annotations.Remove(ClusterManifest.TombstoneAnnotation),
             Suspend = false,
         };
-        return ComputePlan(desired with { Manifest = manifest }, end);
+        var revert = ComputePlan(desired with { Manifest = manifest }, end);
+
+        // A full cache that stops evicting has an outage, but loses no key. The plan mentions the approval to resume evictions in a note.
+        if (observed.WouldOnlyStopEvicting(desired.Spec.Settings) && revert.Stop?.Approval is { } approval)
+        {
+            manifest = manifest with { Annotations = manifest.Annotations.SetItem(ClusterManifest.ApprovalAnnotation, approval) };
+            return ComputePlan(desired with { Manifest = manifest }, end);
+        }
+
+        return revert;
     }
 
     public static Forecast<ValkeyLive, ValkeyStep> Simulate(ValkeyDesired desired, ValkeyLive start) =>

@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using System.IO.Enumeration;
 using System.Text.RegularExpressions;
 using GitOpsOperator.Reconcile.Engine;
 using GitOpsOperator.Specs.Reading;
@@ -29,9 +30,18 @@ internal static partial class AccessRules
         .Replace(ManifestTemplate.ReadResource(typeof(AccessRules), "valkey-commands.txt"), "")
         .Split("\n\n");
 
-    public static string[] OrdinaryNames { get; } = SplitWords(Paragraphs[0]);
+    public static string[] OrdinaryNames { get; } = [.. SplitWords(Paragraphs[0].Replace(';', ' ')).Append("@all").Distinct()];
 
-    public static string[] AdminNames { get; } = SplitWords(Paragraphs[1]);
+    public static string[] AdminNames { get; } = [.. SplitWords(Paragraphs[1].Replace(';', ' ')).Except(OrdinaryNames)];
+
+    /// <summary>Omits a command that has subcommands, because their categories differ.</summary>
+    public static ILookup<string, string> CategoriesByCommand { get; } =
+        (
+            from words in string.Concat(Paragraphs).Split(';').Select(SplitWords)
+            from command in words.Where(word => word[0] != '@' && !OrdinaryNames.Contains($"{word}|help"))
+            from category in words.Where(word => word[0] == '@')
+            select (command, category)
+        ).ToLookup(pair => pair.command, pair => pair.category);
 
     /// <summary>Returns the first error with its fix, or null if the rules are valid.</summary>
     public static string? FindError(string rules)
@@ -58,42 +68,55 @@ internal static partial class AccessRules
     {
         var words = ListWords(rules);
         var commandRules = words.FindAll(word => word[0] is '+' or '-');
-        var diagnosticRules = Diagnostics.Where(name => GrantsDiagnosticCommand(commandRules, name)).Select(name => $"+{name}");
+        var diagnosticRules = Diagnostics
+            .Where(name => FindDecidingRule(commandRules, name, ["@admin", "@dangerous"])[0] == '+')
+            .Select(name => $"+{name}");
         List<string> keyRules = words.Contains("~*") ? ["~*"] : words.FindAll(IsKeyRule);
         List<string> channelRules = words.Contains("&*") ? ["&*"] : ["resetchannels", .. words.Where(word => word[0] == '&').Distinct()];
         return string.Join(' ', [.. keyRules, .. channelRules, .. RemoveOverriddenRules([.. commandRules, "-@admin", .. diagnosticRules])]);
     }
 
-    /// <summary>Compares normalized rules. The members of categories are unknown here, so the result errs toward true.</summary>
-    public static bool MayWithdrawPermission(string oldRules, string newRules)
+    /// <summary>Returns the patterns and commands that only the old rules permit. Both rules must be normalized.</summary>
+    /// <returns>
+    /// A loss is incidental if the new rules permit further commands, and withdraw only those in <c>@dangerous</c> that came with another
+    /// category, as <c>KEYS</c> comes with <c>@read</c>.
+    /// </returns>
+    public static (string[] Names, bool IsIncidental) FindLoss(string oldRules, string newRules)
     {
         var (oldWords, newWords) = (ListWords(oldRules), ListWords(newRules));
+        var (oldGrants, newGrants) = (MapCommandsToGrants(oldWords), MapCommandsToGrants(newWords));
+        var patterns = oldWords.Where(word => word[0] is not ('+' or '-') && !newWords.Exists(newWord => IsWider(newWord, word)));
+        string[] names = [.. patterns, .. oldGrants.Keys.Except(newGrants.Keys).Order(StringComparer.Ordinal)];
+        bool IsIncidental(string name) =>
+            CategoriesByCommand[name].Contains("@dangerous") && oldGrants[name] is ['+', '@', ..] and not ("+@all" or "+@dangerous");
 
-        // The last matching rule decides, so a denial must not move behind a grant.
-        bool DeniesMore(string denial) =>
-            !oldWords.Contains(denial)
-            || LacksGrant(oldWords.SkipWhile(word => word != denial), newWords.SkipWhile(word => word != denial));
-
-        return LacksGrant(oldWords, newWords) || newWords.Where(word => word[0] == '-').Any(DeniesMore);
+        return (names, newWords.Contains("-@dangerous") && newGrants.Keys.Except(oldGrants.Keys).Any() && names.All(IsIncidental));
     }
 
-    private static bool LacksGrant(IEnumerable<string> oldWords, IEnumerable<string> newWords) =>
-        oldWords.Any(grant => grant[0] != '-' && !newWords.Any(newGrant => newGrant == grant || IsWider(newGrant, grant)));
+    private static Dictionary<string, string> MapCommandsToGrants(List<string> words) =>
+        CategoriesByCommand
+            .Select(command => (command.Key, Rule: FindDecidingRule(words, command.Key, categories: command)))
+            .Where(command => command.Rule[0] == '+')
+            .ToDictionary();
 
     /// <summary>PSUBSCRIBE needs a channel pattern literally, so only <c>&amp;*</c> covers another pattern.</summary>
     private static bool IsWider(string newGrant, string oldGrant) =>
         (newGrant[0], oldGrant[0]) switch
         {
-            ('+', '+') => newGrant == "+@all" || oldGrant.StartsWith($"{newGrant}|", StringComparison.Ordinal),
-            ('&', '&') => newGrant == "&*" || (!oldGrant.AsSpan().ContainsAny("*?[") && MatchesPrefix(newGrant, oldGrant)),
-            ('~', '~' or '%') => MatchesPrefix(GetPattern(newGrant), GetPattern(oldGrant)),
-            ('%', '%') => MatchesPrefix(newGrant, oldGrant),
+            _ when newGrant == oldGrant => true,
+            ('&', '&') => newGrant == "&*" || (!oldGrant.AsSpan().ContainsAny("*?[") && Covers(newGrant, oldGrant)),
+            ('~', '~' or '%') => Covers(GetPattern(newGrant), GetPattern(oldGrant)),
+            ('%', '%') => Covers(newGrant, oldGrant),
             _ => false,
         };
 
-    private static bool MatchesPrefix(string pattern, string otherPattern) =>
+    private static bool Covers(string pattern, string otherPattern) =>
         pattern == otherPattern
-        || (pattern is [.. var prefix, '*'] && !prefix.Contains('[') && otherPattern.StartsWith(prefix, StringComparison.Ordinal));
+        || (pattern is [.. var prefix, '*'] && !prefix.Contains('[') && otherPattern.StartsWith(prefix, StringComparison.Ordinal))
+        || (
+            !$"{pattern}{otherPattern}".AsSpan().ContainsAny("?[")
+            && FileSystemName.MatchesSimpleExpression(pattern, otherPattern, ignoreCase: false)
+        );
 
     private static string? FindWordError(string word)
     {
@@ -131,13 +154,11 @@ internal static partial class AccessRules
         return $"unknown command or category {DisplayText.Quote(name)}. {fix}";
     }
 
-    /// <summary>The last matching rule decides. Every diagnostic command is in both <c>@admin</c> and <c>@dangerous</c>.</summary>
-    private static bool GrantsDiagnosticCommand(List<string> commandRules, string diagnostic)
+    /// <summary>The last matching rule decides.</summary>
+    private static string FindDecidingRule(List<string> words, string command, IEnumerable<string> categories)
     {
-        var parentCommand = diagnostic.Split('|')[0];
-        string[] matchingNames = [diagnostic, parentCommand, "@all", "@admin", "@dangerous"];
-        var lastMatchingRule = commandRules.FindLast(rule => matchingNames.Contains(rule[1..]));
-        return lastMatchingRule is not null && lastMatchingRule.StartsWith('+');
+        string[] matchingNames = [command, command.Split('|')[0], "@all", .. categories];
+        return words.FindLast(word => word[0] is '+' or '-' && matchingNames.Contains(word[1..])) ?? "-@all";
     }
 
     /// <summary>The server forgets a rule when a later one names the same command, its parent command or <c>@all</c>.</summary>

@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using GitOpsOperator.Reconcile.Status;
 
 namespace GitOpsOperator.Domains.Valkey.Spec;
 
@@ -112,6 +113,15 @@ internal sealed record ServerSettings([property: JsonPropertyName("Text")] strin
             "allkeys" => 2,
             "volatile" => 1,
             _ => 0,
+        };
+
+    public string DescribeFullMemory() =>
+        $"maxmemory ({ByteSize.Format(GetMaxMemory())}) leaves no room for new data, so "
+        + RankEvictionPolicy() switch
+        {
+            0 => "writes fail",
+            1 => "the primary evicts keys that have an expiry, and then writes fail",
+            _ => "the primary evicts keys until the rest fits",
         };
 
     /// <summary>Returns <see cref="long.MaxValue"/> if the memory is unlimited.</summary>

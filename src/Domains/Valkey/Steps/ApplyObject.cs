@@ -18,6 +18,7 @@ internal sealed record ApplyObject(ObjectId Id) : ValkeyStep
                 {
                     Sentence = $"{description.Sentence}, which upgrades the primary to {spec.Version}",
                     IsMinor = false,
+                    PermanentLoss = DescribeUpgradeLoss(spec.Version),
                     Undo = null,
                 };
             case ObjectType.Certificate:

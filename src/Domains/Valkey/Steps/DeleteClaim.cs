@@ -15,6 +15,7 @@ internal sealed record DeleteClaim(int Index, bool LosesData) : ValkeyStep
             ? description with
             {
                 Risk = RiskClass.Data,
+                PermanentLoss = $"the keys on PVC {liveBefore.Names.GetClaim(Index)} are deleted",
                 Undo = null,
                 IsDisruptive = !liveBefore.HasNothingToLose,
             }

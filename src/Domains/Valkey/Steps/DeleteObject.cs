@@ -36,6 +36,7 @@ internal sealed record DeleteObject(ObjectId Id, bool EndsService) : ValkeyStep
         return description with
         {
             Risk = losesData ? RiskClass.Data : RiskClass.Outage,
+            PermanentLoss = losesData ? "all keys are lost" : null,
             Undo = losesData ? null : description.Undo,
             ClientImpact = "the cluster stops serving",
 

@@ -12,6 +12,7 @@ internal sealed record FinishRestore(int Index) : ValkeyStep
             Subject = liveBefore.Cluster.Name,
             Risk = RiskClass.Data,
             ReplacesData = true,
+            PermanentLoss = "all writes since the restored backup are lost",
             Undo = null,
             ClientImpact = "clients reconnect, and all writes since the backup are lost",
             IsDisruptive = liveBefore.HasPrimary,

@@ -19,7 +19,7 @@ internal sealed record Promote(int Index, bool IsFailover = false) : ValkeyStep
         {
             var bootstrapDescription = bootstrap.Import is { } importSource ? AddImportCutover(description, importSource) : description;
             var mayEvict = liveBefore.Primary.Server!.Keys > 0 && liveBefore.IsNearlyFull(liveBefore.Record.Settings);
-            return mayEvict ? AddEvictionRisk(bootstrapDescription) : bootstrapDescription;
+            return mayEvict ? AddFullMemoryRisk(bootstrapDescription, liveBefore.Record.Settings) : bootstrapDescription;
         }
 
         return IsFailover ? AddFailoverRisk(description, liveBefore) : description;
@@ -29,6 +29,7 @@ internal sealed record Promote(int Index, bool IsFailover = false) : ValkeyStep
         description with
         {
             Undo = null,
+            PermanentLoss = $"later writes to {importSource} are not copied",
             ClientImpact = $"later writes to {importSource} are not copied",
         };
 

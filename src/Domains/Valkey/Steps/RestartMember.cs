@@ -39,7 +39,7 @@ internal sealed record RestartMember(int Index) : ValkeyStep
         var isServingPrimary = Index == record.Primary && record.Operation is not Operation.Bootstrap;
         if (isServingPrimary)
         {
-            return description with { Risk = RiskClass.Outage, ClientImpact = "no service until the member has loaded its data" };
+            return description with { Risk = RiskClass.Outage, ClientImpact = "reads and writes fail until the primary has restarted" };
         }
 
         return description;

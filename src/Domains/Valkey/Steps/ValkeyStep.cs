@@ -30,19 +30,39 @@ internal abstract record ValkeyStep : IStep<ValkeyLive>
         ServerSettings settings
     )
     {
-        if (liveBefore.WouldLackMemory(settings))
+        if (description.Risk == RiskClass.Data)
         {
-            return AddEvictionRisk(description);
+            return description;
         }
 
-        return liveBefore.Record!.IsPermanentUpgrade(version) ? description with { Undo = null } : description;
+        if (liveBefore.Record!.IsPermanentUpgrade(version))
+        {
+            description = description with { Undo = null, PermanentLoss = DescribeUpgradeLoss(version) };
+        }
+
+        return liveBefore.WouldLackMemory(settings) ? AddFullMemoryRisk(description, settings) : description;
     }
 
-    protected static StepDescription AddEvictionRisk(StepDescription description)
+    protected static string DescribeUpgradeLoss(Version version) =>
+        $"Valkey releases before {version.Major}.{version.Minor} can no longer read the data";
+
+    protected static StepDescription AddFullMemoryRisk(StepDescription description, ServerSettings settings)
     {
-        const string Eviction = "keys are evicted or writes are rejected";
-        var impact = description.ClientImpact == ClientImpact.None ? Eviction : $"{Eviction}. In addition, {description.ClientImpact.Text}";
-        return description with { Risk = RiskClass.Data, Undo = null, ClientImpact = impact };
+        var loss = settings.DescribeFullMemory();
+        var impact = description.ClientImpact == ClientImpact.None ? loss : $"{loss}. In addition, {description.ClientImpact.Text}";
+        return settings.RankEvictionPolicy() == 0
+            ? description with
+            {
+                Risk = RiskClass.Outage,
+                ClientImpact = impact,
+            }
+            : description with
+            {
+                Risk = RiskClass.Data,
+                Undo = null,
+                ClientImpact = impact,
+                PermanentLoss = loss,
+            };
     }
 
     /// <summary>Describes a step that clients do not notice. Other steps override the properties that differ.</summary>

@@ -19,7 +19,7 @@ internal sealed class ExistingFindings(IEnumerable<Finding> existing, IEnumerabl
         return [.. WarningGroups.Combine(introducedFindings).Select(finding => finding with { Members = [] })];
     }
 
-    /// <summary>Adds the existing warnings of the edited clusters, which the pull request either resolves or leaves unchanged.</summary>
+    /// <summary>Adds the existing warnings of the edited clusters that the pull request resolves.</summary>
     public static Proposal AddWarnings(Proposal proposal, ImmutableArray<Finding> beforeMerge, ImmutableArray<Finding> afterMerge)
     {
         var edits = proposal.Changes.Where(change => change is { Manifest: not null, PreviousManifest: not null });
@@ -37,7 +37,6 @@ internal sealed class ExistingFindings(IEnumerable<Finding> existing, IEnumerabl
         var introducedRules = proposal.Findings.Select(finding => finding.Rule).ToHashSet();
         return proposal with
         {
-            RemainingWarnings = [.. newWarnings.IntersectBy(oldWarnings.Select(Identify), Identify)],
             ResolvedWarnings =
             [
                 .. oldWarnings.ExceptBy(newWarnings.Select(Identify), Identify).Where(warning => !introducedRules.Contains(warning.Rule)),

@@ -56,9 +56,6 @@ internal sealed record Proposal(
     /// <inheritdoc cref="ClusterLink.ListEssential"/>
     public ImmutableArray<ClusterLink> Links { get; init; } = [];
 
-    /// <inheritdoc cref="Review.RemainingWarnings"/>
-    public ImmutableArray<Finding> RemainingWarnings { get; init; } = [];
-
     /// <inheritdoc cref="Review.ResolvedWarnings"/>
     public ImmutableArray<Finding> ResolvedWarnings { get; init; } = [];
 

@@ -55,6 +55,7 @@ public sealed class RetentionChange(BackupCatalog catalog, RetentionPolicy previ
                 Sentence = $"shorten the backup history (approved): {effect.Loss}",
                 ClientImpact = ClientImpact.None,
                 Risk = RiskClass.Data,
+                PermanentLoss = effect.Loss,
                 Undo = null,
                 IsMinor = false,
                 IsDisruptive = false,

@@ -3,10 +3,11 @@ namespace GitOpsOperator.Reconcile.Decisions;
 /// <summary>Describes the steps that several domains have, so that their plans report the same effects and risks.</summary>
 public static class CommonSteps
 {
-    /// <summary>Kubernetes cannot shrink a volume, so an expansion cannot be undone.</summary>
-    public static StepDescription DescribeExpansion(string memberName, Quantity oldSize, Quantity newSize) =>
-        DescribeChange(memberName, $"expand {memberName}'s volume from {oldSize} to {newSize}", undo: null) with
+    /// <summary>Kubernetes cannot shrink a volume, so only a domain that replaces volumes can undo an expansion.</summary>
+    public static StepDescription DescribeExpansion(string memberName, Quantity oldSize, Quantity newSize, string? undo = null) =>
+        DescribeChange(memberName, $"expand {memberName}'s volume from {oldSize} to {newSize}", undo) with
         {
+            PermanentLoss = undo is null ? $"the volumes cannot shrink from {newSize} to {oldSize} again" : null,
             ClientImpact = ClientImpact.NoneIf("the storage class supports online volume expansion"),
         };
 

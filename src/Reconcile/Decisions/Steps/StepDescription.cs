@@ -18,6 +18,9 @@ public sealed record StepDescription
     /// <summary>The way to undo the step, or null if the step is irreversible.</summary>
     public required string? Undo { get; init; }
 
+    /// <summary>What an irreversible step costs, as a sentence without a period. Null if the client impact already states it.</summary>
+    public string? PermanentLoss { get; init; }
+
     /// <summary>Whether the step only supports another step. Plans count minor steps but do not list them.</summary>
     public required bool IsMinor { get; init; }
 

@@ -6,7 +6,7 @@ using k8s.Models;
 
 namespace GitOpsOperator.Reconcile.Objects;
 
-/// <summary>Compares a Secret or ConfigMap that holds files. Only digests are displayed, because files can contain credentials.</summary>
+/// <summary>Compares a Secret or ConfigMap that holds files. For a Secret, only digests are displayed.</summary>
 internal static class FileDrift
 {
     public static ImmutableArray<DriftFact> Compare(IKubernetesObject<V1ObjectMeta> written, IKubernetesObject<V1ObjectMeta> live)
@@ -22,9 +22,27 @@ internal static class FileDrift
         var fieldOwners = new FieldOwners(RestoredObject.ListManagersAsBeforeBackup(written, live));
         var changedBy = fieldOwners.FindOtherManager(FieldPath.Root.WithField("data"));
         var target = $"{written.Kind}/{written.Name()}";
-        var expectedDigest = ContentDigest.Compute(ListNamesAndContents(written));
-        var actualDigest = ContentDigest.Compute(ListNamesAndContents(live));
-        return facts.Add(new(target, "data", DriftClass.Drift, expectedDigest, actualDigest, changedBy, Reverts: true, "reverted"));
+        var (expected, actual) = written is V1ConfigMap writtenMap
+            ? DescribeFirstDifference(writtenMap, (V1ConfigMap)live)
+            : (ContentDigest.Compute(ListNamesAndContents(written)), ContentDigest.Compute(ListNamesAndContents(live)));
+        return facts.Add(new(target, "data", DriftClass.Drift, expected, actual, changedBy, Reverts: true, "reverted"));
+    }
+
+    /// <summary>Returns the first line that differs, with its file and number. A line is null if its ConfigMap ends earlier.</summary>
+    private static (string? Written, string? Live) DescribeFirstDifference(V1ConfigMap written, V1ConfigMap live)
+    {
+        const int MaxLineLength = 500;
+        static List<(string File, int Index, string Text)> ListLines(V1ConfigMap map) =>
+            [.. ListNamesAndContents(map).Chunk(2).SelectMany(file => file[1].Split('\n').Select((text, index) => (file[0], index, text)))];
+        static string Describe((string File, int Index, string Text) line) =>
+            $"{string.Concat(line.Text.Trim().EnumerateRunes().Take(MaxLineLength))} ({line.File}:{line.Index + 1})";
+
+        var (writtenLines, liveLines) = (ListLines(written), ListLines(live));
+        var equalCount = writtenLines.Zip(liveLines).TakeWhile(lines => lines.First == lines.Second).Count();
+        return (
+            writtenLines.Skip(equalCount).Select(Describe).FirstOrDefault(),
+            liveLines.Skip(equalCount).Select(Describe).FirstOrDefault()
+        );
     }
 
     /// <summary>Compares the bytes of a Secret, because decoding megabytes of scrape jobs is needed only to report a difference.</summary>

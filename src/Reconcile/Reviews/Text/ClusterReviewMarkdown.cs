@@ -99,9 +99,20 @@ internal static class ClusterReviewMarkdown
 
     private static string DescribeFieldChange(FieldChange field)
     {
-        var oldValue = Escape(field.OldValue ?? "(none)", MaxValueLengthInRow);
-        var newValue = Escape(field.NewValue ?? "(none)", MaxValueLengthInRow);
+        var (oldValue, newValue) = EscapeDifference(field.OldValue ?? "(none)", field.NewValue ?? "(none)", MaxValueLengthInRow);
         return $"{Escape(field.Path, MaxPathLengthInRow)} {oldValue} → {newValue}";
+    }
+
+    /// <summary>Shortens two values so that their first difference remains visible.</summary>
+    private static (string Old, string New) EscapeDifference(string oldValue, string newValue, int maxLength)
+    {
+        var commonLength = oldValue.AsSpan().CommonPrefixLength(newValue);
+        var isCut = Math.Max(oldValue.Length, newValue.Length) > maxLength;
+        var start = isCut ? Math.Max(0, commonLength - (maxLength / 2)) : 0;
+        string Shorten(string value) =>
+            Escape(start > 0 ? $"…{value[(char.IsLowSurrogate(value[start]) ? start + 1 : start)..]}" : value, maxLength);
+
+        return (Shorten(oldValue), Shorten(newValue));
     }
 
     private static string Summarize(ClusterReview review) =>
@@ -124,10 +135,8 @@ internal static class ClusterReviewMarkdown
         text.Append("\n**Changed fields**\n\n| field | current value | after the merge |\n|---|---|---|\n");
         foreach (var field in review.Fields.Take(MaxItemsInSection))
         {
-            text.Append(
-                $"| {Escape(field.Path, MaxValueLength)} | {Escape(field.OldValue ?? "", MaxValueLength)} | "
-                    + $"{Escape(field.NewValue ?? "", MaxValueLength)} |\n"
-            );
+            var (oldValue, newValue) = EscapeDifference(field.OldValue ?? "", field.NewValue ?? "", MaxValueLength);
+            text.Append($"| {Escape(field.Path, MaxValueLength)} | {oldValue} | {newValue} |\n");
         }
 
         if (review.Fields.Length > MaxItemsInSection)
@@ -311,8 +320,9 @@ internal static class ClusterReviewMarkdown
         text.Append("\n**Drift found**\n\n| field | Git | live | changed by | action |\n|---|---|---|---|---|\n");
         foreach (var fact in drift.Take(MaxItemsInSection))
         {
-            string[] cellTexts = [$"{fact.Target} {fact.Path}".TrimEnd(), fact.Git ?? "absent", fact.Live ?? "absent", fact.ChangedBy];
-            var cells = string.Join(" | ", cellTexts.Select(cellText => Escape(cellText, MaxValueLength)));
+            var (git, live) = EscapeDifference(fact.Git ?? "absent", fact.Live ?? "absent", MaxValueLength);
+            var field = Escape($"{fact.Target} {fact.Path}".TrimEnd(), MaxValueLength);
+            var cells = string.Join(" | ", field, git, live, Escape(fact.ChangedBy, MaxValueLength));
             text.Append($"| {cells} | {Escape(fact.Action, MaxWarningLength)} |\n");
         }
 

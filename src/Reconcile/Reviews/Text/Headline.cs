@@ -10,10 +10,12 @@ public static class Headline
     public const string Waiting = "⏳";
     public const string Bad = "❌";
 
+    private const int MaxLength = 400;
+
     /// <param name="environment">Distinguishes the comments of several operators. Empty if it is unknown.</param>
     internal static string Render(string symbol, string environment, string summary)
     {
         var environmentLabel = environment.Length == 0 ? "" : $"**{Escape(environment)}** · ";
-        return $"{symbol} {environmentLabel}**{Escape(summary)}**";
+        return $"{symbol} {environmentLabel}**{Escape(summary, MaxLength)}**";
     }
 }

@@ -44,7 +44,7 @@ public static class ReviewMarkdown
         var maxPreviewLength = (maxLength - text.Length) / 3;
         text.Append(PreviewMarkdown.Render(review.Alerts, maxPreviewLength, links.GetFileUrl));
         WriteClusters(text, review, maxLength, links);
-        WriteExistingWarnings(text, review, links, maxLength - ReservedLength);
+        WriteResolvedWarnings(text, review.ResolvedWarnings, maxLength - ReservedLength);
         WriteObservationTime(text, review, links);
         return text.ToString();
     }
@@ -69,18 +69,12 @@ public static class ReviewMarkdown
         }
     }
 
-    private static void WriteExistingWarnings(StringBuilder text, Review review, ReviewLinks links, int maxLength)
+    private static void WriteResolvedWarnings(StringBuilder text, ImmutableArray<Finding> warnings, int maxLength)
     {
-        void WriteSection(string title, ImmutableArray<Finding> warnings, ReviewLinks lineLinks)
-        {
-            var lines = string.Concat(warnings.Take(MaxFindings).Select(warning => RenderFinding(warning, lineLinks)));
-            var summary = $"{title} {Plural.Format(warnings.Length, "existing warning")}";
-            text.AppendWhileFits(maxLength, warnings.IsEmpty ? [] : [$"\n<details><summary>{summary}</summary>\n\n{lines}\n</details>\n"]);
-        }
-
         // The line numbers of resolved warnings refer to the target branch.
-        WriteSection("Improvement: this change resolves", review.ResolvedWarnings, ReviewLinks.None);
-        WriteSection("This change does not affect", review.RemainingWarnings, links);
+        var lines = string.Concat(warnings.Take(MaxFindings).Select(warning => RenderFinding(warning, ReviewLinks.None)));
+        var summary = $"Improvement: this change resolves {Plural.Format(warnings.Length, "existing warning")}";
+        text.AppendWhileFits(maxLength, warnings.IsEmpty ? [] : [$"\n<details><summary>{summary}</summary>\n\n{lines}\n</details>\n"]);
     }
 
     private static void WriteAlertEffects(StringBuilder text, Review review, int maxLength)

@@ -1,4 +1,5 @@
 using GitOpsOperator.Preview;
+using GitOpsOperator.Reconcile.Decisions;
 using GitOpsOperator.Reconcile.Members;
 using GitOpsOperator.Reconcile.Plans;
 
@@ -17,7 +18,9 @@ public static class ReviewMessages
         var policyNote = lacksPolicy && review.Verdict <= ReviewVerdict.PartlyChecked ? ". No cluster is deleted" : "";
         var outcome = DescribeOutcome(review) + policyNote;
         var isPartlyChecked = review.Verdict.AllowsMerge() && !review.NotChecked.IsEmpty;
-        var verdict = isPartlyChecked ? $"Partly checked. {outcome}" : outcome;
+        var namesGap = isPartlyChecked && review.Verdict <= ReviewVerdict.PartlyChecked;
+        var gapNote = namesGap ? $". Not checked: {Summarize(review.NotChecked, "more item")}" : "";
+        var verdict = isPartlyChecked ? $"Partly checked. {outcome}{gapNote}" : outcome;
         return review.DisallowedVerdicts.IsEmpty ? verdict : $"Not allowed. {verdict}";
     }
 
@@ -56,11 +59,7 @@ public static class ReviewMessages
                 when review.HoldReason is null
                     && review.Clusters.Where(cluster => cluster.NeedsApproval).All(cluster => cluster.Plan!.Stop!.ApprovalSkipsCheck) =>
                 $"Needs approval or a fix: {affectedCount} of {changedClustersText} cannot pass the restart checks",
-            ReviewVerdict.NeedsApproval => "Needs approval: "
-                + (
-                    review.HoldReason
-                    ?? $"{affectedCount} of {changedClustersText} would lose data, and the data loss has not been approved"
-                ),
+            ReviewVerdict.NeedsApproval => $"Needs approval: {review.HoldReason ?? SummarizeUnapprovedLosses(review)}",
             ReviewVerdict.Irreversible => $"Cannot be undone: {SummarizeEffects(review, verdict)}",
             ReviewVerdict.AtRisk => $"At risk: {SummarizeEffects(review, verdict)}",
             ReviewVerdict.Outage => $"Outage: {SummarizeEffects(review, verdict)}",
@@ -117,14 +116,24 @@ public static class ReviewMessages
             .. deletions.Select(DescribeDeletion),
             .. review.Clusters.Except(deletions).SelectMany(cluster => cluster.Plan?.Effects ?? []),
         ];
-        return Summarize(effects.Where(effect => VerdictRules.Decide(effect) == verdict).Select(effect => effect.Text));
+        return Summarize(effects.Where(effect => VerdictRules.Decide(effect) == verdict).Select(effect => effect.Text), "more effect");
     }
 
-    /// <summary>Returns the first sentence of the first loss. Further sentences hold details or a fix, which the comment shows.</summary>
-    private static string Summarize(IEnumerable<string> losses)
+    private static string SummarizeUnapprovedLosses(Review review)
     {
-        var sentences = losses.Select(loss => loss.Split(". ")[0]).Distinct().ToList();
-        return sentences is [var only] ? only : $"{sentences[0]} (and {Plural.Format(sentences.Count - 1, "more effect")})";
+        var stops = review.Clusters.Where(cluster => cluster.NeedsApproval).Select(cluster => cluster.Plan!.Stop!);
+        var reasons = stops.OrderBy(stop => stop.ApprovalSkipsCheck).Select(stop => stop.Reason);
+        return Summarize(
+            reasons.Select(reason => reason.Replace(ReconcileBlockers.DataLossPrefix, "", StringComparison.Ordinal)),
+            "more effect"
+        );
+    }
+
+    /// <summary>Returns the first sentence of the first text. Further sentences hold details or a fix, which the comment shows.</summary>
+    private static string Summarize(IEnumerable<string> texts, string noun)
+    {
+        var sentences = texts.Select(text => text.Split(". ")[0]).Distinct().ToList();
+        return sentences is [var only] ? only : $"{sentences[0]} (and {Plural.Format(sentences.Count - 1, noun)})";
     }
 
     private static PlanEffect DescribeDeletion(ClusterReview cluster) =>

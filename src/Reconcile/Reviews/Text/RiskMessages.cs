@@ -40,7 +40,8 @@ internal static class RiskMessages
         }
 
         var effects = plan.Effects.GroupBy(effect => effect.Kind).OrderByDescending(group => group.Key);
-        return [.. effects.SelectMany(DescribeEffects).Distinct(), .. ListToleranceReductions(plan)];
+        string[] failoverRisks = plan.EndsFailover ? ["no failover afterwards"] : [];
+        return [.. effects.SelectMany(DescribeEffects).Distinct(), .. ListToleranceReductions(plan), .. failoverRisks];
     }
 
     /// <summary>The comment has the text of the effects that belong to no step below the table, because it can be long.</summary>
@@ -53,7 +54,9 @@ internal static class RiskMessages
             (EffectKind.DataLoss, > 0) => steps
                 .GroupBy(step => step.ReplacesData ? "replaces" : "deletes", step => step.Subject)
                 .Select(subjects => $"**{subjects.Key}** the data for {MarkdownText.Escape(JoinNames([.. subjects.Distinct()]))}"),
-            (EffectKind.Outage, > 0) => steps.Select(step => $"**outage**: {MarkdownText.Escape(step.ClientImpact)}"),
+            (_, > 0) => effects
+                .Where(effect => effect.Step is not null)
+                .Select(effect => $"**{effect.Label}**: {MarkdownText.Escape(effect.Text)}"),
             _ => [$"**{effects.First().Label}**"],
         };
     }

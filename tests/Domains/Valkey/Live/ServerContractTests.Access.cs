@@ -18,6 +18,15 @@ public sealed partial class ServerContractTests
         string[] reported = [.. commands, .. categories.Append("all").Select(name => $"@{name}")];
         Assert.Equivalent(reported, AccessRules.OrdinaryNames.Concat(AccessRules.AdminNames).ToArray(), strict: true);
         Assert.Empty(administrative.Except(AccessRules.AdminNames));
+        var runnable = commands
+            .Where(command => !commands.Any(other => other.StartsWith($"{command}|", StringComparison.Ordinal)))
+            .ToList();
+        foreach (var category in categories)
+        {
+            var members = (string[])(await server.SendAsync(["ACL", "CAT", category], Token))!;
+            var listed = AccessRules.CategoriesByCommand.Where(command => command.Contains($"@{category}")).Select(command => command.Key);
+            Assert.Equal(members.Intersect(runnable).Order(), listed.Order());
+        }
     }
 
     [Fact]

@@ -311,7 +311,7 @@ public sealed class CombinedFaultTests
         var live = Converge(Desire("size: 1"));
         live = live with { Record = live.Record! with { Spec = Desire("size: 1", "config: {maxmemory: 100Mi}").Spec } };
 
-        Assert.Matches("evicted.*In addition, no service", new RestartMember(0).Describe(live).ClientImpact.Text);
+        Assert.Matches("no room.*In addition, reads and writes fail", new RestartMember(0).Describe(live).ClientImpact.Text);
     }
 
     [Fact]

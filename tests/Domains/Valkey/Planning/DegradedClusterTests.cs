@@ -90,7 +90,10 @@ public sealed class DegradedClusterTests
 
         Assert.NotNull(digest);
         Assert.Null(Simulate(smaller.Approve(digest), live).Stop);
-        Assert.Equal(nameof(ApplySettings), Assert.Single(Simulate(smaller.Approve(digest), live).Steps, step => !step.Reversible).Kind);
+        Assert.Equal(
+            nameof(ApplySettings),
+            Assert.Single(Simulate(smaller.Approve(digest), live).Steps, step => step.Risk == RiskClass.Outage).Kind
+        );
     }
 
     [Theory]
@@ -105,7 +108,7 @@ public sealed class DegradedClusterTests
         var digest = Simulate(Desire(change), live).Stop?.Approval;
 
         Assert.NotNull(digest);
-        Assert.Contains(Simulate(Desire(change).Approve(digest), live).Steps, step => !step.Reversible);
+        Assert.Contains(Simulate(Desire(change).Approve(digest), live).Steps, step => step.Risk == RiskClass.Outage);
     }
 
     [Fact]
@@ -251,13 +254,15 @@ public sealed class DegradedClusterTests
         Assert.Equal(ValkeyBlockers.WrongVersion, Simulate(upgrade, live).Stop?.Kind);
     }
 
-    [Fact]
-    public void Full_cache_loses_its_eviction_policy_only_with_an_approval()
+    [Theory, InlineData("size: 3"), InlineData("mode: report"), InlineData("size: 4")]
+    public void Full_primary_loses_a_manual_eviction_policy_only_with_an_approval(string change)
     {
-        var live = Converge(Desire("config: {maxmemory-policy: allkeys-lru}"));
+        var evicting = Desire("config: {maxmemory-policy: allkeys-lru}").Spec.Settings;
+        var live = Healthy.WithServer(0, server => server with { Settings = evicting, UsedMemory = 610 << 20 });
+        var digest = Simulate(Desire(change), live).Stop?.Approval;
 
-        Assert.Null(Simulate(Desired, live).Stop);
-        Assert.NotNull(Simulate(Desired, live.WithServer(0, server => server with { UsedMemory = 610 << 20 })).Stop?.Approval);
+        Assert.NotNull(digest);
+        Assert.Null(Simulate(Desire(change).Approve(digest), live).Stop);
     }
 
     [Fact]

@@ -41,8 +41,17 @@ public sealed class UserTests
     [InlineData("~* +object|freq", "~* +object", false)]
     [InlineData("~* +object", "~* +object|freq", true)]
     [InlineData("~* +get", "~* +getex", true)]
+    [InlineData("~* +get +hget", "~* +@read", false)]
+    [InlineData("~* +get +set", "~* +@all -@dangerous", false)]
+    [InlineData("~* +@read -@dangerous", "~* +@all -@dangerous", false)]
+    [InlineData("~* +@read", "~* +@all -flushall", false)]
+    [InlineData("~* +@all -@dangerous", "~* +@all -flushall", false)]
+    [InlineData("~* +object", "~* +@keyspace", false)]
+    [InlineData("~shop:*:cart +get", "~*:cart +get", false)]
+    [InlineData("~[ab] +get", "~*a* +get", true)]
+    [InlineData("~* +@read", "~* +@all -@hash", true)]
     public void Wider_rules_withdraw_no_permission(string oldRules, string newRules, bool mayWithdraw) =>
-        Assert.Equal(mayWithdraw, AccessRules.MayWithdrawPermission(AccessRules.Normalize(oldRules), AccessRules.Normalize(newRules)));
+        Assert.Equal(mayWithdraw, AccessRules.FindLoss(AccessRules.Normalize(oldRules), AccessRules.Normalize(newRules)).Names.Length > 0);
 
     [Theory]
     [InlineData("+@all", true)]

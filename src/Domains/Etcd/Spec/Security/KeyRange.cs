@@ -52,6 +52,15 @@ public readonly partial record struct KeyRange(
         }
     }
 
+    public bool Contains(KeyRange other)
+    {
+        static int Compare(string left, string right) => ToBytes(left).AsSpan().SequenceCompareTo(ToBytes(right));
+
+        // A single key ends before the same key with a zero byte appended. A zero byte alone means that the range has no end.
+        var (end, otherEnd) = (End.Length == 0 ? Key + Zero : End, other.End.Length == 0 ? other.Key + Zero : other.End);
+        return Compare(Key, other.Key) <= 0 && (end == Zero || (otherEnd != Zero && Compare(otherEnd, end) <= 0));
+    }
+
     public static KeyRange FromKey(string key) => new(Escape(Encoding.UTF8.GetBytes(key)), "");
 
     public static KeyRange FromBounds(string first, string end) =>

@@ -19,6 +19,7 @@ public abstract partial record EtcdStep
                 Sentence = "compact the key history, keeping only the current value of each key",
                 ClientImpact = "clients that watch from a compacted revision must read their keys again",
                 Risk = RiskClass.Data,
+                PermanentLoss = "clients can no longer read or watch earlier revisions of their keys",
                 Undo = null,
                 IsMinor = false,
                 IsDisruptive = false,

@@ -20,6 +20,7 @@ public abstract partial record EtcdStep
                 Sentence = $"force-delete pod {GetNames(liveBefore).GetPodName(Index)}, whose node is permanently lost (approved)",
                 ClientImpact = "",
                 Risk = RiskClass.None,
+                PermanentLoss = $"{GetNames(liveBefore).GetMemberName(Index)} must never run on its lost node again",
                 Undo = null,
                 IsMinor = true,
                 IsDisruptive = false,

@@ -48,6 +48,7 @@ public abstract partial record EtcdStep
                     _ => "open connections move to other members",
                 },
                 Risk = liveBefore.Voters.Count() <= 2 ? RiskClass.Outage : RiskClass.Availability,
+                PermanentLoss = IsIrreversible ? $"etcd releases before {To.MinorRelease} can no longer read the data" : null,
                 Undo = IsIrreversible ? null : DescribeUndo(liveBefore),
                 IsMinor = false,
                 IsDisruptive = true,

@@ -19,6 +19,7 @@ public abstract partial record EtcdStep
                 Sentence = $"delete {GetNames(liveBefore).GetMemberName(Index)}'s PVC",
                 ClientImpact = "",
                 Risk = IsClaimUnused(liveBefore) || IsReplicated(liveBefore) ? RiskClass.None : RiskClass.Data,
+                PermanentLoss = $"the keys on the PVC of {GetNames(liveBefore).GetMemberName(Index)} are deleted",
                 Undo = IsClaimUnused(liveBefore) || IsReplicated(liveBefore) ? "add a member with a new PVC" : null,
                 IsMinor = false,
                 IsDisruptive = false,

@@ -9,7 +9,12 @@ public abstract partial record EtcdStep
     public sealed record GrowClaim(int Index, string ClaimUid, Quantity From, Quantity To) : EtcdStep
     {
         public override StepDescription Describe(EtcdLive liveBefore) =>
-            CommonSteps.DescribeExpansion(GetNames(liveBefore).GetMemberName(Index), From, To);
+            CommonSteps.DescribeExpansion(
+                GetNames(liveBefore).GetMemberName(Index),
+                From,
+                To,
+                "revert the size, which replaces the member"
+            );
 
         internal override async Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken)
         {

@@ -53,6 +53,7 @@ public abstract partial record EtcdStep
                 ClientImpact = "reads and writes fail until a new member has started from the snapshot",
                 Risk = RiskClass.Data,
                 ReplacesData = true,
+                PermanentLoss = "all writes since the restored snapshot are lost",
                 Undo = null,
                 IsMinor = false,
                 IsDisruptive = true,

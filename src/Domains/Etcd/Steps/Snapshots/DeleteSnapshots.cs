@@ -16,6 +16,7 @@ public abstract partial record EtcdStep
                 Sentence = $"delete PVC {GetNames(liveBefore).SnapshotClaim} and its snapshots so that a new PVC can be created (approved)",
                 ClientImpact = "",
                 Risk = RiskClass.Data,
+                PermanentLoss = $"all snapshots on PVC {GetNames(liveBefore).SnapshotClaim} are deleted",
                 Undo = null,
                 IsMinor = false,
                 IsDisruptive = false,

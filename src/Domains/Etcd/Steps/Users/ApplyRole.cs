@@ -12,7 +12,9 @@ public abstract partial record EtcdStep
         public override StepDescription Describe(EtcdLive liveBefore)
         {
             var liveRole = liveBefore.Auth?.UsersAndRoles.Roles.FirstOrDefault(role => role.Name == Role.Name);
-            var revokedPermissions = liveRole is null ? [] : liveRole.Permissions.Except(Role.Permissions).ToArray();
+            var revokedPermissions = liveRole is null
+                ? []
+                : liveRole.Permissions.Select(FindRevokedPart).OfType<EtcdPermission>().ToArray();
             return new()
             {
                 Symbol = liveRole is null ? StepSymbol.Add : StepSymbol.Change,
@@ -32,6 +34,20 @@ public abstract partial record EtcdStep
 
         internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model) =>
             EtcdModel.ChangeAuth(live, auth => EtcdAuth.Create(auth.Users, auth.Roles.Where(role => role.Name != Role.Name).Append(Role)));
+
+        /// <summary>Returns null if the new permissions still cover the old one, for example with a shorter prefix.</summary>
+        private EtcdPermission? FindRevokedPart(EtcdPermission old)
+        {
+            var keptTypes = Role.Permissions.Where(permission => permission.Keys.Contains(old.Keys)).Select(permission => permission.Type);
+            var losesRead = old.Type != PermissionType.Write && keptTypes.All(type => type == PermissionType.Write);
+            var losesWrite = old.Type != PermissionType.Read && keptTypes.All(type => type == PermissionType.Read);
+            return (losesRead, losesWrite) switch
+            {
+                (false, false) => null,
+                (true, true) => old,
+                _ => old with { Type = losesRead ? PermissionType.Read : PermissionType.Write },
+            };
+        }
 
         private string PermissionText => Role.Permissions is [] ? "no permissions" : $"permission to {Describe(Role.Permissions)}";
 

@@ -288,6 +288,19 @@ public sealed class AuthPlanningTests
         Assert.Equal([new EtcdStep.ApplyRole(Billing), new EtcdStep.RemoveUser("mallory"), new EtcdStep.RemoveRole("other")], steps);
     }
 
+    [Theory]
+    [InlineData(PermissionType.ReadWrite, "/bill", "")]
+    [InlineData(PermissionType.ReadWrite, "", "")]
+    [InlineData(PermissionType.Read, "/", "users with role billing can no longer write /billing/*")]
+    [InlineData(PermissionType.ReadWrite, "/billing/eu/", "users with role billing can no longer read and write /billing/*")]
+    [InlineData(PermissionType.ReadWrite, "/a/", "users with role billing can no longer read and write /billing/*")]
+    public void Changed_role_loses_only_what_its_new_permissions_omit(PermissionType type, string prefix, string impact)
+    {
+        var step = new EtcdStep.ApplyRole(new("billing", [new(type, KeyRange.FromPrefix(prefix))]));
+
+        Assert.Equal(impact, step.Describe(AtRest(Alone, Nothing)).ClientImpact.Text);
+    }
+
     [Fact]
     public void Planner_waits_while_the_auth_state_is_unknown()
     {

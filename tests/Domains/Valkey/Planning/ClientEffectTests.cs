@@ -1,0 +1,75 @@
+using GitOpsOperator.Domains.Valkey.Live;
+using GitOpsOperator.Domains.Valkey.Planning;
+using GitOpsOperator.Reconcile.Plans;
+using GitOpsOperator.Reconcile.Reviews;
+using static GitOpsOperator.Domains.Valkey.Tests.ValkeyTestStates;
+
+namespace GitOpsOperator.Domains.Valkey.Tests.Planning;
+
+public sealed class ClientEffectTests
+{
+    private const string Cache = "config: {maxmemory: 400Mi, maxmemory-policy: allkeys-lru}";
+
+    [Theory]
+    [InlineData("+get +set", "+@all -@dangerous", "^Safe: .*cluster$")]
+    [InlineData("+@read +@connection", "+@all -@dangerous", "^Safe: .*with 1 warning$")]
+    [InlineData("+@read +keys", "+@all -@dangerous", "^Outage: user default loses access to keys, sort_ro$")]
+    [InlineData("+@read", "+@read -@dangerous", "^Outage: user default loses access to keys, sort_ro$")]
+    [InlineData("+@all", "+@read", "^Outage: user default loses access to .* and [0-9]+ more$")]
+    public void Headline_names_the_commands_that_a_user_loses(string before, string after, string headline)
+    {
+        static ValkeyDesired WithRules(string rules) => Desire($"auth: {{defaultUser: {{rules: '~* {rules}'}}}}");
+
+        Assert.Matches(headline, DescribeVerdict(Plan(WithRules(after), Converge(WithRules(before)))));
+    }
+
+    [Theory]
+    [InlineData("maxmemory: 400Mi, maxmemory-policy: noeviction", "^Outage: maxmemory .* so writes fail$")]
+    [InlineData("maxmemory: 300Mi, maxmemory-policy: allkeys-lru", "^Needs approval: maxmemory .* evicts keys")]
+    [InlineData("maxmemory: 300Mi, maxmemory-policy: noeviction", "^Needs approval: maxmemory .* so writes fail$")]
+    public void Headline_distinguishes_failed_writes_from_evicted_keys(string config, string headline) =>
+        Assert.Matches(headline, DescribeVerdict(Plan(Desire($"config: {{{config}}}"), Fill(Converge(Desire(Cache))))));
+
+    [Theory]
+    [InlineData("maxmemory: 500Mi, maxmemory-policy: allkeys-lru", true)]
+    [InlineData("maxmemory: 400Mi, maxmemory-policy: noeviction", true)]
+    [InlineData("maxmemory: 400Mi, maxmemory-policy: allkeys-lfu", false)]
+    public void Plan_mentions_that_a_later_revert_can_evict_keys(string config, bool hasNote)
+    {
+        var plan = Plan(Desire($"config: {{{config}}}"), Converge(Desire(Cache)));
+
+        Assert.StartsWith("Safe", DescribeVerdict(plan), StringComparison.Ordinal);
+        Assert.Equal(hasNote, plan.Notes.Any(note => note.StartsWith("a revert needs an approval", StringComparison.Ordinal)));
+    }
+
+    [Fact]
+    public void Upgrade_states_that_older_releases_cannot_read_the_data() =>
+        Assert.Equal(
+            "Cannot be undone: Valkey releases before 9.2 can no longer read the data",
+            DescribeVerdict(Plan(Desire("version: 9.2.0"), Converge(Desire())))
+        );
+
+    [Theory, InlineData(1, true), InlineData(2, false)]
+    public void Single_member_has_no_failover(int size, bool endsFailover) =>
+        Assert.Equal(endsFailover, Plan(Desire($"size: {size}"), Converge(Desire())).EndsFailover);
+
+    private static ValkeyLive Fill(ValkeyLive live) =>
+        live.Members.Aggregate(live, (state, member) => state.WithServer(member.Index, server => server with { UsedMemory = 399 << 20 }));
+
+    private static PlanForecast Plan(ValkeyDesired desired, ValkeyLive live)
+    {
+        var plan = ValkeyForecast.ComputePlan(desired, live);
+        var revert = ValkeyForecast.ComputeRevert(desired, live, (ValkeyLive)plan.End!);
+        return new PlanDraft(plan, [PlanFindings.FromRevert(plan, revert)]).Conclude();
+    }
+
+    private static string DescribeVerdict(PlanForecast plan) =>
+        ReviewMessages.DescribeVerdict(
+            new()
+            {
+                Head = "",
+                TotalClusterCount = 1,
+                Clusters = [new(plan.Cluster, ManifestChangeKind.Changed, [], plan)],
+            }
+        );
+}
