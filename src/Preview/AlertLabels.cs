@@ -20,7 +20,19 @@ public sealed class AlertLabels
 
     public ImmutableDictionary<string, string> KnownValues { get; }
 
-    public bool HasUnknownLabels => _mayHaveAnyLabel || _exceptions.Count > KnownValues.Count;
+    public bool HasUnknownLabels => _mayHaveAnyLabel || !_exceptions.IsEmpty;
+
+    /// <summary>Returns a label set in which every other label is absent.</summary>
+    public static AlertLabels From(ImmutableDictionary<string, string> values) => new(values, [], mayHaveAnyLabel: false);
+
+    /// <summary>Returns a label's value, which is empty if the label is absent and null if it is unknown.</summary>
+    public string? Find(string name) => IsUnknown(name) ? null : KnownValues.GetValueOrDefault(name, "");
+
+    /// <summary>Returns a text that is the same for two sets with the same known labels.</summary>
+    public string ToKey() => string.Join('\0', KnownValues.Select(label => $"{label.Key}={label.Value}").Order(StringComparer.Ordinal));
+
+    /// <summary>Returns a text that is the same for two sets if they agree on the given labels.</summary>
+    public string ToKey(IEnumerable<string> names) => string.Join('\0', names.Select(name => Find(name) ?? "\x01"));
 
     /// <summary>Returns true if only the series can tell whether the alert has the label, and with which value.</summary>
     public bool IsUnknown(string name) => !KnownValues.ContainsKey(name) && MayHave(name);
@@ -33,14 +45,14 @@ public sealed class AlertLabels
             return Without([name]);
         }
 
-        return new(KnownValues.SetItem(name, value), GetExceptionsAllowingLabel(name), _mayHaveAnyLabel);
+        return new(KnownValues.SetItem(name, value), _exceptions.Remove(name), _mayHaveAnyLabel);
     }
 
-    public AlertLabels WithUnknown(string name) => new(KnownValues.Remove(name), GetExceptionsAllowingLabel(name), _mayHaveAnyLabel);
+    public AlertLabels WithUnknown(string name) =>
+        new(KnownValues.Remove(name), _mayHaveAnyLabel ? _exceptions.Remove(name) : _exceptions.Add(name), _mayHaveAnyLabel);
 
     /// <summary>Replaces a label with the label of the same name in another set.</summary>
-    public AlertLabels CopyFrom(AlertLabels other, string name) =>
-        other.IsUnknown(name) ? WithUnknown(name) : With(name, other.KnownValues.GetValueOrDefault(name, ""));
+    public AlertLabels CopyFrom(AlertLabels other, string name) => other.Find(name) is { } value ? With(name, value) : WithUnknown(name);
 
     public AlertLabels Without(IReadOnlyCollection<string> names)
     {
@@ -57,15 +69,12 @@ public sealed class AlertLabels
         var sharedValues = KnownValues
             .Where(label => other.KnownValues.GetValueOrDefault(label.Key) == label.Value)
             .ToImmutableDictionary();
-        var listedNames = _exceptions.Union(other._exceptions);
+        var listedNames = _exceptions.Union(other._exceptions).Union(KnownValues.Keys).Union(other.KnownValues.Keys);
         var possibleNames = listedNames.Where(name => MayHave(name) || other.MayHave(name)).ToImmutableHashSet();
         var absentNames = listedNames.Except(possibleNames);
-        var exceptions = mayHaveAnyLabel ? absentNames : possibleNames;
+        var exceptions = mayHaveAnyLabel ? absentNames : possibleNames.Except(sharedValues.Keys);
         return new(sharedValues, exceptions, mayHaveAnyLabel);
     }
 
-    private ImmutableHashSet<string> GetExceptionsAllowingLabel(string name) =>
-        _mayHaveAnyLabel ? _exceptions.Remove(name) : _exceptions.Add(name);
-
-    private bool MayHave(string name) => _exceptions.Contains(name) != _mayHaveAnyLabel;
+    private bool MayHave(string name) => KnownValues.ContainsKey(name) || _exceptions.Contains(name) != _mayHaveAnyLabel;
 }

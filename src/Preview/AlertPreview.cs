@@ -8,6 +8,9 @@ public sealed record AlertPreview(ImmutableArray<RulePreview> Rules, ImmutableAr
 {
     public static readonly AlertPreview Empty = new([], [], []);
 
+    /// <summary>The existing alerts that lose data or notifications, or for which the evidence cannot decide.</summary>
+    public ImmutableArray<AlertLoss> Losses { get; init; } = [];
+
     /// <summary>The rules in which only annotations change. They are neither replayed nor routed.</summary>
     public ImmutableArray<RulePreview> Reworded { get; init; } = [];
 
@@ -25,12 +28,14 @@ public sealed record AlertPreview(ImmutableArray<RulePreview> Rules, ImmutableAr
     /// <summary>True if a search for reasons why a rule cannot fire has ended early.</summary>
     public bool HasSkippedChecks { get; init; }
 
-    public bool IsEmpty => RecordingWarnings.IsEmpty && Rules.IsEmpty && Reworded.IsEmpty && Rerouted.IsEmpty && Notes.IsEmpty;
+    public bool IsEmpty =>
+        Losses.IsEmpty && RecordingWarnings.IsEmpty && Rules.IsEmpty && Reworded.IsEmpty && Rerouted.IsEmpty && Notes.IsEmpty;
 
     public AlertPreview Concat(AlertPreview other) =>
         new([.. Rules, .. other.Rules], [.. Rerouted, .. other.Rerouted], [.. Notes.Union(other.Notes)])
         {
             History = other.Rules.IsEmpty ? History : other.History,
+            Losses = [.. Losses, .. other.Losses],
             Reworded = [.. Reworded, .. other.Reworded],
             RecordingWarnings = [.. RecordingWarnings, .. other.RecordingWarnings],
         };
@@ -104,4 +109,7 @@ public sealed record RuleOutcome(RuleHistory History, AlertRoute Route, AlertRou
 }
 
 /// <inheritdoc cref="RulePreview"/>
-public sealed record ReroutedAlert(ClusterKey? Cluster, string Alert, AlertRoute Before, AlertRoute After);
+public sealed record ReroutedAlert(ClusterKey? Cluster, string Alert, AlertRoute Before, AlertRoute After)
+{
+    public bool IsRerouted => !Before.HasSameReceivers(After) || Before.ConditionsDigest != After.ConditionsDigest;
+}

@@ -18,14 +18,27 @@ public sealed class AlertPreviewBuilder(
             cancellationToken
         );
         var routesByDestination = await ReadRoutesByDestinationAsync(ruleChanges, cancellationToken);
+        var usedRoutes = ruleChanges
+            .Where(change => !change.After.Rules.IsEmpty)
+            .SelectMany(change => change.After.Deliveries)
+            .SelectMany(delivery => routesByDestination[delivery.Destination]);
+        var unusedRoutes = changedRoutesByCluster.ExceptBy(usedRoutes, routes => routes.Value).ToList();
         List<string> notes =
         [
             .. skippedClusterNotes,
-            .. DescribeUnusedRouteChanges(changedRoutesByCluster, ruleChanges, routesByDestination),
+            .. unusedRoutes.Select(routes =>
+                $"the routes of {routes.Key} change, but no alerting rule in these manifests sends alerts to it"
+            ),
         ];
 
         var engine = new PreviewEngine(destination => routesByDestination[destination], limits, time);
-        return await engine.RunAsync(ruleChanges, notes, cancellationToken);
+        var preview = await engine.RunAsync(ruleChanges, notes, cancellationToken);
+        var foreignLosses = unusedRoutes.SelectMany(routes => ReceiverComparison.CompareForUnknownAlerts(routes.Key, routes.Value));
+        return preview with
+        {
+            Losses = [.. preview.Losses, .. foreignLosses],
+            Failure = preview.Failure ?? skippedClusterNotes.FirstOrDefault(),
+        };
     }
 
     private async Task<(List<RuleChange> Changes, List<string> SkippedClusterNotes)> ReadRuleChangesAsync(
@@ -64,48 +77,29 @@ public sealed class AlertPreviewBuilder(
         return routesByDestination;
     }
 
-    private static IEnumerable<string> DescribeUnusedRouteChanges(
-        Dictionary<ClusterKey, RouteChange> changedRoutesByCluster,
-        List<RuleChange> ruleChanges,
-        Dictionary<AlertDestination, List<RouteChange>> routesByDestination
-    )
-    {
-        var usedRoutes = ruleChanges
-            .Where(change => !change.After.Rules.IsEmpty)
-            .SelectMany(change => change.After.Deliveries)
-            .SelectMany(delivery => routesByDestination[delivery.Destination]);
-        foreach (var (routerKey, changedRoutes) in changedRoutesByCluster)
-        {
-            if (!usedRoutes.Contains(changedRoutes))
-            {
-                yield return $"the routes of {routerKey} change, but no alerting rule in these manifests sends alerts to it";
-            }
-        }
-    }
-
     private static async Task<RuleChange?> ReadRuleChangeAsync(
         PreviewedCluster cluster,
         IAlertSource source,
         CancellationToken cancellationToken
     )
     {
-        var (proposedRules, activeRules, replayer) = await source.ReadRulesAsync(cluster.Manifest, cancellationToken);
+        var (proposedRules, activeRules, replayer, tracer) = await source.ReadRulesAsync(
+            cluster.Manifest,
+            cluster.Objects,
+            cancellationToken
+        );
         if (proposedRules is null)
         {
             return null;
         }
 
-        if (cluster.PreviousManifest is null)
+        var previousRules = cluster switch
         {
-            return new(cluster.Key, before: activeRules, after: proposedRules, replayer);
-        }
-
-        if (!cluster.MayChange)
-        {
-            return new(cluster.Key, before: proposedRules, after: proposedRules, replayer);
-        }
-
-        var (previousRules, _, _) = await source.ReadRulesAsync(cluster.PreviousManifest, cancellationToken);
-        return new(cluster.Key, before: previousRules ?? activeRules, after: proposedRules, replayer);
+            { PreviousManifest: null } => null,
+            { MayChange: false } => proposedRules,
+            _ => (await source.ReadRulesAsync(cluster.PreviousManifest, objects: null, cancellationToken)).Proposed,
+        };
+        var rulesAfter = proposedRules with { ExpectsNewSeries = tracer.AddsTargets };
+        return new(cluster.Key, before: previousRules ?? activeRules.Value, rulesAfter, replayer, tracer);
     }
 }

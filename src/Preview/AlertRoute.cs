@@ -1,7 +1,16 @@
 namespace GitOpsOperator.Preview;
 
-/// <param name="HasIntegrations">False if the receiver discards its alerts.</param>
-public readonly record struct AlertReceiver(string Name, bool HasIntegrations);
+/// <summary>A receiver, as one route notifies it.</summary>
+/// <param name="Integrations">The type and a digest of each integration's destination, as <c>TYPE:DIGEST</c> with spaces between.</param>
+/// <param name="Mutings">A digest of each time interval that mutes the route, with spaces between.</param>
+public readonly record struct AlertReceiver(string Name, string Integrations, string Mutings = "")
+{
+    /// <summary>False if the receiver discards its alerts.</summary>
+    public bool HasIntegrations => Integrations.Length > 0;
+
+    /// <summary>Omits the digests, because they are computed from credentials.</summary>
+    public override string ToString() => HasIntegrations ? Name : $"{Name} (no integrations)";
+}
 
 /// <summary>The receivers of the alerts that one rule fires.</summary>
 /// <param name="Receivers">The receivers that certainly get an alert.</param>
@@ -28,8 +37,10 @@ public sealed record AlertRoute(ImmutableArray<AlertReceiver> Receivers)
     /// <summary>True if at least one of the replayed alerts causes no notification.</summary>
     public bool LosesAlerts { get; init; }
 
+    public IEnumerable<AlertReceiver> PossibleReceivers => Receivers.Concat(ConditionalReceivers);
+
     /// <summary>True if it is certain that the alert causes no notification.</summary>
-    public bool IsUndelivered => Caveats.IsEmpty && !Receivers.Concat(ConditionalReceivers).Any(receiver => receiver.HasIntegrations);
+    public bool IsUndelivered => Caveats.IsEmpty && !PossibleReceivers.Any(receiver => receiver.HasIntegrations);
 
     public static AlertRoute CreateUnknown(string reason) => new([]) { Caveats = [reason] };
 
@@ -48,9 +59,11 @@ public sealed record AlertRoute(ImmutableArray<AlertReceiver> Receivers)
             Caveats = [.. routes.SelectMany(route => route.Caveats).Distinct()],
         };
 
-    /// <summary>Returns true if both routes have the same receivers. The conditions may still differ.</summary>
+    /// <summary>Returns true if both routes list the same receivers. The conditions and integrations may still differ.</summary>
     public bool HasSameReceivers(AlertRoute other) =>
-        Receivers.ToHashSet().SetEquals(other.Receivers)
-        && ConditionalReceivers.ToHashSet().SetEquals(other.ConditionalReceivers)
+        ListNames(Receivers).SetEquals(ListNames(other.Receivers))
+        && ListNames(ConditionalReceivers).SetEquals(ListNames(other.ConditionalReceivers))
         && IsUndelivered == other.IsUndelivered;
+
+    private static HashSet<string> ListNames(ImmutableArray<AlertReceiver> receivers) => [.. receivers.Select(receiver => $"{receiver}")];
 }

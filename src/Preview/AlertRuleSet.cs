@@ -16,6 +16,12 @@ public sealed record AlertRuleSet(
 
     /// <summary>The settings that affect routing but that the preview cannot evaluate, as sentences without periods.</summary>
     public ImmutableArray<string> Caveats { get; init; } = [];
+
+    /// <summary>Whether the server loads each existing monitor and rule manifest, by <c>KIND NAMESPACE/NAME</c>.</summary>
+    public IReadOnlyDictionary<string, bool> Selection { get; init; } = ImmutableDictionary<string, bool>.Empty;
+
+    /// <summary>True if the rules arrive together with targets whose series the server does not have yet.</summary>
+    public bool ExpectsNewSeries { get; init; }
 }
 
 /// <param name="Resource">The manifest that defines the rule, or null if it is unknown.</param>
@@ -43,6 +49,9 @@ public sealed record AlertRule(string Name, ClusterKey? Resource, string Express
         ?? Fields.GetValueOrDefault("annotations.description")
         ?? Fields.GetValueOrDefault("annotations.message");
 
+    /// <summary>Returns true if an alert has all labels that follow from this rule. Several rules can have the same name.</summary>
+    public bool MayHaveFired(AlertLabels alert) => Labels.KnownValues.All(label => alert.Find(label.Key) == label.Value);
+
     /// <summary>Returns true if the expression may select series of a recording rule.</summary>
     public required Func<RecordingRule, bool> Reads { get; init; }
 }
@@ -55,30 +64,15 @@ public sealed record RecordingRule(string Metric, AlertRule Rule, IReadOnlyDicti
 
 /// <param name="Relabel">
 /// Adds the external labels and applies the relabeling rules. Returns null for a dropped alert, and throws
-/// <see cref="AlertRoutingException"/> if the result is unknown.
+/// <see cref="RelabelingException"/> if the result is unknown.
 /// </param>
 public sealed record AlertDelivery(AlertDestination Destination, Func<AlertLabels, AlertLabels?> Relabel)
 {
-    /// <exception cref="AlertRoutingException">The routes cannot be evaluated.</exception>
-    public async Task<AlertRoute> RouteAsync(AlertLabels labels, IAlertRoutes routes, CancellationToken cancellationToken)
-    {
-        AlertLabels? sentLabels;
-        try
-        {
-            sentLabels = Relabel(labels);
-        }
-        catch (AlertRoutingException failure)
-        {
-            return failure.ToRoute();
-        }
+    /// <summary>The labels that the relabeling rules read.</summary>
+    public ImmutableArray<string> SourceLabels { get; init; } = [];
 
-        if (sentLabels is null)
-        {
-            return new AlertRoute(Receivers: []) { IsDropped = true };
-        }
-
-        return await routes.RouteAsync(sentLabels, cancellationToken);
-    }
+    /// <summary>A text that changes with the destination's port, path or credentials.</summary>
+    public string Connection { get; init; } = "";
 }
 
 /// <summary>A Service to which a cluster sends its alerts.</summary>

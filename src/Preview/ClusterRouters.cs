@@ -54,12 +54,12 @@ internal sealed class ClusterRouters(IReadOnlyList<(PreviewedCluster Cluster, IA
             return cachedChange;
         }
 
-        var (proposedRoutes, activeRoutes) = await router.ReadRoutesAsync(cluster.Manifest, cancellationToken);
+        var (proposedRoutes, activeRoutes) = await router.ReadRoutesAsync(cluster.Manifest, cluster.Objects, cancellationToken);
         var previousRoutes = cluster switch
         {
             { PreviousManifest: null } => activeRoutes,
             { MayChange: false } => proposedRoutes,
-            _ => (await router.ReadRoutesAsync(cluster.PreviousManifest, cancellationToken)).Proposed,
+            _ => (await router.ReadRoutesAsync(cluster.PreviousManifest, objects: null, cancellationToken)).Proposed,
         };
 
         // If a manifest cannot be rendered, the cluster keeps its last known good configuration.

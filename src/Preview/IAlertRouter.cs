@@ -6,7 +6,8 @@ namespace GitOpsOperator.Preview;
 public interface IAlertRouter
 {
     /// <summary>Observes a cluster without changing it, and returns its routes.</summary>
-    Task<AlertRouterState> ReadRoutesAsync(ClusterManifest manifest, CancellationToken cancellationToken);
+    /// <param name="objects">See <see cref="PreviewedCluster.Objects"/>.</param>
+    Task<AlertRouterState> ReadRoutesAsync(ClusterManifest manifest, ManifestOverlay? objects, CancellationToken cancellationToken);
 
     /// <summary>Returns true if alerts that are sent to the destination arrive at the cluster.</summary>
     Task<bool> ReceivesAsync(ClusterManifest manifest, AlertDestination destination, CancellationToken cancellationToken);
@@ -36,15 +37,14 @@ public interface IAlertRoutes
     /// <summary>Two trees with the same digest route every alert in the same way.</summary>
     string Digest { get; }
 
-    /// <exception cref="AlertRoutingException">The routes cannot be evaluated.</exception>
-    Task<AlertRoute> RouteAsync(AlertLabels labels, CancellationToken cancellationToken);
+    /// <summary>The labels that the routes read.</summary>
+    IReadOnlyList<string> Labels { get; }
+
+    IReadOnlyList<InhibitionRule> Inhibitions { get; }
+
+    AlertRoute Route(AlertLabels labels);
 }
 
+/// <summary>Reports that the result of relabeling is unknown.</summary>
 /// <param name="message">The cause, as a sentence without a period. It must not quote the configuration.</param>
-public sealed class AlertRoutingException(string message) : Exception(message)
-{
-    /// <summary>True if no preview could know the route, so that nothing has failed.</summary>
-    public bool IsUnknowable { get; init; }
-
-    public AlertRoute ToRoute() => AlertRoute.CreateUnknown($"receivers are unknown, because {Message}");
-}
+public sealed class RelabelingException(string message) : Exception(message);

@@ -4,7 +4,8 @@ namespace GitOpsOperator.Preview;
 public interface IAlertSource
 {
     /// <summary>Observes a cluster without changing it, and returns its rules.</summary>
-    Task<AlertSourceState> ReadRulesAsync(ClusterManifest manifest, CancellationToken cancellationToken);
+    /// <param name="objects">See <see cref="PreviewedCluster.Objects"/>.</param>
+    Task<AlertSourceState> ReadRulesAsync(ClusterManifest manifest, ManifestOverlay? objects, CancellationToken cancellationToken);
 }
 
 /// <summary>Reads alerting rules from manifests alone, for the <c>explain KIND/NAME PATH</c> command.</summary>
@@ -15,7 +16,8 @@ public interface IOfflineAlertSource
 
 /// <param name="Proposed">The rules that the cluster would load from the manifest, or null if the manifest cannot be rendered.</param>
 /// <param name="Active">The last known good rules. The set is empty for a new cluster.</param>
-public sealed record AlertSourceState(AlertRuleSet? Proposed, AlertRuleSet Active, IRuleReplayer Replayer);
+/// <param name="Tracer">Compares the manifest's scrape jobs with the active ones.</param>
+public sealed record AlertSourceState(AlertRuleSet? Proposed, Lazy<AlertRuleSet> Active, IRuleReplayer Replayer, IAlertTracer Tracer);
 
 /// <summary>Replays alerting rules on the samples that a server has stored.</summary>
 public interface IRuleReplayer

@@ -5,38 +5,30 @@ public static class OfflineRouting
 {
     /// <param name="router">The cluster whose routes are explained.</param>
     /// <param name="sources">The rules of all clusters in the folder.</param>
-    public static async Task<string> DescribeReceiversAsync(
+    public static string DescribeReceivers(
         ClusterKey router,
         IAlertRoutes routes,
-        IEnumerable<(ClusterKey Cluster, AlertRuleSet Rules)> sources,
-        CancellationToken cancellationToken
+        IEnumerable<(ClusterKey Cluster, AlertRuleSet Rules)> sources
     )
     {
         List<string> lines = [];
-        try
+        foreach (var (cluster, ruleSet) in sources)
         {
-            foreach (var (cluster, ruleSet) in sources)
+            // A Service's selector cannot be read offline, so every Service in the cluster's namespace is assumed to select its pods.
+            var deliveryToRouter = ruleSet.Deliveries.FirstOrDefault(delivery => delivery.Destination.Namespace == router.Namespace);
+            if (deliveryToRouter is null || ruleSet.Rules.IsEmpty)
             {
-                // A Service's selector cannot be read offline, so every Service in the cluster's namespace is assumed to select its pods.
-                var deliveryToRouter = ruleSet.Deliveries.FirstOrDefault(delivery => delivery.Destination.Namespace == router.Namespace);
-                if (deliveryToRouter is null || ruleSet.Rules.IsEmpty)
-                {
-                    continue;
-                }
-
-                lines.Add($"Receivers of the alerts from {cluster}:");
-                foreach (var (title, rule, _) in RuleComparison.PairRules(AlertRuleSet.Empty, ruleSet))
-                {
-                    var route = await deliveryToRouter.RouteAsync(rule!.Labels, routes, cancellationToken);
-                    lines.AddRange(DescribeAlertRoute(title, route));
-                }
-
-                lines.AddRange(ruleSet.Caveats.Select(caveat => $"! {caveat}"));
+                continue;
             }
-        }
-        catch (AlertRoutingException failure)
-        {
-            lines.Add($"! receivers are unknown, because {failure.Message}");
+
+            var path = new AlertPath([new(deliveryToRouter, routes, UnknownReason: "")], caveats: []);
+            lines.Add($"Receivers of the alerts from {cluster}:");
+            foreach (var (title, rule, _) in RuleComparison.PairRules(AlertRuleSet.Empty, ruleSet))
+            {
+                lines.AddRange(DescribeAlertRoute(title, path.Route(rule!.Labels)));
+            }
+
+            lines.AddRange(ruleSet.Caveats.Select(caveat => $"! {caveat}"));
         }
 
         return lines.Count == 0

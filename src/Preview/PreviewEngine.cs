@@ -1,14 +1,11 @@
 namespace GitOpsOperator.Preview;
 
-/// <summary>Replays the changed rules and routes their alerts. Use one instance for each preview.</summary>
+/// <summary>Follows the existing alerts through a change, and replays the changed rules. Use one instance for each preview.</summary>
 public sealed class PreviewEngine(Func<AlertDestination, IReadOnlyList<RouteChange>> findRoutes, PreviewLimits limits, TimeProvider time)
 {
     private readonly QueryBudget _budget = new(limits, time);
-    private TimeSpan _routingTime;
-    private bool _hasUnreplayedUnchangedRules;
     private bool _hasSkippedChecks;
     private string? _serverError;
-    private string? _routingError;
 
     /// <summary>Receives the number of the current rule and the number of all rules.</summary>
     public Action<int, int>? ReportProgress { get; init; }
@@ -20,6 +17,9 @@ public sealed class PreviewEngine(Func<AlertDestination, IReadOnlyList<RouteChan
         CancellationToken cancellationToken
     )
     {
+        // The existing alerts decide the verdict, so their queries come first.
+        var impact = await new ImpactAnalysis(changes, findRoutes, _budget).RunAsync(cancellationToken);
+        impact.Failures.ForEach(RecordServerError);
         var rulesByIsAffected = changes.SelectMany(ListServerRules).ToLookup(rule => rule.IsAffected);
         var unaffectedRules = rulesByIsAffected[false];
 
@@ -33,12 +33,6 @@ public sealed class PreviewEngine(Func<AlertDestination, IReadOnlyList<RouteChan
             rulePreviews.Add(await PreviewRuleAsync(change, rulePair, cancellationToken));
         }
 
-        var routeComparisons = new List<ReroutedAlert>();
-        foreach (var (change, rulePair) in unaffectedRules.Where(rule => ChangesRouting(rule.Change)))
-        {
-            routeComparisons.AddRange(await CompareRoutesAsync(change, rulePair, cancellationToken));
-        }
-
         // The diagnoses come last, so that they use only the budget that the counts have left.
         var diagnosedPreviews = new List<RulePreview>();
         foreach (var (affectedRule, rulePreview) in affectedRules.Zip(rulePreviews))
@@ -47,12 +41,15 @@ public sealed class PreviewEngine(Func<AlertDestination, IReadOnlyList<RouteChan
         }
 
         var recordingWarnings = await CollectRecordingWarningsAsync(changes, cancellationToken);
-        return new([.. diagnosedPreviews], [.. routeComparisons.Where(IsRerouted)], [.. ListNotes(inputNotes, routeComparisons)])
+        var routeComparisons = unaffectedRules.SelectMany(rule => impact.Routes[rule.Pair]).ToList();
+        var reroutedAlerts = routeComparisons.Where(alert => alert.IsRerouted);
+        return new([.. diagnosedPreviews], [.. reroutedAlerts], [.. ListNotes(inputNotes, routeComparisons)])
         {
+            Losses = impact.Losses,
             Reworded = [.. unaffectedRules.Where(rule => rule.Pair.IsChanged).Select(DescribeRewordedRule)],
             History = limits.History,
             ServerError = _serverError,
-            Failure = _routingError ?? _serverError,
+            Failure = _serverError,
             RecordingWarnings = [.. recordingWarnings],
             HasSkippedChecks = _hasSkippedChecks,
         };
@@ -83,7 +80,7 @@ public sealed class PreviewEngine(Func<AlertDestination, IReadOnlyList<RouteChan
     {
         var routingCaveats = routeComparisons.SelectMany(alert => alert.Before.Caveats.Concat(alert.After.Caveats));
         var notes = inputNotes.Union(routingCaveats).ToList();
-        var keepsAllReceivers = routeComparisons.Count > 0 && !routeComparisons.Exists(IsRerouted);
+        var keepsAllReceivers = routeComparisons.Count > 0 && !routeComparisons.Exists(alert => alert.IsRerouted);
         if (keepsAllReceivers && notes.Count == 0)
         {
             notes.Add("the existing alerting rules keep their receivers");
@@ -92,11 +89,6 @@ public sealed class PreviewEngine(Func<AlertDestination, IReadOnlyList<RouteChan
         if (_hasSkippedChecks)
         {
             notes.Add("some checks of the changed rules did not finish, so a warning may be missing");
-        }
-
-        if (_hasUnreplayedUnchangedRules)
-        {
-            notes.Add("some unchanged rules could not be replayed, so their receivers are predicted from their labels");
         }
 
         return notes;
@@ -121,7 +113,7 @@ public sealed class PreviewEngine(Func<AlertDestination, IReadOnlyList<RouteChan
                     warnings.Add((recording.Metric, failure.Reason));
                 }
 
-                foreach (var missingMetric in history.MissingMetrics)
+                foreach (var missingMetric in change.After.ExpectsNewSeries ? [] : history.MissingMetrics)
                 {
                     warnings.Add((recording.Metric, $"no series match {missingMetric}. Check the spelling"));
                 }
@@ -130,81 +122,6 @@ public sealed class PreviewEngine(Func<AlertDestination, IReadOnlyList<RouteChan
 
         return warnings;
     }
-
-    private static bool IsRerouted(ReroutedAlert alert) =>
-        !alert.Before.HasSameReceivers(alert.After) || alert.Before.ConditionsDigest != alert.After.ConditionsDigest;
-
-    /// <summary>Prefers the alerts that really fired. The prediction from the rule's labels covers the alerts that did not.</summary>
-    private async Task<IEnumerable<ReroutedAlert>> CompareRoutesAsync(
-        RuleChange change,
-        RulePair rulePair,
-        CancellationToken cancellationToken
-    )
-    {
-        var oldRule = rulePair.PreviousRule!;
-        var newRule = rulePair.Rule!;
-        var predictedAlert = await RouteBeforeAndAfterAsync(change, rulePair.Title, oldRule.Labels, newRule.Labels, cancellationToken);
-        if (!newRule.Labels.HasUnknownLabels || await AreRoutesIndependentOfSeriesAsync(change, newRule, cancellationToken))
-        {
-            return [predictedAlert];
-        }
-
-        var firedAlerts = await ReplayAndListReroutedOrUncertainAsync(change, rulePair.Title, newRule, cancellationToken);
-        return firedAlerts.Exists(IsRerouted) ? firedAlerts : [.. firedAlerts, predictedAlert];
-    }
-
-    /// <summary>A prediction assumes that no series overrides an external label, so this check treats those labels as unknown.</summary>
-    private async Task<bool> AreRoutesIndependentOfSeriesAsync(RuleChange change, AlertRule rule, CancellationToken cancellationToken)
-    {
-        var externalNames = change.Before.ExternalLabels.Keys.Union(change.After.ExternalLabels.Keys).Except(rule.Labels.KnownValues.Keys);
-        var labels = externalNames.Aggregate(rule.Labels, (ruleLabels, name) => ruleLabels.WithUnknown(name));
-        var alert = await RouteBeforeAndAfterAsync(change, rule.Name, labels, labels, cancellationToken);
-        return alert is { Before: { ConditionalReceivers: [], Caveats: [] }, After: { ConditionalReceivers: [], Caveats: [] } };
-    }
-
-    private async Task<List<ReroutedAlert>> ReplayAndListReroutedOrUncertainAsync(
-        RuleChange change,
-        string title,
-        AlertRule rule,
-        CancellationToken cancellationToken
-    )
-    {
-        var history = await ReplayAndRecordServerErrorAsync(change, rule, change.After, cancellationToken);
-        _hasUnreplayedUnchangedRules |= history.Failure is not null;
-        var alertsToReport = new List<ReroutedAlert>();
-        foreach (var labels in history.Alerts)
-        {
-            var firedAlert = await RouteBeforeAndAfterAsync(change, title, labels, labels, cancellationToken);
-            var isDuplicate = alertsToReport.Exists(listedAlert => HaveSameReceivers(listedAlert, firedAlert));
-            var isReroutedOrUncertain = IsRerouted(firedAlert) || !firedAlert.After.Caveats.IsEmpty;
-            if (isReroutedOrUncertain && !isDuplicate)
-            {
-                alertsToReport.Add(firedAlert);
-            }
-        }
-
-        return alertsToReport;
-    }
-
-    private async Task<ReroutedAlert> RouteBeforeAndAfterAsync(
-        RuleChange change,
-        string title,
-        AlertLabels labelsBefore,
-        AlertLabels labelsAfter,
-        CancellationToken cancellationToken
-    )
-    {
-        var routeBefore = await RouteAsync(change.Before, labelsBefore, isAfterChange: false, cancellationToken);
-        var routeAfter = await RouteAsync(change.After, labelsAfter, isAfterChange: true, cancellationToken);
-        return new(change.Cluster, title, routeBefore, routeAfter);
-    }
-
-    private static bool HaveSameReceivers(ReroutedAlert first, ReroutedAlert second) =>
-        first.Before.HasSameReceivers(second.Before) && first.After.HasSameReceivers(second.After);
-
-    private bool ChangesRouting(RuleChange change) =>
-        change.Before.DeliverySettings != change.After.DeliverySettings
-        || change.After.Deliveries.SelectMany(delivery => findRoutes(delivery.Destination)).Any(routes => routes.IsChanged);
 
     private async Task<RulePreview> PreviewRuleAsync(RuleChange change, RulePair rulePair, CancellationToken cancellationToken)
     {
@@ -236,13 +153,9 @@ public sealed class PreviewEngine(Func<AlertDestination, IReadOnlyList<RouteChan
         var history = changedInputMetric is null
             ? await ReplayAndRecordServerErrorAsync(change, rule, ruleSet, cancellationToken)
             : CreateHistoryForChangedInput(change, rule, changedInputMetric);
-        var predictedRoute = await RouteAsync(ruleSet, rule.Labels, isAfterChange, cancellationToken);
-        var firedRoutes = new List<AlertRoute>();
-        foreach (var labels in history.Alerts)
-        {
-            firedRoutes.Add(await RouteAsync(ruleSet, labels, isAfterChange, cancellationToken));
-        }
-
+        var path = AlertPath.Create(change, findRoutes, isAfterChange);
+        var predictedRoute = path.Route(rule.Labels);
+        var firedRoutes = history.Alerts.Select(path.Route).ToList();
         var routes = firedRoutes.Count > 0 ? firedRoutes : [predictedRoute];
 
         // The label values end here, so no output can contain them.
@@ -296,58 +209,6 @@ public sealed class PreviewEngine(Func<AlertDestination, IReadOnlyList<RouteChan
         {
             _serverError ??= failure.Reason;
         }
-    }
-
-    private async Task<AlertRoute> RouteAsync(
-        AlertRuleSet ruleSet,
-        AlertLabels labels,
-        bool isAfterChange,
-        CancellationToken cancellationToken
-    )
-    {
-        if (_routingTime >= limits.Timeout)
-        {
-            _hasSkippedChecks = true;
-            return AlertRoute.CreateUnknown(
-                $"some receivers are unknown, because the preview reached its time limit ({limits.Settings.Timeout})"
-            );
-        }
-
-        var startedAt = time.GetTimestamp();
-        var alertRoutes = await RouteToAllDestinationsAsync(ruleSet, labels, isAfterChange, cancellationToken);
-        _routingTime += time.GetElapsedTime(startedAt);
-        return AlertRoute.Combine(alertRoutes);
-    }
-
-    private async Task<List<AlertRoute>> RouteToAllDestinationsAsync(
-        AlertRuleSet ruleSet,
-        AlertLabels labels,
-        bool isAfterChange,
-        CancellationToken cancellationToken
-    )
-    {
-        var alertRoutes = ruleSet.Caveats.Select(AlertRoute.CreateUnknown).ToList();
-        try
-        {
-            foreach (var delivery in ruleSet.Deliveries)
-            {
-                foreach (var routeChange in findRoutes(delivery.Destination))
-                {
-                    var routingTree = isAfterChange ? routeChange.After : routeChange.Before;
-                    var alertRoute = routingTree is null
-                        ? AlertRoute.CreateUnknown(routeChange.UnknownReason)
-                        : await delivery.RouteAsync(labels, routingTree, cancellationToken);
-                    alertRoutes.Add(alertRoute);
-                }
-            }
-        }
-        catch (AlertRoutingException failure)
-        {
-            _routingError ??= failure.IsUnknowable ? null : failure.Message;
-            alertRoutes.Add(failure.ToRoute());
-        }
-
-        return alertRoutes;
     }
 
     /// <summary>Both versions of an alerting rule, together with the change of the server that evaluates the rule.</summary>

@@ -10,6 +10,7 @@ public static class PreviewJson
     {
         var report = new
         {
+            Losses = preview.Losses.Select(ToLossJson),
             Rules = preview.Rules.OrderByDescending(rule => rule.ChangesFirings).Concat(preview.Reworded).Select(ToRuleJson),
             HistorySeconds = preview.History.TotalSeconds,
             CoveredSeconds = FiringText.FindCoveredDuration(preview)?.TotalSeconds,
@@ -19,6 +20,21 @@ public static class PreviewJson
         };
         return JsonSerializer.SerializeToNode(report, JsonSerializerOptions.Web);
     }
+
+    private static object ToLossJson(AlertLoss loss) =>
+        new
+        {
+            Cluster = loss.Cluster?.ToString(),
+            loss.Alert,
+            Severity = loss.Kind switch
+            {
+                AlertLossKind.Outage => "outage",
+                AlertLossKind.AtRisk => "atRisk",
+                _ => "notChecked",
+            },
+            loss.Harm,
+            loss.Cause,
+        };
 
     private static object ToReroutedAlertJson(ReroutedAlert alert) =>
         new
@@ -74,14 +90,16 @@ public static class PreviewJson
     private static IEnumerable<string>? ListReceivers(AlertRoute route)
     {
         var areReceiversUnknown = route is { Receivers: [], ConditionalReceivers: [], Caveats: not [] };
-        return areReceiversUnknown ? null : route.Receivers.Concat(route.ConditionalReceivers).Select(receiver => receiver.Name);
+        return areReceiversUnknown ? null : route.PossibleReceivers.Select(receiver => receiver.Name).Distinct();
     }
 
     private static object ToRouteJson(AlertRoute route) =>
         new
         {
-            route.Receivers,
-            ConditionalReceivers = route.ConditionalReceivers,
+            Receivers = route.Receivers.Select(receiver => new { receiver.Name, receiver.HasIntegrations }).Distinct(),
+            ConditionalReceivers = route
+                .ConditionalReceivers.Select(receiver => new { receiver.Name, receiver.HasIntegrations })
+                .Distinct(),
             DependsOnLabels = route.DecidingLabels,
             Complete = route.Caveats.IsEmpty,
             Undelivered = route.IsUndelivered,

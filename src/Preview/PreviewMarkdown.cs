@@ -46,7 +46,10 @@ public static partial class PreviewMarkdown
     private static string RenderWithLimits(AlertPreview preview, TableLimits limits, Func<SourceLocation, string?> findUrl)
     {
         var ruleClusters = preview.Rules.Concat(preview.Reworded).Select(rule => rule.Cluster);
-        var clusters = ruleClusters.Union(preview.Rerouted.Select(alert => alert.Cluster)).ToList();
+        var clusters = ruleClusters
+            .Union(preview.Rerouted.Select(alert => alert.Cluster))
+            .Union(preview.Losses.Select(loss => loss.Cluster))
+            .ToList();
         var titleSuffix = clusters is [{ } onlyCluster] ? $" for {Escape($"{onlyCluster}")}" : "";
         var markdown = new StringBuilder($"\n**Alert preview**{titleSuffix}\n");
 
@@ -98,8 +101,10 @@ public static partial class PreviewMarkdown
             .Select(row => $"| {EscapeCell(row.Alerts)} | {EscapeCell(row.Before)} | {EscapeCell(row.After)} |");
         var warnings = PreviewMessages.ListWarnings(preview, MaxNames).Select(warning => $"- **Warning:** {EscapeCell(warning)}");
         var notes = PreviewMessages.ListNotes(preview, MaxNames).Select(note => $"- {EscapeCell(note)}");
+        var losses = PreviewMessages.ListLosses(preview, maxDetailNames).Select(loss => $"- {Escape(loss, maxDetailLength)}");
         return
         [
+            new(Header: "", [.. losses], maxRows),
             new("| alert | rule | fires before | fires after | receivers |\n|---|---|---|---|---|\n", [.. ruleRows], maxRows),
             new("| alert | changed field | before | after |\n|---|---|---|---|\n", [.. fieldRows], maxDetailRows),
             new("| new alert | summary |\n|---|---|\n", [.. summaryRows], maxDetailRows),

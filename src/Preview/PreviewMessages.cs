@@ -8,6 +8,12 @@ public static class PreviewMessages
 {
     public const string Unknown = "unknown";
 
+    /// <summary>Lists the losses as sentences with periods.</summary>
+    public static IEnumerable<string> ListLosses(AlertPreview preview, int maxNames) =>
+        AlertLoss
+            .Describe(preview.Losses, maxNames)
+            .Select(loss => loss.Kind == AlertLossKind.Undecided ? $"Not checked: {loss.Text}." : $"{loss.Text}.");
+
     /// <summary>Lists the warnings as sentences with periods.</summary>
     public static IEnumerable<string> ListWarnings(AlertPreview preview, int maxNames)
     {
@@ -15,12 +21,6 @@ public static class PreviewMessages
         foreach (var rule in preview.Rules)
         {
             warnings.AddRange(ListWarnings(rule, maxNames).Select(warning => new NamedMessage(rule.Alert, warning)));
-        }
-
-        var newlyUndeliveredAlerts = preview.Rerouted.Where(alert => alert.After.IsUndelivered && !alert.Before.IsUndelivered);
-        foreach (var alert in newlyUndeliveredAlerts)
-        {
-            warnings.Add(new(alert.Alert, DescribeUndeliveredAlert(alert.Cluster, alert.After, maxNames)));
         }
 
         foreach (var (metric, warning) in preview.RecordingWarnings)
@@ -106,12 +106,6 @@ public static class PreviewMessages
             generalNotes = generalNotes.Prepend($"only annotations change in {Plural.Format(preview.Reworded.Length, "rule")}: {names}");
         }
 
-        var hasReceivers = routes.Exists(route => !route.Receivers.IsEmpty || !route.ConditionalReceivers.IsEmpty);
-        if (hasReceivers)
-        {
-            generalNotes = generalNotes.Append("routing ignores silences, inhibition, time intervals and grouping");
-        }
-
         var ruleNotes = preview.Rules.SelectMany(ListNotes, (rule, note) => new NamedMessage(rule.Alert, note));
         return generalNotes.Select(ToSentence).Concat(MergeEqualMessages(ruleNotes, maxNames));
     }
@@ -153,9 +147,7 @@ public static class PreviewMessages
         int maxNames
     )
     {
-        var receiverNames = receivers
-            .OrderBy(receiversToListLast.Contains)
-            .Select(receiver => receiver.HasIntegrations ? receiver.Name : $"{receiver.Name} (no integrations)");
+        var receiverNames = receivers.OrderBy(receiversToListLast.Contains).Select(receiver => $"{receiver}");
         return JoinNames(receiverNames, maxNames);
     }
 
@@ -208,7 +200,7 @@ public static class PreviewMessages
             : $"{DiscardedWarning}. Other routes require the {FormatLabels(route.MissingLabels, maxNames)}, which the alert lacks";
     }
 
-    private static string JoinNames(IEnumerable<string> names, int maxNames)
+    internal static string JoinNames(IEnumerable<string> names, int maxNames)
     {
         var uniqueNames = names.Distinct().ToList();
         var listedNames = string.Join(", ", uniqueNames.Take(maxNames));

@@ -7,7 +7,7 @@ public static class PreviewText
     /// <returns>The text without a trailing newline.</returns>
     public static string Write(AlertPreview preview)
     {
-        List<string> lines = ["Alert preview"];
+        List<string> lines = ["Alert preview", .. PreviewMessages.ListLosses(preview, AllNames).Select(loss => $"  ! {loss}")];
         var rulesWithSameResult = preview
             .Rules.OrderByDescending(rule => rule.ChangesFirings)
             .GroupBy(rule => (rule.Cluster, rule.Change, string.Join('\n', DescribeFiringsAndReceivers(rule))));

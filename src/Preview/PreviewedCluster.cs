@@ -10,5 +10,8 @@ public sealed record PreviewedCluster(ClusterManifest Manifest, ClusterManifest?
 {
     public ClusterKey Key => Manifest.Key;
 
-    public bool MayChange => !ReferenceEquals(Manifest, PreviousManifest);
+    /// <summary>The Secrets and ConfigMaps that the change edits, or null if the cluster reads none of them.</summary>
+    public ManifestOverlay? Objects { get; init; }
+
+    public bool MayChange => Objects is not null || !ReferenceEquals(Manifest, PreviousManifest);
 }

@@ -1,6 +1,6 @@
 namespace GitOpsOperator.Preview;
 
-/// <param name="Timeout">The time limit for all queries. Routing has a separate limit of the same length.</param>
+/// <param name="Timeout">The time limit for all queries.</param>
 public sealed record PreviewLimits(int MaxQueries, TimeSpan QueryTimeout, TimeSpan Timeout)
 {
     public static readonly TimeSpan DefaultHistory = TimeSpan.FromDays(1);

@@ -2,7 +2,7 @@ namespace GitOpsOperator.Preview;
 
 /// <summary>The rules of one server before and after a change.</summary>
 /// <param name="cluster">The cluster that evaluates the rules, or null if the operator does not manage the server.</param>
-public sealed class RuleChange(ClusterKey? cluster, AlertRuleSet before, AlertRuleSet after, IRuleReplayer replayer)
+public sealed class RuleChange(ClusterKey? cluster, AlertRuleSet before, AlertRuleSet after, IRuleReplayer replayer, IAlertTracer tracer)
 {
     private readonly List<RecordingRule> _changedRecordings = FindChangedRecordings(before.Recordings, after.Recordings);
 
@@ -14,11 +14,13 @@ public sealed class RuleChange(ClusterKey? cluster, AlertRuleSet before, AlertRu
 
     public IRuleReplayer Replayer => replayer;
 
+    public IAlertTracer Tracer => tracer;
+
     /// <summary>The metrics whose stored samples do not reflect the new recording rules.</summary>
     public IReadOnlySet<string> ChangedMetrics =>
         new SortedSet<string>(_changedRecordings.Select(recording => recording.Metric), StringComparer.Ordinal);
 
-    internal IReadOnlyList<RulePair> Pairs { get; } = RuleComparison.PairRules(before, after);
+    public IReadOnlyList<RulePair> Pairs { get; } = RuleComparison.PairRules(before, after);
 
     /// <summary>Describes the inputs that are no longer recorded. A rule that selects metrics by pattern may not need them.</summary>
     internal IEnumerable<string> ListRemovedInputs(AlertRule rule)

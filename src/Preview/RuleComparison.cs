@@ -61,12 +61,24 @@ internal static class RuleComparison
 /// <param name="Title">See <see cref="RulePreview.Alert"/>.</param>
 /// <param name="Rule">Null if the rule is removed.</param>
 /// <param name="PreviousRule">The previous version of the rule, or null if the rule is new.</param>
-internal sealed record RulePair(string Title, AlertRule? Rule, AlertRule? PreviousRule)
+public sealed record RulePair(string Title, AlertRule? Rule, AlertRule? PreviousRule)
 {
     public bool IsChanged => PreviousRule?.Definition != Rule?.Definition;
 
+    /// <summary>True if the rule exists both before and after the change.</summary>
+    public bool IsKept => Rule is not null && PreviousRule is not null;
+
     public ImmutableArray<RuleFieldChange> ChangedFields =>
         Rule is null || PreviousRule is null ? [] : [.. RuleFieldChange.Compare(PreviousRule, Rule)];
+
+    /// <summary>Predicts the labels that an alert of the previous version gets from the new version.</summary>
+    public AlertInstance ApplyLabelEdits(AlertLabels alert)
+    {
+        var (before, after) = (PreviousRule!.LabelTemplates, Rule!.LabelTemplates);
+        var removedNames = before.Keys.Except(after.Keys).ToList();
+        var editedNames = after.Except(before).Select(label => label.Key);
+        return new(alert, editedNames.Aggregate(alert.Without(removedNames), (labels, name) => labels.CopyFrom(Rule.Labels, name)));
+    }
 
     /// <summary>True if the versions can fire at different times, as opposed to firing with different labels.</summary>
     public bool ChangesEvaluation =>

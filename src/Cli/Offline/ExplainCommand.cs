@@ -97,12 +97,7 @@ internal sealed class ExplainCommand(string clusterName, ParseResult parsed, Ter
         var explanation = await explainer.ExplainAsync(manifest, parsed, cancellationToken);
         if (explainer is IOfflineAlertRouter router && router.ReadRoutes(manifest, parsed) is { } routes)
         {
-            var routing = await OfflineRouting.DescribeReceiversAsync(
-                manifest.Key,
-                routes,
-                ReadAlertRules(modules, desiredState),
-                cancellationToken
-            );
+            var routing = OfflineRouting.DescribeReceivers(manifest.Key, routes, ReadAlertRules(modules, desiredState));
             return new($"{explanation.Text}\n\n{routing}", explanation.IsUsable);
         }
 

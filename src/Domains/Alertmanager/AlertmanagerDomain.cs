@@ -47,11 +47,7 @@ public sealed class AlertmanagerDomain : ServerDomain<AlertmanagerDesired, Alert
         _endpoints = new(services.Time, services.Connections);
         _health = new(new AlertmanagerProbe(_endpoints), services.Time);
         _amtool = new(options.Amtool, options.AmtoolOnPath);
-        _routes = new(
-            new(_amtool.FindProgram, "Set alertmanager.amtool to a directory that contains VERSION/amtool"),
-            services.Kubernetes,
-            View
-        );
+        _routes = new(services.Kubernetes, View);
         _assembly = new(_amtool, Referenced, services.Time, Selectable);
         var replicas = new ReplicaObserver(View, _endpoints, ServerCertificates.FromReferences(Referenced), services.Time);
         Observer = new(services.Kubernetes, View, new AlertmanagerCodec(), replicas, services.Time);
@@ -70,10 +66,14 @@ public sealed class AlertmanagerDomain : ServerDomain<AlertmanagerDesired, Alert
     protected override IEnumerable<string> ExplainConfiguration(AlertmanagerDesired desired, AlertmanagerLive live) =>
         RouteText.Write(LiveRoutes.ReadProposedRootRoute(live), desired.Manifest);
 
-    public async Task<AlertRouterState> ReadRoutesAsync(ClusterManifest manifest, CancellationToken cancellationToken)
+    public async Task<AlertRouterState> ReadRoutesAsync(
+        ClusterManifest manifest,
+        ManifestOverlay? objects,
+        CancellationToken cancellationToken
+    )
     {
-        var (desired, live) = await ObserveProposalAsync(manifest, cancellationToken);
-        return _routes.ReadRouterState(_amtool.FindToolVersion(desired.WithLiveState(live).Version), live);
+        var (_, live) = await ObserveProposalAsync(manifest, objects, cancellationToken);
+        return LiveRoutes.ReadRouterState(live);
     }
 
     public Task<bool> ReceivesAsync(ClusterManifest manifest, AlertDestination destination, CancellationToken cancellationToken) =>

@@ -91,14 +91,13 @@ public sealed class PrometheusDomain : ServerDomain<PrometheusDesired, Prometheu
             ? [.. base.BackgroundTasks, _bindingWriter.RunAsync]
             : [.. base.BackgroundTasks, _bindingWriter.RunAsync, _kubeletService.RunAsync];
 
-    public async Task<AlertSourceState> ReadRulesAsync(ClusterManifest manifest, CancellationToken cancellationToken)
+    public async Task<AlertSourceState> ReadRulesAsync(
+        ClusterManifest manifest,
+        ManifestOverlay? objects,
+        CancellationToken cancellationToken
+    )
     {
-        if (_mode.IsAgent)
-        {
-            return LiveRules.AgentState;
-        }
-
-        var (desired, live) = await ObserveProposalAsync(manifest, cancellationToken);
+        var (desired, live) = await ObserveProposalAsync(manifest, objects, cancellationToken);
         return _liveRules.ReadSourceState(desired.Manifest, live);
     }
 

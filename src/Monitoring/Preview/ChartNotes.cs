@@ -22,9 +22,15 @@ public static class ChartNotes
     ).Split(' ');
 
     /// <param name="includesSettings">False if a plan already accounts for the changed settings of servers.</param>
+    /// <param name="includesMonitors">False if a plan already follows the changed monitors to the alerts.</param>
     /// <param name="maxLength">Objects share a sentence only up to this length.</param>
     /// <returns>Unescaped sentences without periods. The list is empty unless both versions were rendered.</returns>
-    public static ImmutableArray<string> List(ReleaseChange release, bool includesSettings = true, int maxLength = 1500)
+    public static ImmutableArray<string> List(
+        ReleaseChange release,
+        bool includesSettings = true,
+        bool includesMonitors = true,
+        int maxLength = 1500
+    )
     {
         if (release is not { Before.Objects: var oldObjects, After.Objects: var newObjects })
         {
@@ -46,7 +52,9 @@ public static class ChartNotes
                 $"{Shorten($"{link.Monitor}")} can lose targets, because it selects no Service with the port {Shorten(link.Port)}"
             );
         ChartObject? FindSuccessor(ChartObject item) => newObjectsByKey[item.Key].FirstOrDefault();
-        var losses = oldObjects.SelectMany(item => DescribeLostSeries(item, FindSuccessor(item), exportsMetrics));
+        var losses = oldObjects
+            .Where(item => includesMonitors || !IsMonitor(item))
+            .SelectMany(item => DescribeLostSeries(item, FindSuccessor(item), exportsMetrics));
         var changes = relevantObjects.SelectMany(item => DescribeChanges(item, FindSuccessor(item), includesSettings));
         var groupedChanges =
             from note in losses.Concat(changes).Distinct()

@@ -100,7 +100,10 @@ internal sealed class ReviewBuilder(AlertPreviewer? previewer, TimeProvider time
     )
     {
         var changedServers = changes.FindAll(change => change.ChangesServer);
-        if (changedServers.Count == 0)
+        var editedObjects = ProposedObjects.None.With(proposal is { UncheckedEdits.IsEmpty: false } ? proposal.Prerequisites : []);
+        var servers =
+            changedServers.Count == 0 && editedObjects.DeclaredData.IsEmpty ? [] : ListServers(changeSets, changes, editedObjects);
+        if (changedServers.Count == 0 && !servers.Exists(server => server.MayChange))
         {
             return (AlertPreview.Empty, []);
         }
@@ -110,7 +113,6 @@ internal sealed class ReviewBuilder(AlertPreviewer? previewer, TimeProvider time
             return (AlertPreview.Empty, [options.OfflineReason ?? "alertPreview.enabled is false in the operator's configuration"]);
         }
 
-        var servers = ListServers(changeSets, changes);
         var unplannedServers = changedServers.Where(change => change.Request is null).Select(change => change.Review.Cluster);
 
         // An Alertmanager depends on no other Alertmanager, and a Prometheus on no other Prometheus.
@@ -138,18 +140,25 @@ internal sealed class ReviewBuilder(AlertPreviewer? previewer, TimeProvider time
     }
 
     /// <summary>A changed server is compared with its baseline, or with its running configuration if it has no baseline.</summary>
-    private static List<PreviewedCluster> ListServers(IReadOnlyList<ChangeSet> changeSets, List<ClusterChange> changes)
+    private static List<PreviewedCluster> ListServers(
+        IReadOnlyList<ChangeSet> changeSets,
+        List<ClusterChange> changes,
+        ProposedObjects editedObjects
+    )
     {
+        static PreviewedCluster Create(ClusterManifest manifest, ClusterManifest? baseline, ProposedObjects objects) =>
+            new(manifest, baseline) { Objects = ManifestReferences.ListEditedObjects(manifest, objects).Any() ? objects : null };
+
         var plannedServers =
             from change in changes
             where change.Request is not null
             let request = change.Request!
             let manifest = request.Manifest
             let baseline = request.Inputs.Baselines.Value?.GetValueOrDefault(manifest.Key)
-            select new PreviewedCluster(manifest, change.ChangesServer ? baseline?.Manifest : manifest);
+            select Create(manifest, change.ChangesServer ? baseline?.Manifest : manifest, request.Revision.ProposedObjects);
         var unchangedServers = changeSets
             .SelectMany(changeSet => changeSet.ListUnchangedManifests())
-            .Select(manifest => new PreviewedCluster(manifest, manifest));
+            .Select(manifest => Create(manifest, manifest, editedObjects));
         return [.. plannedServers.UnionBy(unchangedServers, server => server.Key).Where(server => ChangeSet.IsServer(server.Key))];
     }
 }

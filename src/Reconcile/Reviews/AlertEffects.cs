@@ -6,16 +6,20 @@ namespace GitOpsOperator.Reconcile.Reviews;
 /// <summary>Selects the results of an alert preview that affect the verdict: those that make an existing alert worse.</summary>
 internal static class AlertEffects
 {
-    public static IEnumerable<PlanEffect> List(AlertPreview preview)
-    {
-        var changedAlerts = preview.Rules.Where(rule => rule.ReceiverChange is { } change && StopsDelivery(change.Before, change.After));
-        var reroutedAlerts = preview.Rerouted.Where(alert => StopsDelivery(alert.Before, alert.After));
-        string[] names = [.. changedAlerts.Select(rule => rule.Alert).Union(reroutedAlerts.Select(alert => alert.Alert))];
-        return names.Length == 0 ? [] : [PlanEffect.Outage($"notifications stop for {RiskMessages.JoinNames(names)}")];
-    }
+    private const int MaxNames = 3;
+
+    public static IEnumerable<PlanEffect> List(AlertPreview preview) =>
+        from loss in AlertLoss.Describe(preview.Losses, MaxNames)
+        where loss.Kind != AlertLossKind.Undecided
+        select new PlanEffect(loss.Kind == AlertLossKind.Outage ? EffectKind.Outage : EffectKind.AtRisk, loss.Text);
 
     public static IEnumerable<string> ListSkippedChecks(AlertPreview preview)
     {
+        foreach (var (_, text) in AlertLoss.Describe(preview.Losses.Where(loss => loss.Kind == AlertLossKind.Undecided), MaxNames))
+        {
+            yield return text;
+        }
+
         if (preview.Failure is { } cause)
         {
             yield return $"the effect on alerts: {cause}";
@@ -28,7 +32,7 @@ internal static class AlertEffects
 
         // A new rule often precedes its metrics, so only the doubts about an existing alert count.
         var doubtfulRules = preview.Rules.Where(rule => HasNewWarning(rule) || (rule.IsDependent && !preview.RecordingWarnings.IsEmpty));
-        if (doubtfulRules.Select(rule => rule.Alert).Distinct().ToArray() is [_, ..] names)
+        if (doubtfulRules.Select(rule => rule.Alert).Except(preview.Losses.Select(loss => loss.Alert)).ToArray() is [_, ..] names)
         {
             yield return $"whether {RiskMessages.JoinNames(names)} can still fire and notify: the alert preview has a warning";
         }
@@ -40,7 +44,4 @@ internal static class AlertEffects
             after.History.Warnings.Except(before.History.Warnings).Any()
             || (after.Route.LosesAlerts && !before.Route.LosesAlerts && !before.Route.IsUndelivered)
         );
-
-    private static bool StopsDelivery(AlertRoute before, AlertRoute after) =>
-        after.IsUndelivered && before.Receivers.Concat(before.ConditionalReceivers).Any(receiver => receiver.HasIntegrations);
 }

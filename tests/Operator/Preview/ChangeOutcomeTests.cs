@@ -81,7 +81,7 @@ public sealed class ChangeOutcomeTests : IAsyncLifetime
     }
 
     [Theory, InlineData("alertname=Other", false), InlineData("team=db", true)]
-    public async Task Reworded_rule_is_rerouted_and_replayed_only_if_a_series_can_select_the_route(string matcher, bool isReplayed)
+    public async Task Reworded_rule_is_rerouted_and_queried_only_if_a_series_can_select_the_route(string matcher, bool isQueried)
     {
         var routing = "route: {receiver: old, routes: [{receiver: db, matchers: [M]}]}\nreceivers: [{name: old}, {name: new}, {name: db}]";
         routing = routing.Replace("M", matcher);
@@ -94,7 +94,7 @@ public sealed class ChangeOutcomeTests : IAsyncLifetime
 
         Assert.Contains("  > Down\n", output);
         Assert.DoesNotContain("unknown", output);
-        Assert.Equal((1, isReplayed), (code, _mock.Queries.Contains("up == 0")));
+        Assert.Equal((1, isQueried), (code, _mock.Queries.Any(query => query.EndsWith("(up)", StringComparison.Ordinal))));
     }
 
     [Theory]

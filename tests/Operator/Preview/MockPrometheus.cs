@@ -24,7 +24,7 @@ internal sealed class MockPrometheus : IAsyncDisposable
     /// <summary>The expressions and selectors of all queries, except for the searches for gaps.</summary>
     public ConcurrentQueue<string> Queries { get; } = [];
 
-    /// <summary>Returns the HTTP status for a range query.</summary>
+    /// <summary>Returns the HTTP status for a query.</summary>
     public Func<int> Status { get; set; } = () => StatusCodes.Status200OK;
 
     /// <summary>Can respond to a request instead of the mock. Returns null for the normal response.</summary>
@@ -68,6 +68,8 @@ internal sealed class MockPrometheus : IAsyncDisposable
         object data = $"{request.Path}".Replace("/prefix", "", StringComparison.Ordinal) switch
         {
             "/api/v1/query_range" => QueryRange(context),
+            "/api/v1/query" => QueryInstant(context),
+            "/api/v1/targets" => new { activeTargets = Array.Empty<object>(), droppedTargets = Array.Empty<object>() },
             "/api/v1/label/__name__/values" => ListMetrics($"{context.Request.Query["match[]"]}"),
             _ => new
             {
@@ -89,6 +91,13 @@ internal sealed class MockPrometheus : IAsyncDisposable
             ),
             context.RequestAborted
         );
+    }
+
+    private object QueryInstant(HttpContext context)
+    {
+        Queries.Enqueue($"{context.Request.Query["query"]}");
+        context.Response.StatusCode = Status();
+        return new { result = Array.Empty<object>() };
     }
 
     private object QueryRange(HttpContext context)

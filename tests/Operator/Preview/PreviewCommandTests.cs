@@ -112,7 +112,7 @@ public sealed class PreviewCommandTests : IAsyncLifetime
         var (code, output, _) = await ChangeRule().RunAsync("--promtool", "missing", "--amtool", "missing");
 
         Assert.Equal(1, code);
-        Assert.Matches("(?s)2 times.*receivers: unknown.*amtool is not installed. Install.*promtool is not installed. Install", output);
+        Assert.Matches("(?s)2 times.*receivers: pager.*promtool is not installed. Install", output);
     }
 
     [Fact]
@@ -160,14 +160,14 @@ public sealed class PreviewCommandTests : IAsyncLifetime
             added.Output,
             StringComparison.Ordinal
         );
-        Assert.Contains("! Down: no notification will be sent", typo.Output, StringComparison.Ordinal);
+        Assert.Contains("! Down would no longer notify any receiver: the routes change.", typo.Output, StringComparison.Ordinal);
     }
 
     [Theory]
     [InlineData("pager, match_re: {job: api}", 404, 2)]
     [InlineData("nobody", 404, 1)]
     [InlineData("undefined", 200, 4)]
-    public async Task Routing_change_fails_if_it_is_invalid_or_needs_a_replay_that_fails(string receiver, int status, int expected)
+    public async Task Routing_change_fails_if_it_is_invalid_or_needs_a_query_that_fails(string receiver, int status, int expected)
     {
         _mock.Status = () => status;
         _checkout.Write("alertmanager.yml", Routing.Replace("receiver: pager", $"receiver: {receiver}", StringComparison.Ordinal));

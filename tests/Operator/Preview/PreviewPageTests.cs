@@ -17,8 +17,7 @@ using static GitOpsOperator.Operator.Tests.Preview.PreviewManifests;
 
 namespace GitOpsOperator.Operator.Tests.Preview;
 
-/// <summary>Generates the sample comment in the manual with the real planner and amtool. Set UPDATE_DOCS=1 to update the page.</summary>
-[Tier(Tier.Test)]
+/// <summary>Generates the sample comment in the manual with the real planner. Set UPDATE_DOCS=1 to update the page.</summary>
 public sealed class PreviewPageTests
 {
     private const string Commit = "3f9c2ab1";
@@ -101,11 +100,13 @@ public sealed class PreviewPageTests
 
     private sealed class Router : IAlertRouter
     {
-        public Task<AlertRouterState> ReadRoutesAsync(ClusterManifest manifest, CancellationToken cancellationToken)
+        public Task<AlertRouterState> ReadRoutesAsync(
+            ClusterManifest manifest,
+            ManifestOverlay? objects,
+            CancellationToken cancellationToken
+        )
         {
-            Assert.True(AlertmanagerVersion.TryParse(Binaries.Alertmanager(Binaries.Newest), out var version));
-            var amtool = new AmtoolRouting(Path.Combine(Binaries.Folder, "alertmanager"), "--amtool");
-            var routes = new AmtoolRoutes(RouteNode.ReadRoot(ConfigParser.Parse(Routing))!, version, amtool);
+            var routes = RoutingTree.Create(RouteNode.ReadRoot(ConfigParser.Parse(Routing)));
             return Task.FromResult(new AlertRouterState(routes, routes));
         }
 

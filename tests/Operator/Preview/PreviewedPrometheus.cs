@@ -25,7 +25,11 @@ internal sealed class PreviewedPrometheus(string running, params ServerAddress[]
             TestContext.Current.CancellationToken
         );
 
-    public async Task<AlertSourceState> ReadRulesAsync(ClusterManifest manifest, CancellationToken cancellationToken)
+    public async Task<AlertSourceState> ReadRulesAsync(
+        ClusterManifest manifest,
+        ManifestOverlay? objects,
+        CancellationToken cancellationToken
+    )
     {
         var live = new PrometheusLive
         {

@@ -12,7 +12,14 @@ internal static class RemotePreview
     {
         using var server = new RemoteServer(new HttpClient { BaseAddress = new(url) }, "prometheus");
         var replayer = new RuleReplayer(server, (_, expression) => expression);
-        var change = new RuleChange(null, Parse(PreviewCheckout.RuleFile(before)), Parse(PreviewCheckout.RuleFile(after)), replayer);
+        var tracer = new AlertTracer(server, (_, expression) => expression, () => null);
+        var change = new RuleChange(
+            null,
+            Parse(PreviewCheckout.RuleFile(before)),
+            Parse(PreviewCheckout.RuleFile(after)),
+            replayer,
+            tracer
+        );
         var limits = new PreviewLimits(100, TestWaitLimit.Left, TestWaitLimit.Left)
         {
             History = TimeSpan.FromHours(3),
@@ -23,5 +30,5 @@ internal static class RemotePreview
     }
 
     public static AlertRuleSet Parse(string ruleFile) =>
-        new RuleFileParser(new(TimeSpan.FromMinutes(1), TimeSpan.Zero, [], [(default, [])])).Parse([new(null, ruleFile, null)]);
+        new RuleFileParser(new(TimeSpan.FromMinutes(1), TimeSpan.Zero, [], [new(default, [])])).Parse([new(null, ruleFile, null)]);
 }

@@ -1,4 +1,5 @@
 using GitOpsOperator.Cli;
+using GitOpsOperator.Demo;
 using GitOpsOperator.Domains.Alertmanager.Configuration;
 using GitOpsOperator.Domains.Alertmanager.Preview;
 using GitOpsOperator.Domains.Alertmanager.Spec;
@@ -12,8 +13,7 @@ using static GitOpsOperator.Operator.Tests.Preview.PreviewManifests;
 
 namespace GitOpsOperator.Operator.Tests.Preview;
 
-/// <summary>Routes alerts with the real amtool.</summary>
-[Tier(Tier.Test)]
+/// <summary>Routes the alerts of a Prometheus that cannot be queried.</summary>
 public sealed class RoutingPreviewTests : IDisposable
 {
     private const string Critical = "{receiver: pager, matchers: ['severity=\"critical\"']}";
@@ -51,13 +51,47 @@ public sealed class RoutingPreviewTests : IDisposable
     [InlineData(Production, "alert: A, expr: sum without (env) (up)", "pager")]
     public async Task Alert_is_routed_with_the_labels_that_are_known(string routes, string rule, string receivers)
     {
-        foreach (var role in (string[])[Binaries.Old, Binaries.Newest])
-        {
-            var preview = await PreviewAsync(Rules(rule), routes, routes, isNew: true, role: role);
+        var preview = await PreviewAsync(Rules(rule), routes, routes, isNew: true);
 
-            Assert.Contains($"receivers: {receivers}\n", PreviewText.Write(preview), StringComparison.Ordinal);
-            Assert.Equal(receivers == "drop (no integrations)", Assert.Single(preview.Rules).Latest.Route.IsUndelivered);
-        }
+        Assert.Contains($"receivers: {receivers}\n", PreviewText.Write(preview), StringComparison.Ordinal);
+        Assert.Equal(receivers == "drop (no integrations)", Assert.Single(preview.Rules).Latest.Route.IsUndelivered);
+    }
+
+    [Theory]
+    [Tier(Tier.Test)]
+    [InlineData(Binaries.Old), InlineData(Binaries.Newest)]
+    public async Task Matchers_mean_the_same_as_to_amtool(string role)
+    {
+        string[] matchers =
+        [
+            "team=a1",
+            "team = \"a1\"",
+            "team!=a1",
+            "team=~a",
+            "team=~\"a|a1\"",
+            @"team=~""a\d""",
+            @"team=~""a\\d""",
+            "team!~\"(?i)A.\"",
+            "none=\"\"",
+            "none=~\".+\"",
+            "none!=x",
+            "{team=a1, text=\"x, \\\"y\\\"\"}",
+            "text=~x.*",
+        ];
+        var routes = matchers.Select((matcher, index) => $"{{receiver: r{index}, continue: true, matchers: ['{matcher}']}}");
+        var receivers = matchers.Select((_, index) => $"{{name: r{index}}}");
+        var configuration = $"route: {{receiver: r0, routes: [{string.Join(", ", routes)}]}}\nreceivers: [{string.Join(", ", receivers)}]";
+        string[] test = [$"{Amtool}/{Binaries.Alertmanager(role)}/amtool", "config", "routes", "test", "team=a1", "text=\"x, \\\"y\\\"\""];
+
+        var expected = await ProgramRun.OutputAsync(
+            [.. test, "--config.file", Write("routes.txt", configuration)],
+            null,
+            TestContext.Current.CancellationToken
+        );
+
+        var tree = RoutingTree.Create(RouteNode.ReadRoot(ConfigParser.Parse(configuration)))!;
+        var route = tree.Route(AlertLabels.None.With("team", "a1").With("text", "x, \"y\""));
+        Assert.Equal(expected.Trim().Split('\n')[^1], string.Join(',', route.Receivers.Select(receiver => receiver.Name)));
     }
 
     [Fact]
@@ -70,10 +104,10 @@ public sealed class RoutingPreviewTests : IDisposable
         Assert.Equal(
             """
             Alert preview
+              ! Page would no longer notify any receiver: the routes change.
               > Page
                   receivers before: pager
                   receivers after: drop (no integrations)
-              ! Page: no notification will be sent, because the alert reaches no receiver with integrations.
             """,
             PreviewText.Write(preview)
         );
@@ -110,6 +144,7 @@ public sealed class RoutingPreviewTests : IDisposable
     }
 
     [Fact]
+    [Tier(Tier.Test)]
     public async Task Explain_routes_alerts_offline_and_shows_the_added_namespace_matcher()
     {
         var (code, text) = await ExplainAsync(Amtool, "--base-config", Write("base.txt", Configuration("")));
@@ -130,19 +165,26 @@ public sealed class RoutingPreviewTests : IDisposable
     }
 
     [Fact]
-    public async Task Explain_does_not_guess_the_base_configuration_or_the_result_of_a_missing_amtool()
+    public async Task Explain_needs_no_amtool_and_does_not_guess_the_base_configuration()
     {
-        var (_, text) = await ExplainAsync(Amtool);
-        var (code, withoutAmtool) = await ExplainAsync(_folder.FullName);
+        var (code, text) = await ExplainAsync(_folder.FullName);
 
         Assert.Contains("  Page: (base configuration)\n    other routes require", text, StringComparison.Ordinal);
-        Assert.Contains("receivers are unknown, because amtool is not installed", withoutAmtool, StringComparison.Ordinal);
         Assert.Equal(0, code);
+    }
+
+    [Fact]
+    [Tier(Tier.Test)]
+    public async Task Explain_reports_a_base_configuration_that_amtool_rejects()
+    {
+        var (_, text) = await ExplainAsync(Amtool, "--base-config", Write("base.txt", Configuration("{receiver: missing}")));
+
+        Assert.Contains("! amtool rejects the base configuration", text, StringComparison.Ordinal);
     }
 
     private static string Configuration(string routes) =>
         $"route: {{receiver: drop, routes: [{routes}]}}\n"
-        + "receivers: [{name: drop}, {name: pager, webhook_configs: [{}]}, {name: 'a,b', webhook_configs: [{}]}]";
+        + "receivers: [{name: drop}, {name: pager, webhook_configs: [{url: 'http://a'}]}, {name: 'a,b', webhook_configs: [{url: 'http://b'}]}]";
 
     /// <param name="isNew">True if the change adds the rules. False if the rules already exist.</param>
     private static Task<AlertPreview> PreviewAsync(
@@ -151,11 +193,9 @@ public sealed class RoutingPreviewTests : IDisposable
         string after,
         bool isNew = false,
         string spec = Alerting,
-        string role = Binaries.Newest,
         string? formerRules = null
     )
     {
-        Assert.True(AlertmanagerVersion.TryParse(Binaries.Alertmanager(role), out var version));
         var document = Read<PrometheusManifest>(Prometheus(spec, "externalLabels: {env: prod}") + rules);
         var former = Read<PrometheusManifest>(Prometheus(spec, "externalLabels: {env: prod}") + (formerRules ?? rules));
         var servers = new Servers(new(CreateRoutes(after), CreateRoutes(before)));
@@ -176,8 +216,8 @@ public sealed class RoutingPreviewTests : IDisposable
             TimeProvider.System
         ).BuildAsync(TestContext.Current.CancellationToken);
 
-        AmtoolRoutes CreateRoutes(string routes) =>
-            new(RouteNode.ReadRoot(ConfigParser.Parse(Configuration(routes)))!, version, new(Amtool, "--amtool"));
+        static RoutingTree? CreateRoutes(string routes) =>
+            RoutingTree.Create(RouteNode.ReadRoot(ConfigParser.Parse(Configuration(routes))));
     }
 
     private async Task<(int Code, string Text)> ExplainAsync(string amtool, params string[] flags)
@@ -203,17 +243,25 @@ public sealed class RoutingPreviewTests : IDisposable
     /// <summary>A Prometheus without rules and an Alertmanager with the given routes.</summary>
     private sealed class Servers(AlertRouterState routes) : IAlertSource, IAlertRouter
     {
-        public Task<AlertSourceState> ReadRulesAsync(ClusterManifest manifest, CancellationToken cancellationToken) =>
+        public Task<AlertSourceState> ReadRulesAsync(
+            ClusterManifest manifest,
+            ManifestOverlay? objects,
+            CancellationToken cancellationToken
+        ) =>
             Task.FromResult(
                 new AlertSourceState(
                     RuleSetReader.ReadOffline((PrometheusManifest)manifest),
-                    AlertRuleSet.Empty,
-                    new UnavailableReplayer("none runs")
+                    new(AlertRuleSet.Empty),
+                    new RuleReplayer(new UnavailableServer("none runs"), (_, expression) => expression),
+                    new AlertTracer(new UnavailableServer("none runs"), (_, expression) => expression, () => null)
                 )
             );
 
-        public Task<AlertRouterState> ReadRoutesAsync(ClusterManifest manifest, CancellationToken cancellationToken) =>
-            Task.FromResult(routes);
+        public Task<AlertRouterState> ReadRoutesAsync(
+            ClusterManifest manifest,
+            ManifestOverlay? objects,
+            CancellationToken cancellationToken
+        ) => Task.FromResult(routes);
 
         public Task<bool> ReceivesAsync(ClusterManifest manifest, AlertDestination destination, CancellationToken cancellationToken) =>
             Task.FromResult(destination.Namespace == manifest.Key.Namespace);

@@ -268,11 +268,15 @@ public sealed class RuleChangeTests : IAsyncLifetime
     {
         public string Digest => "team";
 
-        public Task<AlertRoute> RouteAsync(AlertLabels labels, CancellationToken cancellationToken) =>
-            Task.FromResult(
-                labels.IsUnknown("team")
-                    ? new AlertRoute([]) { ConditionalReceivers = [new("db", true), new("chat", true)], DecidingLabels = ["team"] }
-                    : new AlertRoute([new(labels.KnownValues.GetValueOrDefault("team", "chat"), true)])
-            );
+        public IReadOnlyList<string> Labels => ["team"];
+
+        public IReadOnlyList<InhibitionRule> Inhibitions => [];
+
+        public AlertRoute Route(AlertLabels labels) =>
+            labels.IsUnknown("team")
+                ? new AlertRoute([]) { ConditionalReceivers = [Create("db"), Create("chat")], DecidingLabels = ["team"] }
+                : new AlertRoute([Create(labels.KnownValues.GetValueOrDefault("team", "chat"))]);
+
+        private static AlertReceiver Create(string name) => new(name, Integrations: $"webhook:{name}");
     }
 }

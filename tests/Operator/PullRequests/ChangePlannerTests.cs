@@ -86,30 +86,6 @@ public sealed class ChangePlannerTests
         Assert.All(reviews, review => Assert.Equal(ReviewVerdict.Safe, review.Verdict));
     }
 
-    [Theory]
-    [InlineData("selector: {matchLabels: {app: shop}}, endpoints: [{port: web, interval: 5s}, {port: admin}]", false)]
-    [InlineData("selector: {matchLabels: {app: shop}}, endpoints: [{port: wbe}]", true)]
-    [InlineData("selector: {matchLabels: {app: shop}}, endpoints: [{port: web}], labelLimit: 1", true)]
-    [InlineData("selector: {matchLabels: {app: shpo}}, endpoints: [{port: web}]", true)]
-    public void Monitor_that_may_lose_its_targets_is_not_checked(string spec, bool isUnchecked)
-    {
-        static ClusterManifest ReadWithMonitor(string monitor)
-        {
-            var text = $$"""
-                {apiVersion: monitoring.coreos.com/v1, kind: Prometheus, metadata: {name: main}, spec: {serviceMonitorSelector: {} } }
-                ---
-                {apiVersion: monitoring.coreos.com/v1, kind: ServiceMonitor, metadata: {name: shop}, spec: { {{monitor}} } }
-                """;
-            return Assert.Single(
-                new ManifestReader([.. MonitoringKind.All]).Read([new("main.yaml", "blob", Encoding.UTF8.GetBytes(text))]).Manifests
-            );
-        }
-
-        var previous = ReadWithMonitor("selector: {matchLabels: {app: shop}}, endpoints: [{port: web}]");
-
-        Assert.Equal(isUnchecked, ReadWithMonitor(spec).ListUncheckedEdits(previous).Any());
-    }
-
     [Fact]
     public async Task Removed_Namespace_deletes_data()
     {

@@ -20,7 +20,7 @@ namespace GitOpsOperator.Operator.Tests.PullRequests;
 [Tier(Tier.Long)]
 public sealed class ReviewAgreementTests
 {
-    private const string Silenced = "Outage: notifications stop for Down";
+    private const string Silenced = "Outage: Down would no longer notify any receiver";
     private const string Controller = "annotations: {operator.prometheus.io/controller-id: gitops-operator}";
 
     private const string Servers = $$$"""

@@ -35,20 +35,17 @@ public sealed class VerdictRulesTests
     }
 
     [Theory]
-    [InlineData(true, true, ReviewVerdict.Safe)]
-    [InlineData(false, false, ReviewVerdict.Safe)]
-    [InlineData(true, false, ReviewVerdict.Outage)]
-    public void Alert_that_loses_its_last_receiver_is_an_outage(bool wasDelivered, bool isDelivered, ReviewVerdict verdict)
+    [InlineData(AlertLossKind.Outage, ReviewVerdict.Outage, "Outage: A, B lose: the cause")]
+    [InlineData(AlertLossKind.AtRisk, ReviewVerdict.AtRisk, "At risk: A, B lose: the cause")]
+    [InlineData(AlertLossKind.Undecided, ReviewVerdict.PartlyChecked, "Partly checked.")]
+    public void Loss_of_an_alert_decides_the_verdict(AlertLossKind kind, ReviewVerdict verdict, string headline)
     {
-        var rerouted = new ReroutedAlert(null, "TargetDown", new([new("old", wasDelivered)]), new([new("new", isDelivered)]));
+        var loss = new AlertLoss(kind, "lose", "the cause") { Alert = "A" };
 
-        var review = CreateReview(Change) with { Alerts = AlertPreview.Empty with { Rerouted = [rerouted] } };
+        var review = CreateReview(Change) with { Alerts = AlertPreview.Empty with { Losses = [loss, loss with { Alert = "B" }] } };
 
         Assert.Equal(verdict, review.Verdict);
-        Assert.Equal(
-            verdict == ReviewVerdict.Outage,
-            ReviewMessages.DescribeVerdict(review) == "Outage: notifications stop for TargetDown"
-        );
+        Assert.StartsWith(headline, ReviewMessages.DescribeVerdict(review), StringComparison.Ordinal);
     }
 
     [Theory]
@@ -56,7 +53,7 @@ public sealed class VerdictRulesTests
     [InlineData(false, ReviewVerdict.PartlyChecked)]
     public void Preview_warning_rules_out_safe_only_for_an_existing_alert(bool isNew, ReviewVerdict verdict)
     {
-        var route = new AlertRoute([new("pager", HasIntegrations: true)]);
+        var route = new AlertRoute([new("pager", Integrations: "webhook:1")]);
         var before = isNew ? null : new RuleOutcome(new(), route, route);
         var rule = new RulePreview(null, "Down", before, new(new() { Warnings = ["no series match upp"] }, route, route)) { Name = "Down" };
 
@@ -70,7 +67,7 @@ public sealed class VerdictRulesTests
     [Fact]
     public void Safe_headline_counts_the_warnings_of_plans_and_of_new_alerts()
     {
-        var route = new AlertRoute([new("null", HasIntegrations: false)]) { LosesAlerts = true };
+        var route = new AlertRoute([new("null", Integrations: "")]) { LosesAlerts = true };
         var rule = new RulePreview(null, "Down", Before: null, new(new(), route, route)) { Name = "Down" };
         var review = CreateReview(Change with { Warnings = ["set minReadySeconds"] });
 
@@ -84,10 +81,9 @@ public sealed class VerdictRulesTests
     [Fact]
     public void Lost_alert_leads_the_headline_and_appears_in_the_effects_and_the_table()
     {
-        var rerouted = new ReroutedAlert(null, "TargetDown", new([new("old", true)]), new([new("new", false)]));
         var review = CreateReview(WithEffects(Change, EffectKind.Outage)) with
         {
-            Alerts = AlertPreview.Empty with { Rerouted = [rerouted] },
+            Alerts = AlertPreview.Empty with { Losses = [AlertLoss.CannotFire("the cause") with { Alert = "TargetDown" }] },
         };
 
         Assert.Matches(@"^Outage: .*TargetDown.* \(and 1 more effect\)$", ReviewMessages.DescribeVerdict(review));

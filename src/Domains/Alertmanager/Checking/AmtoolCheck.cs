@@ -48,9 +48,6 @@ public sealed class AmtoolCheck : IDisposable
     public AlertmanagerVersion? FindToolVersion(AlertmanagerVersion version) =>
         _versions.Length == 0 ? null : _versions.Where(candidate => candidate >= version).DefaultIfEmpty(_versions[^1]).First();
 
-    public string? FindProgram(AlertmanagerVersion? toolVersion) =>
-        toolVersion is null ? null : _standalonePath ?? Path.Combine(_folder, $"{toolVersion}", "amtool");
-
     /// <returns>The result, with secrets masked. It does not cover template files.</returns>
     public async Task<ToolResult> ValidateAsync(AlertmanagerVersion version, string text, CancellationToken cancellationToken)
     {
@@ -97,7 +94,7 @@ public sealed class AmtoolCheck : IDisposable
     )
     {
         const string FailureSummary = "amtool: error: failed to validate 1 file(s)";
-        var program = FindProgram(toolVersion)!;
+        var program = _standalonePath ?? Path.Combine(_folder, $"{toolVersion}", "amtool");
         var (hasFinished, output) = await ConfigurationTool.ValidateAsync(program, [text], ["check-config"], Limits, cancellationToken);
         return (hasFinished, output?.Replace(FailureSummary, "", StringComparison.Ordinal).Trim());
     }

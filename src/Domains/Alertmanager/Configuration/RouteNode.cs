@@ -1,5 +1,6 @@
 using GitOpsOperator.Preview;
 using GitOpsOperator.Specs.Configuration;
+using static GitOpsOperator.Domains.Alertmanager.Configuration.RouteTargets;
 
 namespace GitOpsOperator.Domains.Alertmanager.Configuration;
 
@@ -15,6 +16,9 @@ internal sealed record RouteNode(
     /// <summary>The values that Alertmanager's YAML 1.1 parser reads as true.</summary>
     private static readonly HashSet<string> TrueValues = new(["true", "yes", "on", "y"], StringComparer.OrdinalIgnoreCase);
 
+    /// <summary>The configuration's inhibition rules. Only the root route has them.</summary>
+    public IReadOnlyList<InhibitionRule> Inhibitions { get; private init; } = [];
+
     public IEnumerable<RouteNode> SelfAndDescendants => Routes.SelectMany(route => route.SelfAndDescendants).Prepend(this);
 
     /// <summary>Returns the root route of a configuration, or null if the configuration has no route.</summary>
@@ -22,32 +26,32 @@ internal sealed record RouteNode(
     {
         if (configuration is ConfigMapping root && root["route"] is ConfigMapping route)
         {
-            var receiversWithIntegrations = GetItems(root, "receivers")
-                .Where(HasIntegrations)
-                .Select(receiver => GetText(receiver, "name"));
-            return ReadRouteTree(route, inheritedReceiverName: "", [.. receiversWithIntegrations]);
+            var tree = ReadRouteTree(route, inheritedReceiverName: "", new(root));
+            return tree with { Inhibitions = [.. ListItems(root, "inhibit_rules").Select(ReadInhibition)] };
         }
 
         return null;
     }
 
-    private static bool HasIntegrations(ConfigMapping receiver) => receiver.Any(field => field.Value is ConfigSequence { Count: > 0 });
+    private static InhibitionRule ReadInhibition(ConfigMapping rule)
+    {
+        LabelMatcher[] ReadSide(string prefix) => [.. RouteMatcher.ReadAll(rule, prefix).Select(matcher => matcher.Condition)];
 
-    private static RouteNode ReadRouteTree(ConfigMapping route, string inheritedReceiverName, HashSet<string> receiversWithIntegrations)
+        return new(ReadSide("source_"), ReadSide("target_"), [.. ListTexts(rule, "equal")]);
+    }
+
+    private static RouteNode ReadRouteTree(ConfigMapping route, string inheritedReceiverName, RouteTargets targets)
     {
         var ownReceiverName = GetText(route, "receiver");
         var receiverName = ownReceiverName.Length > 0 ? ownReceiverName : inheritedReceiverName;
-        var childRoutes = GetItems(route, "routes").Select(child => ReadRouteTree(child, receiverName, receiversWithIntegrations));
+        var childRoutes = ListItems(route, "routes").Select(child => ReadRouteTree(child, receiverName, targets));
         return new(
-            Receiver: new(receiverName, receiversWithIntegrations.Contains(receiverName)),
+            Receiver: targets.ReadReceiver(receiverName, route),
             Matchers: [.. RouteMatcher.ReadAll(route)],
             Continues: TrueValues.Contains(GetText(route, "continue")),
             Routes: [.. childRoutes]
         );
     }
-
-    private static IEnumerable<ConfigMapping> GetItems(ConfigMapping parent, string key) =>
-        (parent[key] as ConfigSequence ?? []).OfType<ConfigMapping>();
 
     private static string GetText(ConfigMapping parent, string key) => (parent[key] as ConfigScalar)?.Text ?? "";
 }

@@ -57,9 +57,8 @@ internal sealed class CheckoutRoutes(string imageFolder) : ICheckoutReader<Route
 
         var (baseRootBefore, baseRootAfter) = comparison.SelectBaseRoutesAndAddNotes(liveRoot);
         var merger = new RouteMerger(checkout, report, liveRoot);
-        var amtool = new AmtoolRouting(_ => amtoolPath, RoutingValidation.InstallAdvice);
-        var routesBefore = CreateAmtoolRoutes(merger.Merge(baseRootBefore, checkout.Before), amtool);
-        var routesAfter = CreateAmtoolRoutes(merger.Merge(baseRootAfter, checkout.After), amtool);
+        var routesBefore = RoutingTree.Create(merger.Merge(baseRootBefore, checkout.Before));
+        var routesAfter = RoutingTree.Create(merger.Merge(baseRootAfter, checkout.After));
         return (new(routesBefore, routesAfter, "receivers are unknown without the routes. Set --alertmanager-url"), report);
     }
 
@@ -70,9 +69,6 @@ internal sealed class CheckoutRoutes(string imageFolder) : ICheckoutReader<Route
     }
 
     private static RouteChange CreateUnknownRoutes(string reason) => new(null, null, reason);
-
-    private static AmtoolRoutes? CreateAmtoolRoutes(RouteNode? root, AmtoolRouting amtool) =>
-        root is null ? null : new(root, version: null, amtool);
 
     public void Dispose() => _server?.Dispose();
 

@@ -14,7 +14,7 @@ using k8s.Autorest;
 namespace GitOpsOperator.Domains.Alertmanager.Preview;
 
 /// <summary>Converts the observation of an Alertmanager to the input of an alert preview.</summary>
-internal sealed class LiveRoutes(AmtoolRouting amtool, IKubernetes client, KubernetesView view)
+internal sealed class LiveRoutes(IKubernetes client, KubernetesView view)
 {
     /// <summary>Returns the routes that the operator would publish, or null if the manifests produce no configuration.</summary>
     public static RouteNode? ReadProposedRootRoute(AlertmanagerLive live)
@@ -30,16 +30,8 @@ internal sealed class LiveRoutes(AmtoolRouting amtool, IKubernetes client, Kuber
         return ParseRootRoute(rendered.Fallback ?? rendered.Files);
     }
 
-    /// <param name="version">The amtool version to run, or null if amtool is not installed.</param>
-    public AlertRouterState ReadRouterState(AlertmanagerVersion? version, AlertmanagerLive live)
-    {
-        var proposedRoutes = CreateAmtoolRoutes(ReadProposedRootRoute(live), version);
-        var activeRoutes = CreateAmtoolRoutes(ParseRootRoute(live.Confirmed), version);
-        return new(proposedRoutes, activeRoutes);
-    }
-
-    private AmtoolRoutes? CreateAmtoolRoutes(RouteNode? root, AlertmanagerVersion? version) =>
-        root is null ? null : new(root, version, amtool);
+    public static AlertRouterState ReadRouterState(AlertmanagerLive live) =>
+        new(RoutingTree.Create(ReadProposedRootRoute(live)), RoutingTree.Create(ParseRootRoute(live.Confirmed)));
 
     /// <summary>Returns true if a Service selects the Alertmanager's pods. Helm charts create their own Services.</summary>
     /// <exception cref="KubernetesCallException">The API server refused to return the Service.</exception>

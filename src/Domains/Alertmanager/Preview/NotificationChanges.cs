@@ -1,4 +1,5 @@
 using GitOpsOperator.Specs.Yaml;
+using static GitOpsOperator.Domains.Alertmanager.Configuration.RouteTargets;
 using static GitOpsOperator.Domains.Alertmanager.Preview.NotificationSettings;
 
 namespace GitOpsOperator.Domains.Alertmanager.Preview;

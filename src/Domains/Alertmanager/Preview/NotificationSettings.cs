@@ -1,6 +1,7 @@
-using System.Text.Json;
 using GitOpsOperator.Domains.Alertmanager.Configuration;
+using GitOpsOperator.Preview;
 using GitOpsOperator.Specs.Configuration;
+using static GitOpsOperator.Domains.Alertmanager.Configuration.RouteTargets;
 
 namespace GitOpsOperator.Domains.Alertmanager.Preview;
 
@@ -22,69 +23,15 @@ internal sealed class NotificationSettings(ConfigMapping configuration)
 
     public ILookup<string, string> Receivers => field ??= ListItems(configuration, "receivers").ToLookup(GetName, Normalize);
 
-    /// <summary>Returns a text that does not depend on quotes, comments or the order of keys.</summary>
-    public static string Normalize(ConfigNode? node) =>
-        node switch
-        {
-            ConfigMapping mapping => $"{{{string.Join(',', mapping.Select(NormalizeEntry).Order(StringComparer.Ordinal))}}}",
-            ConfigSequence sequence => $"[{string.Join(',', sequence.Select(Normalize))}]",
-            ConfigScalar scalar => $"\"{JsonEncodedText.Encode(scalar.Text)}\"",
-            _ => "",
-        };
-
     /// <summary>Lists the receivers that the rule's targets can reach. Only equality matchers exclude a route.</summary>
     public IEnumerable<string> ListInhibitedReceivers(ConfigMapping inhibition)
     {
-        var targetAsRoute = new ConfigMapping
-        {
-            { "match", inhibition["target_match"] ?? "" },
-            { "matchers", inhibition["target_matchers"] ?? "" },
-        };
-        var requiredValuesByLabel = RouteMatcher
-            .ReadAll(targetAsRoute)
-            .Where(matcher => FindRequiredValue(matcher) is not null)
-            .ToLookup(matcher => matcher.Label, FindRequiredValue);
-        return RouteNode.ReadRoot(configuration) is { } root ? ListReachableReceivers(root, requiredValuesByLabel) : [];
-    }
-
-    private static List<string> ListReachableReceivers(RouteNode route, ILookup<string, string?> valuesByLabel)
-    {
-        var receivers = new List<string>();
-        foreach (var child in route.Routes)
-        {
-            var isExcluded = child.Matchers.Any(matcher => IsContradictedBy(matcher, valuesByLabel));
-            if (isExcluded)
-            {
-                continue;
-            }
-
-            receivers.AddRange(ListReachableReceivers(child, valuesByLabel));
-            var stopsRouting = !child.Continues && child.Matchers.All(matcher => IsSatisfiedBy(matcher, valuesByLabel));
-            if (stopsRouting)
-            {
-                return receivers;
-            }
-        }
-
-        return [.. receivers, route.Receiver.Name];
-    }
-
-    private static bool IsSatisfiedBy(RouteMatcher matcher, ILookup<string, string?> valuesByLabel) =>
-        valuesByLabel[matcher.Label].Contains(FindRequiredValue(matcher));
-
-    private static bool IsContradictedBy(RouteMatcher matcher, ILookup<string, string?> valuesByLabel) =>
-        FindRequiredValue(matcher) is not null && valuesByLabel.Contains(matcher.Label) && !IsSatisfiedBy(matcher, valuesByLabel);
-
-    private static string? FindRequiredValue(RouteMatcher matcher)
-    {
-        if (matcher.Text.Split('=', count: 2) is not [var label, var value])
-        {
-            return null;
-        }
-
-        var isNegated = label.Contains('!');
-        var isRegex = value.StartsWith('~');
-        return isNegated || isRegex ? null : value.Trim(' ', '"');
+        var targetLabels = RouteMatcher
+            .ReadAll(inhibition, "target_")
+            .Where(matcher => matcher.Condition is { Operation: "=", Value: not null })
+            .Aggregate(AlertLabels.Any, (labels, matcher) => labels.With(matcher.Label, matcher.Condition.Value!));
+        var route = RoutingTree.Create(RouteNode.ReadRoot(configuration))?.Route(targetLabels);
+        return route?.PossibleReceivers.Select(receiver => receiver.Name) ?? [];
     }
 
     /// <summary>A route inherits its receiver and its grouping, but not its time intervals.</summary>
@@ -111,11 +58,4 @@ internal sealed class NotificationSettings(ConfigMapping configuration)
             .ToLookup(GetName, Normalize);
         return string.Join(',', names.OfType<ConfigScalar>().SelectMany(name => definitionsByName[name.Text].Prepend(name.Text)));
     }
-
-    private static string NormalizeEntry(KeyValuePair<string, ConfigNode> entry) => $"{entry.Key}:{Normalize(entry.Value)}";
-
-    private static string GetName(ConfigMapping item) => (item["name"] as ConfigScalar)?.Text ?? "";
-
-    private static IEnumerable<ConfigMapping> ListItems(ConfigMapping parent, string key) =>
-        (parent[key] as ConfigSequence ?? []).OfType<ConfigMapping>();
 }

@@ -3,6 +3,7 @@ using GitOpsOperator.Domains.Alertmanager.Assembling;
 using GitOpsOperator.Domains.Alertmanager.Checking;
 using GitOpsOperator.Domains.Alertmanager.Configuration;
 using GitOpsOperator.Domains.Alertmanager.Spec;
+using GitOpsOperator.Monitoring.Checking;
 using GitOpsOperator.Preview;
 using GitOpsOperator.Reconcile.Commands;
 using GitOpsOperator.Reconcile.Engine;
@@ -25,7 +26,7 @@ internal sealed class RouteExplainer(string defaultAmtool) : IManifestExplainer,
 
     private readonly Option<string> _amtoolOption = new("--amtool")
     {
-        Description = "Directory of amtool binaries (VERSION/amtool) for routing alerts when PATH is specified",
+        Description = "Directory of amtool binaries (VERSION/amtool) for validating --base-config",
         DefaultValueFactory = _ => defaultAmtool,
     };
 
@@ -39,7 +40,11 @@ internal sealed class RouteExplainer(string defaultAmtool) : IManifestExplainer,
 
     public ImmutableArray<Option> Options => [_amtoolOption, _baseFileOption];
 
-    public Task<ManifestExplanation> ExplainAsync(ClusterManifest manifest, ParseResult parseResult, CancellationToken cancellationToken)
+    public async Task<ManifestExplanation> ExplainAsync(
+        ClusterManifest manifest,
+        ParseResult parseResult,
+        CancellationToken cancellationToken
+    )
     {
         var alertmanager = (AlertmanagerManifest)manifest;
         var root = MergeRoutes(alertmanager, parseResult);
@@ -55,23 +60,21 @@ internal sealed class RouteExplainer(string defaultAmtool) : IManifestExplainer,
             );
         }
 
-        lines.AddRange(RouteText.Write(root, alertmanager));
-        return Task.FromResult(new ManifestExplanation(string.Join('\n', lines).TrimStart('\n'), IsUsable: root is not null));
-    }
-
-    public IAlertRoutes? ReadRoutes(ClusterManifest manifest, ParseResult parsed)
-    {
-        var alertmanager = (AlertmanagerManifest)manifest;
-        var amtoolFolder = parsed.GetRequiredValue(_amtoolOption);
-        using var amtool = new AmtoolCheck(amtoolFolder);
-        var root = MergeRoutes(alertmanager, parsed);
-        if (root is null)
+        using var amtool = new AmtoolCheck(parseResult.GetRequiredValue(_amtoolOption));
+        if (
+            _baseText is not null
+            && await amtool.ValidateAsync(alertmanager.Version, _baseText, cancellationToken) is ToolResult.Invalid invalid
+        )
         {
-            return null;
+            lines.Add($"! amtool rejects the base configuration: {MarkdownText.ToPrintable(invalid.Error)}");
         }
 
-        return new AmtoolRoutes(root, amtool.FindToolVersion(alertmanager.Version), new AmtoolRouting(amtoolFolder, _amtoolOption.Name));
+        lines.AddRange(RouteText.Write(root, alertmanager));
+        return new(string.Join('\n', lines).TrimStart('\n'), IsUsable: root is not null);
     }
+
+    public IAlertRoutes? ReadRoutes(ClusterManifest manifest, ParseResult parsed) =>
+        RoutingTree.Create(MergeRoutes((AlertmanagerManifest)manifest, parsed));
 
     private RouteNode? MergeRoutes(AlertmanagerManifest manifest, ParseResult parsed)
     {

@@ -60,7 +60,7 @@ internal sealed class RouteMerger(CheckoutComparison checkout, CheckoutReport re
     private RouteNode ScopeRouteAndNoteAssumption(RouteNode route, string name, CheckoutVersion version, RouteNode? liveRoute)
     {
         var namespaceName = name.Split('/')[0];
-        var namespaceMatcher = new RouteMatcher("namespace", ConfigRendering.FormatMatcher("namespace", "=", namespaceName));
+        var namespaceMatcher = new RouteMatcher(ConfigRendering.FormatMatcher("namespace", "=", namespaceName));
         var appearsRestricted = liveRoute is null || liveRoute.Matchers.Contains(namespaceMatcher);
         var isRestricted = ListServers(version) is [var onlyServer] ? onlyServer.RestrictsToNamespace(namespaceName) : appearsRestricted;
         if (liveRoute is null)

@@ -8,19 +8,18 @@ namespace GitOpsOperator.Domains.Alertmanager.Preview;
 /// Finds the receivers that an alert can reach if some of its labels are unknown. The walk follows <c>Route.Match</c> in Alertmanager's
 /// dispatch/route.go, and assumes that each matcher on an unknown label can either hold or fail.
 /// </summary>
-internal sealed class RouteWalk(AlertLabels labels, IReadOnlySet<RouteMatcher> satisfiedMatchers)
+internal sealed class RouteWalk(AlertLabels labels)
 {
     private readonly List<AlertReceiver> _possibleReceivers = [];
     private readonly List<string> _decidingLabels = [];
     private readonly List<string> _missingLabels = [];
     private readonly List<string> _conditions = [];
 
-    /// <param name="receivers">The receivers that amtool returns if all unknown labels are absent.</param>
-    public AlertRoute ResolveRoute(RouteNode root, IReadOnlyCollection<AlertReceiver> receivers)
+    public AlertRoute ResolveRoute(RouteNode root)
     {
         var certainReceivers = WalkAndListCertainReceivers(root, condition: "");
         var conditionalReceivers = _possibleReceivers.Except(certainReceivers).ToList();
-        var route = new AlertRoute([.. receivers]) { MissingLabels = [.. _missingLabels.Distinct()] };
+        var route = new AlertRoute([.. _possibleReceivers.Distinct()]) { MissingLabels = [.. _missingLabels.Distinct()] };
         var dependsOnUnknownLabels = conditionalReceivers.Count > 0 && _possibleReceivers.Distinct().Count() > 1;
         if (!dependsOnUnknownLabels)
         {
@@ -29,7 +28,7 @@ internal sealed class RouteWalk(AlertLabels labels, IReadOnlySet<RouteMatcher> s
 
         return route with
         {
-            Receivers = [.. receivers.Intersect(certainReceivers)],
+            Receivers = [.. certainReceivers.Distinct()],
             ConditionalReceivers = [.. conditionalReceivers],
             DecidingLabels = [.. _decidingLabels.Distinct()],
             ConditionsDigest = ContentDigest.Compute(_conditions.Order(StringComparer.Ordinal)),
@@ -48,7 +47,7 @@ internal sealed class RouteWalk(AlertLabels labels, IReadOnlySet<RouteMatcher> s
         foreach (var child in route.Routes.Where(MatchOrRecordMissingLabels))
         {
             hasPossibleChild = true;
-            var unknownMatchers = child.Matchers.Where(matcher => labels.IsUnknown(matcher.Label)).ToList();
+            var unknownMatchers = child.Matchers.Where(matcher => matcher.Condition.Matches(labels) is null).ToList();
             if (unknownMatchers.Count > 0)
             {
                 fallThroughCondition = WalkUncertainRouteAndGetNextCondition(child, unknownMatchers, fallThroughCondition);
@@ -73,7 +72,7 @@ internal sealed class RouteWalk(AlertLabels labels, IReadOnlySet<RouteMatcher> s
         if (!hasCertainChild)
         {
             _possibleReceivers.Add(route.Receiver);
-            _conditions.Add($"{route.Receiver.Name} {fallThroughCondition}");
+            _conditions.Add($"{route.Receiver.Name} {route.Receiver.Mutings} {fallThroughCondition}");
         }
 
         return hasPossibleChild ? certainReceivers : [route.Receiver];
@@ -91,9 +90,7 @@ internal sealed class RouteWalk(AlertLabels labels, IReadOnlySet<RouteMatcher> s
     /// <summary>Returns false if the route cannot match. If absent labels are the only cause, records those labels.</summary>
     private bool MatchOrRecordMissingLabels(RouteNode route)
     {
-        var failingMatchers = route
-            .Matchers.Where(matcher => !labels.IsUnknown(matcher.Label) && !satisfiedMatchers.Contains(matcher))
-            .ToList();
+        var failingMatchers = route.Matchers.Where(matcher => matcher.Condition.Matches(labels) == false).ToList();
         var failsOnPresentLabel = failingMatchers.Exists(matcher => labels.KnownValues.ContainsKey(matcher.Label));
         if (!failsOnPresentLabel)
         {

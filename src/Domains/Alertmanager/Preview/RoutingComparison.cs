@@ -115,6 +115,6 @@ internal sealed class RoutingComparison
     {
         public RoutingSource Latest => After ?? Before!;
 
-        public bool IsChanged => NotificationSettings.Normalize(Before?.Settings) != NotificationSettings.Normalize(After?.Settings);
+        public bool IsChanged => RouteTargets.Normalize(Before?.Settings) != RouteTargets.Normalize(After?.Settings);
     }
 }

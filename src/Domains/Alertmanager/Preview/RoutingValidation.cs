@@ -13,7 +13,7 @@ namespace GitOpsOperator.Domains.Alertmanager.Preview;
 /// <param name="amtoolPath">The path of the program, or null if it is not installed.</param>
 internal sealed partial class RoutingValidation(CheckoutComparison checkout, CheckoutReport report, string? amtoolPath)
 {
-    public const string InstallAdvice = "Install it from an Alertmanager release, and add it to PATH or set --amtool";
+    private const string InstallAdvice = "Install it from an Alertmanager release, and add it to PATH or set --amtool";
 
     public async Task ValidateAsync(RoutingSource source, RoutingSource? previousSource, CancellationToken cancellationToken)
     {

@@ -20,17 +20,18 @@ internal sealed class ExpressionAnalysis
         .. "sum avg min max count group stddev stdvar quantile count_values topk bottomk limitk limit_ratio".Split(' '),
     ];
 
-    private static readonly HashSet<string> RateFunctions =
+    private static readonly HashSet<string> TwoSampleFunctions =
     [
         .. "rate irate increase delta idelta deriv predict_linear changes resets holt_winters double_exponential_smoothing".Split(' '),
     ];
 
-    private static readonly Operand Scalar = new(AlertLabels.None) { IsScalar = true };
+    private static readonly Operand Scalar = new(AlertLabels.None, SeriesFlows.Constant) { IsScalar = true };
 
     private readonly ExpressionTokens _tokens;
     private readonly ExpressionInputs _inputs = new();
     private readonly HashSet<string> _functions = [];
     private readonly HashSet<string> _namedLabels = [];
+    private readonly HashSet<string> _linkedLabels = [];
     private int _depth;
     private int _lastFilteredJoinStart = -1;
 
@@ -46,6 +47,8 @@ internal sealed class ExpressionAnalysis
             analysis._tokens.Expect(EndOfExpression);
             return new(rootOperand.Labels, [.. analysis._inputs.Selectors], [.. analysis._namedLabels], [.. analysis._functions])
             {
+                Flow = rootOperand.Flow,
+                LinkedLabels = [.. analysis._linkedLabels],
                 Joins = [.. analysis._inputs.Joins],
                 RateRanges = [.. analysis._inputs.RateRanges.Distinct()],
             };
@@ -106,8 +109,8 @@ internal sealed class ExpressionAnalysis
         var right = ReadExpression(minRightPrecedence);
         if (left.IsScalar || right.IsScalar)
         {
-            var labelSource = left.IsScalar ? right : left;
-            return labelSource with { IsSelector = false, IsCondition = isFilter };
+            var (vector, scalar) = left.IsScalar ? (right, left) : (left, right);
+            return vector with { Flow = SeriesFlows.JoinScalar(vector.Flow, scalar.Flow), IsSelector = false, IsCondition = isFilter };
         }
 
         var join = new VectorJoin(leftTokens, operation, matching.Tokens, _tokens.SliceFrom(rightTokensStart))
@@ -121,8 +124,11 @@ internal sealed class ExpressionAnalysis
         }
 
         _inputs.AddOperation(join, leftInputsStart, rightInputsStart, areConditions: left.IsCondition && right.IsCondition);
-        var labels = PredictJoinLabels(operation, matching, left.Labels, right.Labels);
-        return new(labels) { IsCondition = isFilter || left.IsCondition || right.IsCondition };
+        var labels = matching.PredictLabels(operation, left.Labels, right.Labels);
+        return new(labels, SeriesFlows.Join(operation, matching, left.Flow, right.Flow))
+        {
+            IsCondition = isFilter || left.IsCondition || right.IsCondition,
+        };
     }
 
     private VectorMatching ReadVectorMatching()
@@ -136,19 +142,9 @@ internal sealed class ExpressionAnalysis
         var groupKeyword = _tokens.Keyword;
         var hasGroupClause = _tokens.TryTake("group_left", "group_right");
         var groupLabels = hasGroupClause && _tokens.Next == "(" ? ReadLabelNames() : [];
+        _linkedLabels.UnionWith(isOn ? matchLabels : []);
         return new(matchTokens, isOn, matchLabels, groupKeyword, groupLabels);
     }
-
-    private static AlertLabels PredictJoinLabels(string operation, VectorMatching matching, AlertLabels left, AlertLabels right) =>
-        (operation, matching.GroupKeyword) switch
-        {
-            ("or", _) => left.MergeAlternative(right),
-            ("and" or "unless", _) => left,
-            (_, "group_left") => matching.GroupLabels.Aggregate(left, (labels, name) => labels.CopyFrom(right, name)),
-            (_, "group_right") => matching.GroupLabels.Aggregate(right, (labels, name) => labels.CopyFrom(left, name)),
-            _ when matching.IsOn => left.KeepOnly(matching.MatchLabels),
-            _ => left.Without(matching.MatchLabels),
-        };
 
     /// <summary>Reads an operand together with its range, subquery, <c>offset</c> and <c>@</c> modifiers.</summary>
     private Operand ReadOperandWithModifiers()
@@ -234,7 +230,7 @@ internal sealed class ExpressionAnalysis
         var token = _tokens.Take();
         if (IsString(token))
         {
-            return Scalar with { Text = UnquoteUnlessEscaped(token) };
+            return Scalar with { Text = Unquote(token) };
         }
 
         var isNumber = char.IsAsciiDigit(token[0]) || token is ['.', _, ..] || keyword is "inf" or "nan";
@@ -281,24 +277,25 @@ internal sealed class ExpressionAnalysis
         }
 
         var metricName = string.IsNullOrEmpty(metric) ? null : metric;
+        var index = _inputs.Selectors.Count;
         _inputs.Selectors.Add(new(selectorText, metricName, matchers));
-        return new(labels) { IsSelector = true };
+        return new(labels, input => input.Select(index)) { IsSelector = true };
     }
 
     /// <summary>Reads a label matcher. A string without an operator is a metric name.</summary>
-    private SelectorMatcher ReadMatcher()
+    private LabelMatcher ReadMatcher()
     {
         var nameToken = _tokens.Take();
         var isBareMetricName = _tokens.Next is "," or "}";
         if (isBareMetricName)
         {
-            return new(Selector.NameLabel, "=", UnquoteUnlessEscaped(nameToken));
+            return new(Selector.NameLabel, "=", Unquote(nameToken));
         }
 
         var labelName = ParseAndRecordLabelName(nameToken);
         var matchOperator = _tokens.Take();
         var valueToken = _tokens.Take();
-        return new(labelName, matchOperator, UnquoteUnlessEscaped(valueToken));
+        return new(labelName, matchOperator, Unquote(valueToken));
     }
 
     private Operand ReadAggregation(string operation)
@@ -311,16 +308,19 @@ internal sealed class ExpressionAnalysis
             throw new FormatException("Expected an argument");
         }
 
-        var inputLabels = arguments[^1].Labels;
+        var input = arguments[^1];
         if (operation is "topk" or "bottomk" or "limitk" or "limit_ratio")
         {
-            return new(inputLabels);
+            return new(input.Labels, input.Flow);
         }
 
         var labelNames = grouping?.LabelNames ?? [];
-        var groupLabels = grouping is { IsWithout: true } ? inputLabels.Without(labelNames) : inputLabels.KeepOnly(labelNames);
-        return new(operation == "count_values" ? WithComputedLabel(groupLabels, arguments[0]) : groupLabels);
+        var groups = Regroup(input, labels => grouping is { IsWithout: true } ? labels.Without(labelNames) : labels.KeepOnly(labelNames));
+        return operation == "count_values" ? groups with { Labels = WithComputedLabel(groups.Labels, arguments[0]) } : groups;
     }
+
+    private static Operand Regroup(Operand input, Func<AlertLabels, AlertLabels> getGroup) =>
+        new(getGroup(input.Labels), SeriesFlows.Group(input.Flow, getGroup));
 
     private GroupingClause? ReadGrouping()
     {
@@ -334,25 +334,53 @@ internal sealed class ExpressionAnalysis
         var inputsStart = _inputs.End;
         var arguments = _tokens.TakeList("(", ")", ReadExpression);
         var vectorArgument = arguments.Find(argument => !argument.IsScalar) ?? Scalar;
+        if (vectorArgument is { IsSelector: true, Range.Length: var length } && length > TimeSpan.Zero)
+        {
+            var maxInterval = TwoSampleFunctions.Contains(function) ? length / 2 : length;
+            _inputs.UpdateSelectors(
+                inputsStart,
+                selector => selector.Window == length ? selector with { MaxInterval = maxInterval } : selector
+            );
+        }
+
         if (function is "absent" or "absent_over_time")
         {
             _inputs.UpdateSelectors(inputsStart, WatchIfRequired);
             return PredictAbsentResult(vectorArgument);
         }
 
-        if (RateFunctions.Contains(function) && vectorArgument.Range is { } range)
+        if (TwoSampleFunctions.Contains(function) && vectorArgument.Range is { } range)
         {
             _inputs.RateRanges.Add(range);
         }
 
         return function switch
         {
-            "scalar" or "time" or "pi" => Scalar,
-            "label_replace" or "label_join" when arguments.Count > 1 => new(WithComputedLabel(vectorArgument.Labels, arguments[1])),
-            "histogram_quantile" or "histogram_fraction" => new(vectorArgument.Labels.Without(["le"])),
-            "info" => new(AlertLabels.Any),
-            _ => new(vectorArgument.Labels),
+            "time" or "pi" => Scalar,
+            "scalar" => Regroup(vectorArgument, _ => AlertLabels.None) with { IsScalar = true },
+            "label_replace" or "label_join" when arguments.Count > 1 => ReadLabelFunction(function, vectorArgument, arguments),
+            "histogram_quantile" or "histogram_fraction" => Regroup(vectorArgument, labels => labels.Without(["le"])),
+            "info" => new(AlertLabels.Any, vectorArgument.Flow),
+            _ => new(vectorArgument.Labels, vectorArgument.Flow),
         };
+    }
+
+    /// <summary>Both functions are relabeling rules with their settings in the arguments.</summary>
+    private Operand ReadLabelFunction(string function, Operand input, List<Operand> arguments)
+    {
+        string GetText(int index) => arguments.ElementAtOrDefault(index)?.Text ?? "";
+
+        var isJoin = function == "label_join";
+        string[] sourceLabels = isJoin ? [.. Enumerable.Range(3, Math.Max(0, arguments.Count - 3)).Select(GetText)] : [GetText(3)];
+        _linkedLabels.UnionWith(sourceLabels);
+        var rule = new ConfigMapping
+        {
+            { "source_labels", ConfigSequence.FromTexts(sourceLabels) },
+            { "target_label", GetText(1) },
+            { isJoin ? "separator" : "replacement", GetText(2) },
+            { "regex", isJoin ? "(.*)" : GetText(4) },
+        };
+        return new(WithComputedLabel(input.Labels, arguments[1]), SeriesFlows.Relabel(input.Flow, new(rule)));
     }
 
     private static Selector WatchIfRequired(Selector selector) =>
@@ -361,14 +389,14 @@ internal sealed class ExpressionAnalysis
     private static Operand PredictAbsentResult(Operand argument)
     {
         var copiedLabels = argument.IsSelector ? argument.Labels.KeepOnly(argument.Labels.KnownValues.Keys) : AlertLabels.None;
-        return new(copiedLabels) { IsCondition = true };
+        return new(copiedLabels, SeriesFlows.Absent(argument.Flow, copiedLabels)) { IsCondition = true };
     }
 
     private List<string> ReadLabelNames() => _tokens.TakeList("(", ")", () => ParseAndRecordLabelName(_tokens.Take()));
 
     private string ParseAndRecordLabelName(string token)
     {
-        var labelName = IsWord(token) || IsString(token) ? UnquoteUnlessEscaped(token) : null;
+        var labelName = IsWord(token) || IsString(token) ? Unquote(token) : null;
         if (labelName is null)
         {
             throw new FormatException("Expected a label name");
@@ -388,17 +416,7 @@ internal sealed class ExpressionAnalysis
 
     private sealed record GroupingClause(bool IsWithout, List<string> LabelNames);
 
-    /// <param name="Tokens">The <c>on</c> or <c>ignoring</c> clause.</param>
-    /// <param name="GroupKeyword">The token after that clause, which may be <c>group_left</c> or <c>group_right</c>.</param>
-    private sealed record VectorMatching(
-        ArraySegment<string> Tokens,
-        bool IsOn,
-        List<string> MatchLabels,
-        string GroupKeyword,
-        List<string> GroupLabels
-    );
-
-    private sealed record Operand(AlertLabels Labels)
+    private sealed record Operand(AlertLabels Labels, SeriesFlow Flow)
     {
         /// <summary>True for a number or a string.</summary>
         public bool IsScalar { get; init; }

@@ -26,6 +26,12 @@ internal sealed record ExpressionFacts(
 
     public ImmutableArray<RateRange> RateRanges { get; init; } = [];
 
+    /// <summary>Computes the labels of the result's series.</summary>
+    public required SeriesFlow Flow { get; init; }
+
+    /// <summary>The labels that the expression joins on or copies.</summary>
+    public required ImmutableHashSet<string> LinkedLabels { get; init; }
+
     public bool MayRead(RecordingRule recording) => Selectors.Any(selector => selector.MayRead(recording));
 }
 

@@ -30,18 +30,14 @@ internal sealed partial class ExpressionTokens(string expression)
 
     public static bool IsString(string token) => token is ['"' or '\'' or '`', _, ..];
 
-    /// <summary>Returns the value of a string or a name. Returns null for a string with escape sequences.</summary>
-    public static string? UnquoteUnlessEscaped(string token)
-    {
-        if (!IsString(token))
+    /// <summary>Returns the value of a string or a name. Returns null for a rare escape sequence, such as a numeric one.</summary>
+    public static string? Unquote(string token) =>
+        token switch
         {
-            return token;
-        }
-
-        var isRawString = token[0] == '`';
-        var hasEscapeSequences = !isRawString && token.Contains('\\', StringComparison.Ordinal);
-        return hasEscapeSequences ? null : token[1..^1];
-    }
+            ['`', .. var rawText, _] => rawText,
+            ['"' or '\'', .. var text, _] => RareEscapeRegex().IsMatch(text) ? null : Regex.Unescape(text),
+            _ => token,
+        };
 
     /// <exception cref="FormatException">The expression has ended.</exception>
     public string Take() => _position < _tokens.Length ? _tokens[_position++] : throw new FormatException("The expression is incomplete");
@@ -107,6 +103,9 @@ internal sealed partial class ExpressionTokens(string expression)
 
     [GeneratedRegex("""\G\[(?>[^\[\]"'`#]+|#[^\r\n]*)*\]|\G[0-9.][0-9_.]*[eE][+-][0-9]+""")]
     private static partial Regex RangeOrExponentRegex();
+
+    [GeneratedRegex("""\A(?>[^\\]|\\[\\"'nrt])*\\""")]
+    private static partial Regex RareEscapeRegex();
 
     [GeneratedRegex(@"\s|#[^\r\n]*")]
     private static partial Regex BlankRegex();

@@ -118,6 +118,24 @@ internal sealed class HistoryQueries(IQueryTransport transport, QueryBudget budg
         return isPresent;
     }
 
+    /// <summary>Reads the field <c>data</c> of each shard's response.</summary>
+    /// <exception cref="QueryException">The result is unknown.</exception>
+    public async Task<List<T>> ListAsync<T>(string path, Func<JsonElement, IEnumerable<T>> read, CancellationToken cancellationToken)
+    {
+        List<T> Parse(ReadOnlyMemory<byte> json)
+        {
+            using var response = JsonDocument.Parse(json);
+            if (response.RootElement.TryGetProperty("warnings", out var warnings))
+            {
+                RangeResponse.ThrowIfResponseIsPartial(warnings);
+            }
+
+            return [.. read(response.RootElement.GetProperty("data"))];
+        }
+
+        return [.. (await SendAsync(path, Parse, cancellationToken)).SelectMany(items => items)];
+    }
+
     /// <summary>The check covers the period of the failed query, because Thanos selects its stores by time.</summary>
     private async Task EnsureServerIsHealthyAsync(DateTimeOffset start, DateTimeOffset end, CancellationToken cancellationToken)
     {
@@ -144,7 +162,7 @@ internal sealed class HistoryQueries(IQueryTransport transport, QueryBudget budg
     private static int CountValues(ReadOnlyMemory<byte> json) =>
         JsonElement.Parse(json.Span).GetProperty("data") is { ValueKind: JsonValueKind.Array } values ? values.GetArrayLength() : 0;
 
-    private static string FormatPeriod(DateTimeOffset start, DateTimeOffset end) =>
+    public static string FormatPeriod(DateTimeOffset start, DateTimeOffset end) =>
         $"start={start.ToUnixTimeMilliseconds() / 1000m}&end={end.ToUnixTimeMilliseconds() / 1000m}";
 
     private Task<T[]> SendAsync<T>(string path, Func<ReadOnlyMemory<byte>, T> parse, CancellationToken cancellationToken)

@@ -108,7 +108,7 @@ internal sealed class IneffectiveRuleCheck(HistoryQueries queries, QueryBudget b
         return freshness;
     }
 
-    private static bool MatchesOutcomeLabel(SelectorMatcher matcher) =>
+    private static bool MatchesOutcomeLabel(LabelMatcher matcher) =>
         OutcomeLabels.Any(label => matcher.Label.Contains(label, StringComparison.OrdinalIgnoreCase));
 
     /// <summary>Series have stopped if they used to exist most of the time, and have never been absent for nearly as long as now.</summary>

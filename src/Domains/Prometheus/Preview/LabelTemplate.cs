@@ -36,6 +36,9 @@ internal static partial class LabelTemplate
         return referencedLabels.GetValueOrDefault(reference.Groups["name"].Value, "");
     }
 
+    public static IEnumerable<string> ListLabels(string template) =>
+        ReferenceRegex().Matches(template).Select(reference => reference.Groups["name"].Value);
+
     public static bool IsTemplate(string text) => text.Contains("{{", StringComparison.Ordinal);
 
     public static bool UsesValue(string template) => ValueRegex().IsMatch(template);

@@ -12,47 +12,57 @@ internal sealed class LiveRules(TimeProvider time, PodConnections? connections) 
 {
     private readonly ServerClient _client = new(time, connections);
 
-    /// <summary>The state of an agent, which evaluates no rules.</summary>
-    public static AlertSourceState AgentState { get; } =
-        new(AlertRuleSet.Empty, AlertRuleSet.Empty, new UnavailableReplayer("an agent cannot be queried"));
-
     public AlertSourceState ReadSourceState(PrometheusManifest manifest, PrometheusLive live)
     {
-        var spec = manifest.Prometheus.Spec;
-        var proposedRules = live.Rendered.Files is { } files ? new RuleSetReader(manifest, spec).Read(files) : null;
-        var activeSpec = live.Confirmed?.Settings?.Spec ?? spec;
-        var activeRules = live.Confirmed is { } confirmed ? new RuleSetReader(manifest, activeSpec).Read(confirmed) : AlertRuleSet.Empty;
-        return new(proposedRules, activeRules, CreateReplayer(manifest, live));
+        var (spec, proposedFiles, activeFiles) = (manifest.Prometheus.Spec, live.Rendered.Files, live.Confirmed);
+        var activeSpec = activeFiles?.Settings?.Spec ?? spec;
+        var selection = live.Rendered.Selection.DistinctBy(item => item.Name).ToDictionary(item => item.Name, item => item.IsIncluded);
+        var proposedRules = proposedFiles is null
+            ? null
+            : new RuleSetReader(manifest, spec).Read(proposedFiles) with
+            {
+                Selection = selection,
+            };
+        AlertRuleSet ReadActiveRules() =>
+            activeFiles is null ? AlertRuleSet.Empty : new RuleSetReader(manifest, activeSpec).Read(activeFiles);
+        ScrapeChange? CompareJobs() =>
+            activeFiles is null || proposedFiles is null ? null : new([.. activeFiles.ListJobTexts()], [.. proposedFiles.ListJobTexts()]);
+
+        var transport = CreateTransport(manifest, live);
+        var restriction = new TenantRestriction(manifest.Key, activeSpec, spec);
+        return new(
+            proposedRules,
+            new(ReadActiveRules),
+            new RuleReplayer(transport, restriction.RestrictExpression),
+            new AlertTracer(transport, restriction.RestrictExpression, CompareJobs)
+        );
     }
 
     public void Dispose() => _client.Dispose();
 
-    private IRuleReplayer CreateReplayer(PrometheusManifest manifest, PrometheusLive live)
+    private IQueryTransport CreateTransport(PrometheusManifest manifest, PrometheusLive live)
     {
         // The manifest of a pull request can name any Prometheus. Only a stored spec proves that this operator runs the Prometheus, and
         // shows which restrictions apply to its rules.
         if (live.Confirmed?.Settings?.Spec is not { } activeSpec)
         {
-            return new UnavailableReplayer($"the operator has not applied a configuration to {manifest.Key} yet");
+            return new UnavailableServer($"the operator has not applied a configuration to {manifest.Key} yet");
         }
 
         if (activeSpec["listenLocal"].Boolean == true)
         {
-            return new UnavailableReplayer($"{manifest.Key} listens only on localhost (spec.listenLocal)");
+            return new UnavailableServer($"{manifest.Key} listens only on localhost (spec.listenLocal)");
         }
 
         if (activeSpec["replicas"].WholeNumber == 0)
         {
-            return new UnavailableReplayer($"{manifest.Key} has no replicas");
+            return new UnavailableServer($"{manifest.Key} has no replicas");
         }
 
         // A shard that is retained after a scale-down has a higher index and scrapes nothing.
         var shardCount = (int)Math.Clamp(activeSpec["shards"].WholeNumber ?? 1, min: 1, max: 1000);
         var addressesByShard = Enumerable.Range(0, shardCount).Select(shardIndex => ListReadyAddresses(live, shardIndex));
-        return new RuleReplayer(
-            new ShardQueries(manifest.Key, [.. addressesByShard], _client, time),
-            new TenantRestriction(manifest.Key, activeSpec, manifest.Prometheus.Spec).RestrictExpression
-        );
+        return new ShardQueries(manifest.Key, [.. addressesByShard], _client, time);
     }
 
     private static IEnumerable<ServerAddress> ListReadyAddresses(PrometheusLive live, int shardIndex) =>

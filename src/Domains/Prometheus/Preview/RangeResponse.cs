@@ -37,7 +37,7 @@ internal static class RangeResponse
     }
 
     /// <summary>A failed remote read is only a warning. The warnings about the expression itself start with "PromQL".</summary>
-    private static void ThrowIfResponseIsPartial(JsonElement warnings)
+    public static void ThrowIfResponseIsPartial(JsonElement warnings)
     {
         if (warnings.ValueKind == JsonValueKind.Array && !warnings.EnumerateArray().All(IsWarningAboutExpression))
         {

@@ -47,12 +47,15 @@ internal sealed class RuleSetReader(PrometheusManifest prometheusManifest, SpecN
     /// <param name="alerting">The rendered section, which includes the relabeling rules from a Secret. Null if it is unknown.</param>
     private AlertRuleSet ParseRuleFiles(IEnumerable<(ClusterKey? Resource, string Text)> files, ConfigMapping? alerting)
     {
-        var destinations = new List<(AlertDestination, ConfigMapping[])>();
+        var destinations = new List<AlertEndpoint>();
         foreach (var endpoint in spec["alerting"]["alertmanagers"].Items)
         {
             var endpointRelabelings = Relabeling.FromManifest(endpoint["alertRelabelings"]).OfType<ConfigMapping>();
             var globalRelabelings = ConfigReader.ListItems(alerting, "alert_relabel_configs");
-            destinations.Add((ReadDestination(endpoint), [.. globalRelabelings, .. endpointRelabelings]));
+            var connection = endpoint.SortedFields.Where(field =>
+                field.Key is not ("name" or "namespace" or "alertRelabelings" or "timeout")
+            );
+            destinations.Add(new(ReadDestination(endpoint), [.. globalRelabelings, .. endpointRelabelings], string.Concat(connection)));
         }
 
         var settings = new ServerSettings(

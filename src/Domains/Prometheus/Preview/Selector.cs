@@ -1,11 +1,10 @@
 using System.Text.Json;
-using System.Text.RegularExpressions;
 using GitOpsOperator.Preview;
 
 namespace GitOpsOperator.Domains.Prometheus.Preview;
 
 /// <param name="Metric">Null if the selector can match several metrics.</param>
-internal sealed record Selector(string Text, string? Metric, IReadOnlyList<SelectorMatcher> Matchers)
+internal sealed record Selector(string Text, string? Metric, IReadOnlyList<LabelMatcher> Matchers)
 {
     public const string NameLabel = "__name__";
 
@@ -19,7 +18,19 @@ internal sealed record Selector(string Text, string? Metric, IReadOnlyList<Selec
     /// <summary>The sum of the enclosing ranges. A sample affects the result for this long.</summary>
     public TimeSpan Window { get; init; }
 
+    /// <summary>The longest time between samples with which the selector always has a result. An instant looks back five minutes.</summary>
+    public TimeSpan MaxInterval { get; init; } = TimeSpan.FromMinutes(5);
+
     public bool IsRequired => Role == SelectorRole.Required;
+
+    /// <summary>The job that the selector names, or null.</summary>
+    public string? Job => Matchers.FirstOrDefault(matcher => matcher is { Label: "job", Operation: "=", Value.Length: > 0 })?.Value;
+
+    /// <summary>An assumed series has a matcher's pattern as its value, which counts as a match.</summary>
+    public bool Matches(AlertLabels labels) =>
+        Matchers.All(matcher =>
+            matcher.Matches(labels) != false || (matcher.Operation == "=~" && labels.Find(matcher.Label) == matcher.Value)
+        );
 
     public static string FormatMetricSelector(string metric) => $"{{{NameLabel}={JsonSerializer.Serialize(metric)}}}";
 
@@ -29,7 +40,7 @@ internal sealed record Selector(string Text, string? Metric, IReadOnlyList<Selec
     public bool MayRead(RecordingRule recording)
     {
         var maySelectMetric = Metric is null || Metric == recording.Metric;
-        return maySelectMetric && Matchers.All(matcher => matcher.MayMatch(FindRecordedLabelValue(recording, matcher.Label)));
+        return maySelectMetric && Matchers.All(matcher => matcher.Matches(FindRecordedLabelValue(recording, matcher.Label)) != false);
     }
 
     private static string? FindRecordedLabelValue(RecordingRule recording, string labelName) =>
@@ -45,39 +56,4 @@ internal enum SelectorRole
 
     /// <summary>Missing series are normal, as after <c>unless</c> or before <c>or vector(0)</c>.</summary>
     Optional,
-}
-
-/// <param name="Value">Null if the string has escape sequences.</param>
-internal sealed record SelectorMatcher(string Label, string Operation, string? Value)
-{
-    /// <summary>Returns false only if the matcher certainly rejects the value. Null is an unknown value.</summary>
-    public bool MayMatch(string? labelValue)
-    {
-        if (labelValue is null || Value is null)
-        {
-            return true;
-        }
-
-        // .NET has no POSIX classes.
-        var usesPosixClass = Value.Contains("[:", StringComparison.Ordinal);
-        if (usesPosixClass)
-        {
-            return true;
-        }
-
-        try
-        {
-            var comparesLiterally = Operation is "=" or "!=";
-            var isMatch = comparesLiterally
-                ? labelValue == Value
-                : Regex.IsMatch(labelValue, $@"\A(?s:{Value})\z", RegexOptions.NonBacktracking);
-            var isNegated = Operation.StartsWith('!');
-            return isNegated ? !isMatch : isMatch;
-        }
-        catch (Exception error) when (error is ArgumentException or NotSupportedException)
-        {
-            // Go accepts some patterns that .NET rejects.
-            return true;
-        }
-    }
 }

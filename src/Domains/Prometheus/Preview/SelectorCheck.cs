@@ -77,7 +77,13 @@ internal sealed class SelectorCheck(HistoryQueries queries, QueryBudget budget, 
             && selector.Text != metric
             && await HasSeriesAsync(Selector.FormatMetricSelector(metric), selector.Offset, cancellationToken);
         var fix = hasOtherSeries ? "The metric exists, so check the labels" : "Check the spelling, and that the metric is scraped";
-        history = history with { Warnings = [.. history.Warnings.Union([$"no series match {selector.Text}{offsetSuffix}. {fix}"])] };
+        var finding = $"no series match {selector.Text}{offsetSuffix}";
+        history = ruleSet.ExpectsNewSeries
+            ? WithNote(history, $"{finding} yet, but this change can add them")
+            : history with
+            {
+                Warnings = [.. history.Warnings.Union([$"{finding}. {fix}"])],
+            };
         if (metric is null || hasOtherSeries)
         {
             return history;

@@ -2,13 +2,16 @@ using GitOpsOperator.Preview;
 
 namespace GitOpsOperator.Domains.Prometheus.Preview;
 
+/// <param name="Relabelings">The global relabeling rules, followed by the destination's own.</param>
+/// <param name="Connection">See <see cref="AlertDelivery.Connection"/>.</param>
+internal sealed record AlertEndpoint(AlertDestination Destination, ConfigMapping[] Relabelings, string Connection = "");
+
 /// <summary>The settings of a Prometheus that determine when its rules run and where their alerts go.</summary>
-/// <param name="Destinations">Each destination, with the global relabeling rules followed by its own.</param>
 internal sealed record ServerSettings(
     TimeSpan Interval,
     TimeSpan QueryOffset,
     ImmutableDictionary<string, string> ExternalLabels,
-    ImmutableArray<(AlertDestination Destination, ConfigMapping[] Relabelings)> Destinations
+    ImmutableArray<AlertEndpoint> Destinations
 )
 {
     /// <inheritdoc cref="AlertRuleSet.Caveats"/>
@@ -16,16 +19,13 @@ internal sealed record ServerSettings(
 
     public AlertRuleSet CreateRuleSet(IEnumerable<AlertRule> rules, IEnumerable<RecordingRule> recordings)
     {
-        var deliveries = new List<AlertDelivery>();
-        var settingTexts = new List<string>();
-        foreach (var (destination, relabelings) in Destinations)
-        {
-            deliveries.Add(CreateDelivery(destination, relabelings));
-            settingTexts.Add($"{destination} {string.Concat(relabelings.Select(ConfigWriter.Write))}");
-        }
-
-        settingTexts.AddRange(ExternalLabels.Select(label => $"{label}"));
-        return new([.. rules], [.. recordings], [.. deliveries])
+        var settingTexts = Destinations
+            .Select(endpoint =>
+                $"{endpoint.Destination} {endpoint.Connection} {string.Concat(endpoint.Relabelings.Select(ConfigWriter.Write))}"
+            )
+            .Concat(ExternalLabels.Select(label => $"{label}"))
+            .Concat(Caveats);
+        return new([.. rules], [.. recordings], [.. Destinations.Select(CreateDelivery)])
         {
             ExternalLabels = ExternalLabels,
             DeliverySettings = string.Join(',', settingTexts.Order(StringComparer.Ordinal)),
@@ -49,25 +49,16 @@ internal sealed record ServerSettings(
         return labels;
     }
 
-    private AlertDelivery CreateDelivery(AlertDestination destination, ConfigMapping[] rules)
+    private AlertDelivery CreateDelivery(AlertEndpoint endpoint)
     {
-        var relabelings = Array.ConvertAll(rules, rule => new AlertRelabeling(rule));
-        return new(destination, labels => RelabelOrDrop(AddExternalLabels(labels), relabelings));
-    }
-
-    private static AlertLabels? RelabelOrDrop(AlertLabels labels, AlertRelabeling[] relabelings)
-    {
-        foreach (var relabeling in relabelings)
+        var rules = Array.ConvertAll(endpoint.Relabelings, rule => new RelabelRule(rule));
+        return new(endpoint.Destination, labels => RelabelRule.ApplyAll(rules, AddExternalLabels(labels)))
         {
-            var newLabels = relabeling.Apply(labels);
-            if (newLabels is null)
-            {
-                return null;
-            }
-
-            labels = newLabels;
-        }
-
-        return labels;
+            SourceLabels =
+            [
+                .. rules.SelectMany(rule => rule.IsFilter ? rule.SourceLabels.Add(rule.TargetLabel) : rule.SourceLabels).Except([""]),
+            ],
+            Connection = endpoint.Connection,
+        };
     }
 }

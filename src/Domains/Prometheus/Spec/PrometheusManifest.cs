@@ -111,10 +111,7 @@ public sealed partial record PrometheusManifest(
         AlertDestinationValidator.ListLinks(Prometheus, manifests);
 
     public override IEnumerable<string> ListUncheckedEdits(ClusterManifest previousManifest) =>
-        [
-            .. Prometheus.ListUncheckedEdits(((PrometheusManifest)previousManifest).Prometheus),
-            .. MonitorEdits.ListUnchecked(((PrometheusManifest)previousManifest).Objects, Objects),
-        ];
+        Prometheus.ListUncheckedEdits(((PrometheusManifest)previousManifest).Prometheus);
 
     public override bool IsWording(string path) => AlertWordingRegex().IsMatch(path);
 

@@ -91,10 +91,12 @@ public sealed class RemoteServer(HttpClient http, string prefix) : IQueryTranspo
 
     private static HttpRequestMessage CreateRequest(string path)
     {
-        const string RangeQueryPath = "api/v1/query_range";
-        if (path.Length > MaxGetLength && path.Split('?', 2) is [RangeQueryPath, var queryString])
+        if (
+            path.Length > MaxGetLength
+            && path.Split('?', 2) is [var endpoint and ("api/v1/query" or "api/v1/query_range"), var queryString]
+        )
         {
-            return new(HttpMethod.Post, RangeQueryPath)
+            return new(HttpMethod.Post, endpoint)
             {
                 Content = new StringContent(queryString, encoding: null, "application/x-www-form-urlencoded"),
             };

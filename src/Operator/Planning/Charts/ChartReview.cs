@@ -63,7 +63,11 @@ internal sealed record ChartReview(ImmutableArray<ReleaseChange> Releases, Immut
         {
             IsPlanned = isPlanned,
             IsEnabled = release.IsEnabled,
-            Notes = [.. unselectedObjects, .. ChartNotes.List(release, includesSettings: false, MaxNoteLength)],
+            Notes =
+            [
+                .. unselectedObjects,
+                .. ChartNotes.List(release, includesSettings: false, includesMonitors: !isSupplier, MaxNoteLength),
+            ],
         };
     }
 }

@@ -314,8 +314,16 @@ public abstract class ClusterDomain<TDesired, TLive, TStep>(DomainServices servi
     public Task RefreshReportAsync(ClusterKey cluster) => FindLoop(cluster)?.RefreshReportAsync() ?? Task.CompletedTask;
 
     /// <summary>Observes the cluster for a manifest that may not be merged yet, without computing a plan.</summary>
-    protected Task<(TDesired Desired, TLive Live)> ObserveProposalAsync(ClusterManifest manifest, CancellationToken cancellationToken) =>
-        Queries.ObserveProposalAsync(manifest, new(Repository: "", Commit: "") { IsProposal = true }, cancellationToken);
+    protected Task<(TDesired Desired, TLive Live)> ObserveProposalAsync(
+        ClusterManifest manifest,
+        ManifestOverlay? objects,
+        CancellationToken cancellationToken
+    ) =>
+        Queries.ObserveProposalAsync(
+            manifest,
+            new(Repository: "", Commit: "") { IsProposal = true, ProposedObjects = objects as ProposedObjects ?? ProposedObjects.None },
+            cancellationToken
+        );
 
     protected internal string? DescribeUnresponsiveMembers(TLive live) =>
         Services.Connections?.DescribeUnresponsiveMembers([.. ListUnresponsiveMembers(live)]);

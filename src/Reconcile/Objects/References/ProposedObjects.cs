@@ -8,7 +8,7 @@ using k8s.Models;
 namespace GitOpsOperator.Reconcile.Objects;
 
 /// <summary>Objects that another tool is about to apply. A plan uses them instead of the live objects with the same names.</summary>
-public sealed record ProposedObjects
+public sealed record ProposedObjects : ManifestOverlay
 {
     public static readonly ProposedObjects None = new();
 

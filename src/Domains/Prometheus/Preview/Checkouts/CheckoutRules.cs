@@ -65,10 +65,14 @@ internal sealed class CheckoutRules(string imageFolder) : ICheckoutReader<RuleCh
             await ReportPromtoolErrorsAsync(file, promtool, isServerNewer, cancellationToken);
         }
 
-        IRuleReplayer replayer = _server is null
-            ? new UnavailableReplayer("--validate-only is set")
-            : new RuleReplayer(_server, (_, expression) => expression);
-        var change = new RuleChange(cluster: null, parser.Parse(baseFiles), parser.Parse(proposedFiles), replayer);
+        IQueryTransport transport = _server is null ? new UnavailableServer("--validate-only is set") : _server;
+        var change = new RuleChange(
+            cluster: null,
+            parser.Parse(baseFiles),
+            parser.Parse(proposedFiles),
+            new RuleReplayer(transport, (_, expression) => expression),
+            new AlertTracer(transport, (_, expression) => expression, () => null)
+        );
         new MovedRules(checkout, _report).Report(change);
         return (change, _report);
     }

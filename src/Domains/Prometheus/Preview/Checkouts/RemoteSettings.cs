@@ -82,7 +82,7 @@ internal sealed class RemoteSettings(CheckoutReport report)
         var alerting = configuration?["alerting"];
         var destinations = ListAlertmanagers(configuration)
             .DefaultIfEmpty([])
-            .Select(alertmanager => (default(AlertDestination), ListRelabelRules(alerting, alertmanager, isFromServer)));
+            .Select(alertmanager => new AlertEndpoint(default, ListRelabelRules(alerting, alertmanager, isFromServer)));
         return new ServerSettings(interval, GetDuration(global["rule_query_offset"]) ?? default, labels, [.. destinations]);
     }
 

@@ -9,7 +9,7 @@ namespace GitOpsOperator.Operator.Tests.Preview;
 
 /// <summary>Targets and alerts use the same relabeling code, so promtool's service discovery check provides the expected labels.</summary>
 [Tier(Tier.Test)]
-public sealed class AlertRelabelingTests
+public sealed class RelabelRuleTests
 {
     private const string Rules = """
         - {source_labels: [a, b, none], regex: '(.+)-(.+);(.*);', target_label: 'c_$2', replacement: '${1}x$1x$3$$'}
@@ -46,7 +46,7 @@ public sealed class AlertRelabelingTests
 
         var labels = ((ConfigSequence)ConfigParser.Parse(Rules)!).Aggregate(
             AlertLabels.None.With("a", "One-two").With("b", "three"),
-            (result, rule) => new AlertRelabeling((ConfigMapping)rule).Apply(result)!
+            (result, rule) => new RelabelRule((ConfigMapping)rule).Apply(result)!
         );
 
         Assert.Equal(expected.Select(label => $"{label}").Order(), labels.KnownValues.Select(label => $"{label}").Order());
@@ -54,5 +54,5 @@ public sealed class AlertRelabelingTests
 
     [Theory, InlineData("{source_labels: [pod], action: drop}"), InlineData("{regex: '[[:alpha:]]', target_label: a}")]
     public void Undecidable_rule_is_not_guessed(string rule) =>
-        Assert.Throws<AlertRoutingException>(() => new AlertRelabeling((ConfigMapping)ConfigParser.Parse(rule)!).Apply(AlertLabels.Any));
+        Assert.Throws<RelabelingException>(() => new RelabelRule((ConfigMapping)ConfigParser.Parse(rule)!).Apply(AlertLabels.Any));
 }

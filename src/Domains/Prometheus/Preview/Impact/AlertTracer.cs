@@ -1,0 +1,68 @@
+using GitOpsOperator.Monitoring.Live.Access;
+using GitOpsOperator.Preview;
+
+namespace GitOpsOperator.Domains.Prometheus.Preview;
+
+/// <summary>Follows the series of a Prometheus from their targets to its alerts. It queries only what a change can affect.</summary>
+/// <param name="restrictToTenant">Restricts a selector to the series that a rule may read, or throws <see cref="QueryException"/>.</param>
+/// <param name="compareJobs">Returns the changed scrape jobs, or null if the server's configuration is unknown.</param>
+internal sealed class AlertTracer(
+    IQueryTransport transport,
+    Func<AlertRule, string, string> restrictToTenant,
+    Func<ScrapeChange?> compareJobs
+) : IAlertTracer
+{
+    private readonly Lazy<ScrapeChange?> _scrapeChange = new(compareJobs);
+
+    public bool AddsTargets => _scrapeChange.Value?.AddsTargets == true;
+
+    public async Task<TraceResult> TraceAsync(TraceRequest request, QueryBudget budget, CancellationToken cancellationToken)
+    {
+        var result = new TraceResult();
+        var server = new ServerEvidence(new(transport, budget), budget, transport.Shards);
+        var existingAlerts = request.Change.Pairs.Where(pair => pair.IsKept).ToList();
+        var changedJobs = _scrapeChange.Value is { Before.Count: > 0 } change ? change : null;
+        if (existingAlerts.Count == 0)
+        {
+            result.Losses.AddRange(ListRemoteDoubts(changedJobs, request));
+            return result;
+        }
+
+        // Until the changed targets are known, every alert that reads a series is at stake.
+        var alertsAtStake = existingAlerts.Where(pair => ExpressionAnalysis.Analyze(pair.Rule!.Expression)?.Selectors.IsEmpty != true);
+        try
+        {
+            var impact = changedJobs is null
+                ? ScrapeImpact.None
+                : await ScrapeImpact.ReadAsync(changedJobs, request, server, cancellationToken);
+            var rules = new RuleGraph(request.Change, impact.MayAffect);
+            alertsAtStake = [.. rules.ListAffectedAlerts()];
+            List<RulePair> tracedAlerts = [.. alertsAtStake.Union(request.RoutedRules)];
+            if (tracedAlerts.Count > 0)
+            {
+                var tracing = new SeriesTracing(request, server, impact, rules, restrictToTenant)
+                {
+                    AddsTargets = AddsTargets,
+                    CanListTargets = _scrapeChange.Value is not null,
+                };
+                await tracing.RunAsync(tracedAlerts, result, cancellationToken);
+            }
+        }
+        catch (Exception error) when (error is QueryException or RelabelingException)
+        {
+            result = new() { Failure = (error as QueryException)?.Failure ?? new(ReplayFailureKind.NotReplayed, error.Message) };
+            result.Losses.AddRange(alertsAtStake.Select(pair => AlertLoss.MayNotFire(error.Message) with { Alert = pair.Title }));
+        }
+
+        return result;
+    }
+
+    /// <summary>If a server has no alerts but forwards its samples, as an agent does, unknown rules elsewhere read them.</summary>
+    private static IEnumerable<AlertLoss> ListRemoteDoubts(ScrapeChange? change, TraceRequest request) =>
+        from job in change is { WritesRemotely: true } ? change.Before.Values.ToList() : []
+        where request.Change.After.Selection.ContainsKey(job.Title) || change!.After.ContainsKey(job.Name)
+        select AlertLoss.MayNotFire("their rules are unknown") with
+        {
+            Alert = $"remote alerts on {job.Title}",
+        };
+}

@@ -1,0 +1,65 @@
+using System.Text.RegularExpressions;
+using GitOpsOperator.Domains.Prometheus.Live.Access;
+
+namespace GitOpsOperator.Domains.Prometheus.Preview;
+
+/// <summary>The scrape jobs that differ between two configurations.</summary>
+internal sealed partial class ScrapeChange
+{
+    private static readonly string[] FieldsOfRules = ["external_labels", "evaluation_interval", "rule_query_offset", "query_log_file"];
+
+    /// <param name="before">The configuration that the server runs, followed by its job files, as <see cref="ConfigWriter"/> writes them.</param>
+    /// <param name="after">The proposed configuration, in the same form.</param>
+    public ScrapeChange(IReadOnlyList<string> before, IReadOnlyList<string> after)
+    {
+        var (oldDefaults, newDefaults) = (ReadDefaults(before[0]), ReadDefaults(after[0]));
+        var hasSameDefaults = oldDefaults.ToHashSet().SetEquals(newDefaults);
+        var oldJobs = SplitJobs(hasSameDefaults ? before.Except(after) : before);
+        var newJobs = SplitJobs(hasSameDefaults ? after.Except(before) : after);
+        Before = CreateJobs(hasSameDefaults ? oldJobs.Except(newJobs) : oldJobs, oldDefaults);
+        After = CreateJobs(hasSameDefaults ? newJobs.Except(oldJobs) : newJobs, newDefaults);
+        WritesRemotely = before[0].Contains("\nremote_write:\n", StringComparison.Ordinal);
+    }
+
+    /// <summary>The running versions of the changed and removed jobs, by name.</summary>
+    public Dictionary<string, ScrapeJob> Before { get; }
+
+    /// <summary>The changed and new jobs, by name.</summary>
+    public Dictionary<string, ScrapeJob> After { get; }
+
+    public bool WritesRemotely { get; }
+
+    public bool AddsTargets =>
+        After.Values.Any(job =>
+            Before.GetValueOrDefault(job.Name) is not { } previous
+            || !job.SelectsSameTargets(previous)
+            || job.FindUnpredictableField(previous) is not null
+            || new MetricRelabeling(previous, job).MayAddSeries
+        );
+
+    /// <summary>Lists the jobs that may take over a job's targets. Its monitor's endpoints can shift, or the monitor can be renamed.</summary>
+    public IEnumerable<ScrapeJob> ListHeirs(ScrapeJob job) =>
+        After.Values.Where(heir => heir.Title == job.Title || !Before.ContainsKey(heir.Name));
+
+    private static Dictionary<string, string> ReadDefaults(string configuration) =>
+        ScrapeJob.SplitFields(GlobalRegex().Match(configuration).Value, []).ExceptBy(FieldsOfRules, field => field.Key).ToDictionary();
+
+    private static List<string> SplitJobs(IEnumerable<string> files) =>
+        [.. files.SelectMany(file => JobsRegex().Match(file).Groups["job"].Captures).Select(job => job.Value)];
+
+    /// <summary>The jobs that mark the operator's files have no targets.</summary>
+    private static Dictionary<string, ScrapeJob> CreateJobs(IEnumerable<string> texts, Dictionary<string, string> defaults) =>
+        texts
+            .Select(text => new ScrapeJob(text, defaults))
+            .Where(job =>
+                job.Name != PrometheusMarkers.AgentJob && !job.Name.StartsWith(PrometheusMarkers.JobPrefix, StringComparison.Ordinal)
+            )
+            .DistinctBy(job => job.Name)
+            .ToDictionary(job => job.Name);
+
+    [GeneratedRegex(@"^global:\n(?>(?: .*\n)*)", RegexOptions.Multiline)]
+    private static partial Regex GlobalRegex();
+
+    [GeneratedRegex(@"^scrape_configs:\n(?>(?<job>- .*\n(?>(?: .*\n)*))*)", RegexOptions.Multiline)]
+    private static partial Regex JobsRegex();
+}

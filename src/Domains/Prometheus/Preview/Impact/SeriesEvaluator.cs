@@ -1,0 +1,87 @@
+using GitOpsOperator.Preview;
+
+namespace GitOpsOperator.Domains.Prometheus.Preview;
+
+/// <summary>Computes the series that rules can return, either before or after a change.</summary>
+/// <param name="groupLabels">The labels by which the stored series were grouped, or null if they have all labels.</param>
+internal sealed class SeriesEvaluator(List<StoredSeries> storedSeries, HashSet<string>? groupLabels, RuleGraph rules, bool isAfterChange)
+{
+    private readonly ILookup<string?, StoredSeries> _seriesByMetric = storedSeries
+        .Where(series => !isAfterChange || series.NewLabels is not null)
+        .ToLookup(series => (isAfterChange ? series.NewLabels! : series.Labels).Find(Selector.NameLabel));
+
+    private readonly Dictionary<(string Metric, bool IgnoresJoinLabels), List<Candidate>> _recordedSeries = [];
+    private readonly Dictionary<(string Text, TimeSpan, bool IgnoresJoinLabels), List<Series>> _selectedSeries = [];
+
+    /// <summary>The series that a selector omits, because their samples are too far apart.</summary>
+    public Dictionary<StoredSeries, LossCause> SparseSeries { get; } = [];
+
+    public static SampleRate GetRate(RecordingRule recording) =>
+        new(recording.Rule.Evaluation.Interval, $"the recording rule {recording.Metric}");
+
+    /// <exception cref="RelabelingException">The rule, or a rule that it reads, cannot be analyzed.</exception>
+    public List<Series> Evaluate(AlertRule rule, bool ignoresJoinLabels)
+    {
+        var facts = rules.Analyze(rule) ?? throw new RelabelingException("the preview cannot analyze an expression");
+        return facts.Flow(new(index => Select(facts.Selectors[index], ignoresJoinLabels), ignoresJoinLabels));
+    }
+
+    public List<Series> Select(Selector selector, bool ignoresJoinLabels)
+    {
+        var key = (selector.Text, selector.MaxInterval, ignoresJoinLabels);
+        return _selectedSeries.GetValueOrDefault(key) ?? (_selectedSeries[key] = [.. ListMatches(selector, ignoresJoinLabels)]);
+    }
+
+    private IEnumerable<Series> ListMatches(Selector selector, bool ignoresJoinLabels)
+    {
+        var stored = selector.Metric is null ? _seriesByMetric.SelectMany(series => series) : _seriesByMetric[selector.Metric];
+        var recorded = rules.ListComputedMetrics(selector).SelectMany(metric => ListRecorded(metric, ignoresJoinLabels));
+        var candidates = stored.Select(series =>
+            isAfterChange ? new(series.NewLabels!, series.NewRate, series, null) : new Candidate(series.Labels, series.Rate, series, null)
+        );
+        foreach (
+            var (labels, rate, storedInput, recordedInput) in candidates
+                .Concat(recorded)
+                .Where(candidate => selector.Matches(candidate.Labels))
+        )
+        {
+            // Joins must compare the same labels on both sides, so the labels that only this metric's selectors needed are removed.
+            var resultLabels = labels.Without([
+                .. labels.KnownValues.Keys.Where(name => name == Selector.NameLabel || groupLabels?.Contains(name) == false),
+            ]);
+            var series = new Series(resultLabels, recordedInput is null ? [] : [recordedInput]) { Stored = storedInput };
+            if (rate.Interval <= selector.MaxInterval)
+            {
+                yield return series;
+                continue;
+            }
+
+            var certainty = rate.Interval >= selector.MaxInterval * 2 ? Certainty.Certain : Certainty.Partial;
+            var text =
+                $"{rate.Producer} yields a sample every {Duration.Format(rate.Interval)}, but the query needs one every {Duration.Format(selector.MaxInterval)}";
+            foreach (var sparseSeries in Series.ListStored([series]))
+            {
+                SparseSeries[sparseSeries] = new(certainty, text);
+            }
+        }
+    }
+
+    private List<Candidate> ListRecorded(string metric, bool ignoresJoinLabels)
+    {
+        // A rule that reads its own metric finds the empty list.
+        if (_recordedSeries.TryAdd((metric, ignoresJoinLabels), []))
+        {
+            _recordedSeries[(metric, ignoresJoinLabels)] =
+            [
+                .. from recording in (isAfterChange ? rules.RecordingsAfter : rules.RecordingsBefore)[metric]
+                from series in Evaluate(recording.Rule, ignoresJoinLabels)
+                let labels = recording.Rule.LabelTemplates.Aggregate(series.Labels, (result, label) => result.With(label.Key, label.Value))
+                select new Candidate(labels.With(Selector.NameLabel, metric), GetRate(recording), Stored: null, series),
+            ];
+        }
+
+        return _recordedSeries[(metric, ignoresJoinLabels)];
+    }
+
+    private readonly record struct Candidate(AlertLabels Labels, SampleRate Rate, StoredSeries? Stored, Series? Recorded);
+}

@@ -1,0 +1,120 @@
+using GitOpsOperator.Preview;
+
+namespace GitOpsOperator.Domains.Prometheus.Preview;
+
+/// <summary>Assigns each stored series to its target, and applies the target's change to it.</summary>
+/// <param name="targets">All active targets.</param>
+internal sealed class SeriesSnapshot(IEnumerable<LiveTarget> targets, ScrapeImpact impact, RuleGraph rules)
+{
+    private static readonly string[] IdentityLabels = ["job", "instance"];
+
+    private readonly Dictionary<string, TargetChange> _changesByLabels = impact
+        .Targets.DistinctBy(change => change.Target.Labels.ToKey())
+        .ToDictionary(change => change.Target.Labels.ToKey());
+
+    private readonly ILookup<string, LiveTarget> _targetsByJob = targets.ToLookup(target => target.Labels.Find("job")!);
+
+    private readonly ILookup<string, LiveTarget> _targetsByIdentity = targets.ToLookup(target => target.Labels.ToKey(IdentityLabels));
+
+    private readonly Dictionary<LiveTarget, TargetChange?> _changesByTarget = new(ReferenceEqualityComparer.Instance);
+
+    /// <param name="selectors">The selectors of the rules before the change.</param>
+    public List<StoredSeries> Build(List<AlertLabels> storedLabels, IEnumerable<Selector> selectors)
+    {
+        var labelsByMetric = storedLabels
+            .Where(labels => !rules.IsComputed(labels.Find(Selector.NameLabel)))
+            .ToLookup(labels => labels.Find(Selector.NameLabel));
+        var assumedLabels = selectors
+            .Where(selector => selector is { IsRequired: true, Metric: { } metric } && !rules.RecordingsBefore.Contains(metric))
+            .DistinctBy(selector => selector.Text)
+            .SelectMany(selector => AssumeSeries(selector, labelsByMetric[selector.Metric]));
+        List<StoredSeries> series =
+        [
+            .. labelsByMetric.SelectMany(labels => labels).Select(labels => Create(labels, isAssumed: false)),
+            .. assumedLabels.Select(labels => Create(labels, isAssumed: true)),
+        ];
+        MarkDuplicates(series);
+        return series;
+    }
+
+    /// <summary>The counter of a rare error has no series until the error occurs, so a job that should have one gets an assumed one.</summary>
+    private IEnumerable<AlertLabels> AssumeSeries(Selector selector, IEnumerable<AlertLabels> storedLabels)
+    {
+        var jobsWithMatch = storedLabels.Where(selector.Matches).Select(labels => labels.Find("job"));
+        string?[] expectedJobs = selector.Job is { } job ? [job] : [impact.FindJobWithHistory(selector.Metric!)];
+        foreach (var target in expectedJobs.Except(jobsWithMatch).OfType<string>().SelectMany(name => _targetsByJob[name]))
+        {
+            var labels = target.Labels.With(Selector.NameLabel, selector.Metric!);
+            foreach (
+                var matcher in selector.Matchers.Where(matcher => matcher.Matches("") == false && target.Labels.Find(matcher.Label) == "")
+            )
+            {
+                labels = labels.With(matcher.Label, matcher.Value is "" ? "any" : matcher.Value!);
+            }
+
+            if (selector.Matches(labels))
+            {
+                yield return labels;
+            }
+        }
+    }
+
+    private StoredSeries Create(AlertLabels labels, bool isAssumed)
+    {
+        var metric = labels.Find(Selector.NameLabel)!;
+        if (rules.RecordingsBefore[metric].FirstOrDefault() is { } recording)
+        {
+            return new(labels) { Rate = SeriesEvaluator.GetRate(recording), NewRate = SeriesEvaluator.GetRate(recording) };
+        }
+
+        var target = FindTarget(labels);
+        var change = target is null ? null : FindChange(target);
+        var rate = change is null
+            ? new SampleRate(target?.Interval ?? default, ScrapeJob.FormatTitle(target?.Pool ?? ""))
+            : new(change.Target.Interval, change.Before.Title);
+        var series = new StoredSeries(labels)
+        {
+            Rate = rate,
+            NewRate = change is null ? rate : new(change.NewInterval, change.After.Title),
+            IsAssumed = isAssumed,
+        };
+        change?.ApplyTo(series);
+        return series;
+    }
+
+    private TargetChange? FindChange(LiveTarget target) =>
+        _changesByTarget.TryGetValue(target, out var change)
+            ? change
+            : _changesByTarget[target] = _changesByLabels.GetValueOrDefault(target.Labels.ToKey());
+
+    /// <summary>The kubelet's endpoints share their job and instance. An exporter can override those two, and any other label.</summary>
+    private LiveTarget? FindTarget(AlertLabels labels)
+    {
+        int CountSharedLabels(LiveTarget target) => target.Labels.KnownValues.Count(label => labels.Find(label.Key) == label.Value);
+
+        return _targetsByIdentity[labels.ToKey(IdentityLabels)].MaxBy(CountSharedLabels)
+            ?? impact
+                .OverridingTargets.Select(change => change.Target)
+                .Where(target => CountSharedLabels(target) * 2 >= target.Labels.KnownValues.Count - IdentityLabels.Length)
+                .MaxBy(CountSharedLabels);
+    }
+
+    /// <summary>If relabeling makes several series equal, Prometheus keeps the samples of only one.</summary>
+    private static void MarkDuplicates(List<StoredSeries> series)
+    {
+        var relabeledSeries = series.Where(item => item is { NewLabels: not null, Cause: not null, IsAssumed: false });
+        foreach (
+            var duplicate in relabeledSeries
+                .DistinctBy(item => item.Labels.ToKey())
+                .GroupBy(item => item.NewLabels!.ToKey())
+                .SelectMany(group => group.Skip(1))
+        )
+        {
+            var text = $"{duplicate.Cause!.Text}, which makes series duplicates";
+            (duplicate.NewLabels, duplicate.Cause) = (
+                null,
+                new(duplicate.Cause.Certainty == Certainty.Certain ? Certainty.Partial : duplicate.Cause.Certainty, text)
+            );
+        }
+    }
+}

@@ -1,0 +1,122 @@
+using System.Text.Json;
+using GitOpsOperator.Domains.Prometheus.Spec;
+using GitOpsOperator.Preview;
+
+namespace GitOpsOperator.Domains.Prometheus.Preview;
+
+/// <param name="Pool">The name of the target's job.</param>
+/// <param name="Discovered">The labels before relabeling.</param>
+/// <param name="Interval">Zero if it is unknown.</param>
+internal sealed record LiveTarget(
+    string Pool,
+    AlertLabels Discovered,
+    AlertLabels Labels,
+    TimeSpan Interval,
+    TimeSpan ScrapeTime,
+    bool IsUp
+);
+
+/// <summary>Reads the current targets and series of a server. Each method throws <see cref="Monitoring.Live.Access.QueryException"/>.</summary>
+internal sealed class ServerEvidence(HistoryQueries queries, QueryBudget budget, int shardCount)
+{
+    /// <summary>With more jobs, one request for all targets is cheaper.</summary>
+    private const int MaxSeparatePools = 4;
+
+    private readonly Dictionary<string, List<LiveTarget>> _allTargetsByState = [];
+
+    public int ShardCount => shardCount;
+
+    /// <summary>The active targets of all jobs, or null if no request has needed them.</summary>
+    public List<LiveTarget>? KnownTargets => _allTargetsByState.GetValueOrDefault("active");
+
+    public static string Quote(string text) => JsonSerializer.Serialize(text);
+
+    /// <param name="state">Either <c>active</c> or <c>dropped</c>.</param>
+    /// <param name="pools">The names of the jobs, or null for all jobs.</param>
+    public async Task<ILookup<string, LiveTarget>> ListTargetsAsync(
+        string state,
+        IReadOnlyCollection<string>? pools,
+        CancellationToken cancellationToken
+    )
+    {
+        Task<List<LiveTarget>> ListAsync(string filter) =>
+            queries.ListAsync(
+                $"api/v1/targets?state={state}{filter}",
+                data => ListItems(data.GetProperty($"{state}Targets")).Select(ReadTarget),
+                cancellationToken
+            );
+
+        if (pools is not { Count: <= MaxSeparatePools })
+        {
+            var allTargets = _allTargetsByState.GetValueOrDefault(state) ?? (_allTargetsByState[state] = await ListAsync(""));
+            var wantedPools = pools?.ToHashSet();
+            return allTargets.Where(target => wantedPools?.Contains(target.Pool) != false).ToLookup(target => target.Pool);
+        }
+
+        // Old releases ignore the filter.
+        var targets = new List<LiveTarget>();
+        foreach (var pool in pools)
+        {
+            targets.AddRange((await ListAsync($"&scrapePool={Uri.EscapeDataString(pool)}")).Where(target => target.Pool == pool));
+        }
+
+        return targets.ToLookup(target => target.Pool);
+    }
+
+    public Task<List<(AlertLabels Labels, double Value)>> QueryAsync(string expression, CancellationToken cancellationToken) =>
+        queries.ListAsync(
+            $"api/v1/query?query={Uri.EscapeDataString(expression)}&time={budget.End.ToUnixTimeMilliseconds() / 1000m}",
+            data => ListItems(data.GetProperty("result")).Select(sample => (ReadLabels(sample, "metric"), ReadValue(sample))),
+            cancellationToken
+        );
+
+    /// <summary>Lists the alerts that have fired during the preview's period.</summary>
+    public async Task<List<AlertLabels>> ListFiredAlertsAsync(CancellationToken cancellationToken)
+    {
+        var expression = $"last_over_time(ALERTS{{alertstate=\"firing\"}}[{(long)(budget.End - budget.Start).TotalSeconds}s])";
+        return (await QueryAsync(expression, cancellationToken)).ConvertAll(alert =>
+            alert.Labels.Without([Selector.NameLabel, "alertstate"])
+        );
+    }
+
+    /// <summary>Lists the metrics that had a series during the preview's period. This request reads only the index.</summary>
+    /// <param name="selectors">The series to consider, or none for all series.</param>
+    public async Task<HashSet<string>> ListMetricsAsync(IEnumerable<string> selectors, CancellationToken cancellationToken)
+    {
+        var filters = string.Concat(selectors.Select(selector => $"&match%5B%5D={Uri.EscapeDataString(selector)}"));
+        var path = $"api/v1/label/__name__/values?{HistoryQueries.FormatPeriod(budget.Start, budget.End)}{filters}";
+        return [.. await queries.ListAsync(path, data => ListItems(data).Select(name => $"{name}"), cancellationToken)];
+    }
+
+    /// <summary>Older releases omit the pool of a dropped target, but its discovered label <c>job</c> usually has the same value.</summary>
+    private static LiveTarget ReadTarget(JsonElement target)
+    {
+        string? GetText(string field) => target.TryGetProperty(field, out var value) ? $"{value}" : null;
+
+        var discovered = ReadLabels(target, "discoveredLabels");
+        var interval = PrometheusDuration.TryParse(GetText("scrapeInterval"), out var duration) ? duration : TimeSpan.Zero;
+        var scrapeTime = TimeSpan.FromSeconds(target.TryGetProperty("lastScrapeDuration", out var seconds) ? seconds.GetDouble() : 0);
+        return new(
+            GetText("scrapePool") ?? discovered.Find("job")!,
+            discovered,
+            ReadLabels(target, "labels"),
+            interval,
+            scrapeTime,
+            GetText("health") != "down"
+        );
+    }
+
+    private static AlertLabels ReadLabels(JsonElement parent, string field) =>
+        parent.TryGetProperty(field, out var labels)
+            ? AlertLabels.From(labels.EnumerateObject().ToImmutableDictionary(label => label.Name, label => $"{label.Value}"))
+            : AlertLabels.None;
+
+    /// <summary>A native histogram has no value.</summary>
+    private static double ReadValue(JsonElement sample) =>
+        sample.TryGetProperty("value", out var pair) && double.TryParse($"{pair[1]}", CultureInfo.InvariantCulture, out var value)
+            ? value
+            : 0;
+
+    private static IEnumerable<JsonElement> ListItems(JsonElement list) =>
+        list.ValueKind == JsonValueKind.Null ? [] : list.EnumerateArray();
+}

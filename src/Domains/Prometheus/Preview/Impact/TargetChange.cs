@@ -1,0 +1,88 @@
+using GitOpsOperator.Preview;
+
+namespace GitOpsOperator.Domains.Prometheus.Preview;
+
+/// <summary>What a change does to one target that the server scrapes now.</summary>
+/// <param name="After">The job that scrapes the target after the change. For a lost target, this is the old job.</param>
+/// <param name="NewLabels">The target's labels after the change.</param>
+internal sealed record TargetChange(
+    LiveTarget Target,
+    ScrapeJob Before,
+    ScrapeJob After,
+    AlertLabels NewLabels,
+    MetricRelabeling Relabeling
+)
+{
+    private const string ExportedPrefix = "exported_";
+
+    /// <summary>The reason why the server no longer scrapes the target, or may get other series from it. Null if it remains.</summary>
+    public LossCause? Loss { get; init; }
+
+    /// <summary>The reason why the target's scrapes fail after the change, or null.</summary>
+    public LossCause? Failure { get; init; }
+
+    /// <summary>A relabeling rule can override the job's interval.</summary>
+    public TimeSpan NewInterval { get; init; } = Target.Interval == Before.Interval ? After.Interval : Target.Interval;
+
+    public string Job => Target.Labels.Find("job")!;
+
+    public bool RewritesLabels =>
+        Relabeling.RewritesLabels
+        || Before.HonorsLabels != After.HonorsLabels
+        || (NewLabels != Target.Labels && NewLabels.ToKey() != Target.Labels.ToKey());
+
+    /// <summary>True if the change can affect the series of every metric.</summary>
+    public bool AffectsAllSeries => Loss is not null || Failure is not null || RewritesLabels;
+
+    /// <summary>Sets what the change does to one series of the target.</summary>
+    public void ApplyTo(StoredSeries series)
+    {
+        // Prometheus writes these series itself, also for a failed scrape, and does not relabel them.
+        var metric = series.Labels.Find(Selector.NameLabel)!;
+        var isReport = metric == "up" || metric.StartsWith("scrape_", StringComparison.Ordinal);
+        var loss = Loss ?? (isReport && Failure?.Certainty != Certainty.Possible ? null : Failure);
+        if (loss is not null)
+        {
+            (series.NewLabels, series.Cause) = (null, loss);
+        }
+        else if (isReport)
+        {
+            series.NewLabels = ReplaceTargetLabels(series.Labels, honoredBefore: false, honorsAfter: false);
+            var change = MetricRelabeling.DescribeDifference(series.Labels, series.NewLabels, After.Title);
+            (series.Cause, series.Failure) = (change is null ? null : new(Certainty.Certain, change), metric == "up" ? Failure : null);
+        }
+        else
+        {
+            var labels = ReplaceTargetLabels(series.Labels, Before.HonorsLabels, After.HonorsLabels);
+            (series.NewLabels, series.Cause) = Relabeling.Apply(series, labels, NewLabels);
+        }
+    }
+
+    /// <summary>If the exporter and the target set the same label, the exporter's wins only with <c>honor_labels</c>.</summary>
+    private AlertLabels ReplaceTargetLabels(AlertLabels labels, bool honoredBefore, bool honorsAfter)
+    {
+        foreach (var name in Target.Labels.KnownValues.Keys.Union(NewLabels.KnownValues.Keys))
+        {
+            var (oldValue, newValue, storedValue) = (Target.Labels.Find(name)!, NewLabels.Find(name)!, labels.Find(name)!);
+            if (oldValue == newValue && honoredBefore == honorsAfter)
+            {
+                continue;
+            }
+
+            var wasRenamed = oldValue != "" && !honoredBefore;
+            var exporterValue =
+                wasRenamed ? labels.Find(ExportedPrefix + name)!
+                : storedValue == oldValue ? ""
+                : storedValue;
+            labels = wasRenamed ? labels.Without([ExportedPrefix + name]) : labels;
+            labels = exporterValue switch
+            {
+                "" => labels.With(name, newValue),
+                _ when honorsAfter || newValue == "" => labels.With(name, exporterValue),
+                _ => labels.With(name, newValue).With(ExportedPrefix + name, exporterValue),
+            };
+        }
+
+        return labels;
+    }
+}

@@ -1,0 +1,158 @@
+using GitOpsOperator.Domains.Prometheus.Spec;
+using GitOpsOperator.Preview;
+
+namespace GitOpsOperator.Domains.Prometheus.Preview;
+
+/// <summary>Applies the changed jobs to the targets that the server has discovered, and finds what becomes of each active target.</summary>
+/// <param name="request">Shows whether a removed job's monitor still exists.</param>
+internal sealed class TargetPrediction(ScrapeChange change, TraceRequest request, ServerEvidence server)
+{
+    private const string IntervalLabel = "__scrape_interval__";
+
+    private readonly Dictionary<(ScrapeJob, ScrapeJob), MetricRelabeling> _relabelings = [];
+
+    public async Task<List<TargetChange>> PredictAsync(CancellationToken cancellationToken)
+    {
+        var activeTargets = await server.ListTargetsAsync("active", change.Before.Keys, cancellationToken);
+        var changes = activeTargets.SelectMany(targets => PredictWithinJob(change.Before[targets.Key], [.. targets])).ToList();
+        var jobsWithLosses = changes.Where(target => target.Loss is not null).Select(target => target.Before).ToHashSet();
+        if (jobsWithLosses.Count == 0)
+        {
+            return changes;
+        }
+
+        // Another job may scrape a lost target already, or take it over. A job may also replace it with one that it drops today.
+        var allTargets = (await server.ListTargetsAsync("active", pools: null, cancellationToken)).SelectMany(targets => targets);
+        var remainingTargets = allTargets
+            .Where(target => !change.Before.ContainsKey(target.Pool))
+            .Select(target => target.Labels.ToKey())
+            .ToHashSet();
+        var jobsWithHeirs = jobsWithLosses.Where(job => change.ListHeirs(job).Any()).Select(job => job.Name).ToList();
+        var droppedTargets = await server.ListTargetsAsync("dropped", jobsWithHeirs, cancellationToken);
+        var scrapedUrls = jobsWithLosses
+            .SelectMany(job => change.Before.Values.Where(sibling => sibling.Title == job.Title))
+            .Distinct()
+            .SelectMany(job => activeTargets[job.Name].Select(target => GetUrl(job.Relabel(target.Discovered))))
+            .ToHashSet();
+        changes.RemoveAll(target => jobsWithLosses.Contains(target.Before));
+        foreach (var job in jobsWithLosses)
+        {
+            var targets = activeTargets[job.Name].Where(target => !remainingTargets.Contains(target.Labels.ToKey()));
+            var discovered = activeTargets[job.Name].Concat(droppedTargets[job.Name]).Select(target => target.Discovered).ToList();
+            var successors = ListSuccessors(job, change.ListHeirs(job), discovered);
+            var newTargets = successors.Where(successor => !scrapedUrls.Contains(successor.Key)).SelectMany(group => group).ToList();
+            changes.AddRange(targets.Select(target => FindSuccessor(target, job, successors) ?? Lose(target, job, newTargets)));
+        }
+
+        return changes;
+    }
+
+    private IEnumerable<TargetChange> PredictWithinJob(ScrapeJob job, List<LiveTarget> targets)
+    {
+        var newJob = change.After.GetValueOrDefault(job.Name);
+        if (newJob?.SelectsSameTargets(job) == true)
+        {
+            return targets.Select(target => Keep(target, job, newJob, target.Labels));
+        }
+
+        var successors = ListSuccessors(job, newJob is null ? [] : [newJob], [.. targets.Select(target => target.Discovered)]);
+        return targets.Select(target => FindSuccessor(target, job, successors) ?? Lose(target, job, newTargets: []));
+    }
+
+    private static ILookup<string, Successor> ListSuccessors(ScrapeJob job, IEnumerable<ScrapeJob> heirs, List<AlertLabels> discovered) =>
+        (
+            from heir in heirs
+            from target in heir.Rediscover(job, discovered) ?? []
+            let labels = heir.Relabel(target)
+            where labels is not null
+            select new Successor(heir, labels)
+        ).ToLookup(successor => GetUrl(successor.Labels));
+
+    /// <summary>Only the predicted difference is applied to the live labels, so a detail that the prediction lacks cancels out.</summary>
+    private TargetChange? FindSuccessor(LiveTarget target, ScrapeJob job, ILookup<string, Successor> successors)
+    {
+        var oldLabels =
+            job.Relabel(target.Discovered) ?? throw new RelabelingException($"the running {job.Title} differs from its manifest");
+        IEnumerable<string> ListChangedLabels(Successor successor) =>
+            from name in oldLabels.KnownValues.Keys.Union(successor.Labels.KnownValues.Keys)
+            where !name.StartsWith("__", StringComparison.Ordinal) && oldLabels.Find(name) != successor.Labels.Find(name)
+            select name;
+
+        if (successors[GetUrl(oldLabels)].MinBy(successor => ListChangedLabels(successor).Count()) is not { } closest)
+        {
+            return null;
+        }
+
+        var labels = ListChangedLabels(closest).Aggregate(target.Labels, (result, name) => result.CopyFrom(closest.Labels, name));
+        var keptTarget = Keep(target, job, closest.Job, labels);
+        var newInterval = closest.Labels.Find(IntervalLabel);
+        return newInterval != oldLabels.Find(IntervalLabel) && PrometheusDuration.TryParse(newInterval, out var interval)
+            ? keptTarget with
+            {
+                NewInterval = interval,
+            }
+            : keptTarget;
+    }
+
+    /// <summary>A target that is down has no series to lose.</summary>
+    private TargetChange Keep(LiveTarget target, ScrapeJob job, ScrapeJob newJob, AlertLabels labels)
+    {
+        var relabeling = _relabelings.GetValueOrDefault((job, newJob)) ?? (_relabelings[(job, newJob)] = new(job, newJob));
+        var field = target.IsUp ? newJob.FindUnpredictableField(job) : null;
+        return new(target, job, newJob, labels, relabeling)
+        {
+            Loss = field is null ? null : new(Certainty.Possible, $"{newJob.Title} changes {field}, which only a scrape can test"),
+        };
+    }
+
+    /// <param name="newTargets">The targets that the job's heirs scrape, and that the job's monitor does not scrape today.</param>
+    private TargetChange Lose(LiveTarget target, ScrapeJob job, List<Successor> newTargets)
+    {
+        var heirs = change.ListHeirs(job).ToList();
+        var isDeleted = !request.Change.After.Selection.ContainsKey(job.Title) && !change.After.ContainsKey(job.Name);
+        var ownHeirs = heirs.FindAll(heir => isDeleted || heir.Title == job.Title);
+        var host = GetHost(job.Relabel(target.Discovered));
+        var replacement = newTargets.Find(successor => ownHeirs.Contains(successor.Job) && GetHost(successor.Labels) == host);
+        LossCause loss = (replacement, ownHeirs.Find(heir => heir.Rediscover(job, []) is null)) switch
+        {
+            ({ }, _) => new(
+                Certainty.Possible,
+                $"{replacement.Job.Title} scrapes another port, path or parameter, which only a scrape can test"
+            ),
+            (_, { } heir) => new(Certainty.Possible, $"{heir.Title} discovers its targets in a new way"),
+            _ when isDeleted => new(Certainty.Deliberate, $"{job.Title} is removed"),
+            _ when request.Unselected.Contains(job.Title) => new(Certainty.Certain, $"{job.Title} is no longer selected"),
+            _ when request.Change.After.Selection.GetValueOrDefault(job.Title, true) is false => new(
+                Certainty.Deliberate,
+                $"{job.Title} moves to another server"
+            ),
+            _ when newTargets.Count > 0
+                    || ownHeirs.Exists(heir => !heir.HasSameDiscovery(job))
+                    || job.GetText("keep_dropped_targets") is not (null or "0") => new(
+                Certainty.Partial,
+                $"{job.Title} no longer selects a current target"
+            ),
+            _ => new(Certainty.Certain, $"{job.Title} no longer selects a current target"),
+        };
+
+        // A new address is the usual repair for a target that is down.
+        var isRepair = !target.IsUp && loss.Certainty == Certainty.Possible;
+        return Keep(target, job, job, target.Labels) with { Loss = isRepair ? loss with { Certainty = Certainty.Deliberate } : loss };
+    }
+
+    private static string GetUrl(AlertLabels? labels)
+    {
+        var parameters = labels
+            ?.KnownValues.Keys.Where(name => name.StartsWith("__param_", StringComparison.Ordinal))
+            .Order(StringComparer.Ordinal);
+        return labels?.ToKey(["__scheme__", "__address__", "__metrics_path__", .. parameters!]) ?? "";
+    }
+
+    /// <summary>A prober has one address for all of its targets.</summary>
+    private static string? GetHost(AlertLabels? labels) =>
+        labels?.Find("__address__") is { } address
+            ? $"{address[..Math.Max(0, address.LastIndexOf(':'))]} {labels.Find("__param_target")}"
+            : null;
+
+    private sealed record Successor(ScrapeJob Job, AlertLabels Labels);
+}

@@ -1,0 +1,139 @@
+namespace GitOpsOperator.Preview;
+
+/// <summary>Compares where the alerts of one server go before and after a change.</summary>
+internal sealed class DeliveryCheck
+{
+    private readonly RuleChange _change;
+    private readonly bool _changesSettings;
+    private readonly bool _changesRoutes;
+    private readonly List<InhibitionRule> _newInhibitions;
+
+    public DeliveryCheck(RuleChange change, Func<AlertDestination, IReadOnlyList<RouteChange>> findRoutes)
+    {
+        _change = change;
+        Before = AlertPath.Create(change, findRoutes, isAfterChange: false);
+        After = AlertPath.Create(change, findRoutes, isAfterChange: true);
+        _changesSettings = change.Before.DeliverySettings != change.After.DeliverySettings;
+        _changesRoutes = change.After.Deliveries.SelectMany(delivery => findRoutes(delivery.Destination)).Any(routes => routes.IsChanged);
+        _newInhibitions = [.. After.Inhibitions.ExceptBy(Before.Inhibitions.Select(rule => rule.Key), rule => rule.Key)];
+        RoutedLabels = [.. Before.Labels.Union(After.Labels)];
+    }
+
+    public AlertPath Before { get; }
+
+    public AlertPath After { get; }
+
+    public List<string> RoutedLabels { get; }
+
+    public bool MayReroute(RulePair pair) => _changesSettings || _changesRoutes || ChangesLabels(pair);
+
+    /// <summary>Returns true if the rule's own labels cannot show the effect of the change on the rule's notifications.</summary>
+    public bool NeedsSeries(RulePair pair)
+    {
+        var (before, after) = (pair.PreviousRule!.Labels, pair.Rule!.Labels);
+        var changesInhibitionLabels = ListSentLabels(Before, before, After.Inhibitions) != ListSentLabels(After, after, After.Inhibitions);
+        var inhibitions = changesInhibitionLabels ? After.Inhibitions : _newInhibitions;
+        if (After.Hops.Any(hop => hop.Send(after, out _) is { } sent && inhibitions.Any(rule => rule.MayInvolve(sent))))
+        {
+            return true;
+        }
+
+        // A rule's labels assume that no series overrides an external label, so those labels are also tried as unknown.
+        var externalNames = _change.Before.ExternalLabels.Keys.Union(_change.After.ExternalLabels.Keys).Intersect(RoutedLabels).ToList();
+        AlertLabels Widen(AlertLabels labels) =>
+            externalNames.Except(labels.KnownValues.Keys).Aggregate(labels, (widened, name) => widened.WithUnknown(name));
+        return new[] { (before, after), (Widen(before), Widen(after)) }.Any(labels =>
+            DependsOnSeries(Before.Route(labels.Item1), After.Route(labels.Item2), pair)
+        );
+    }
+
+    /// <param name="failure">The reason why the alerts' labels are only predicted, or null.</param>
+    public (List<ReroutedAlert> Routes, List<AlertLoss> Losses) Compare(RulePair pair, List<AlertInstance> alerts, string? failure)
+    {
+        var routes = alerts.ConvertAll(alert => new ReroutedAlert(
+            _change.Cluster,
+            pair.Title,
+            Before.Route(alert.Before),
+            After.Route(alert.After)
+        ));
+        var stillNotifies = routes.Exists(route => !route.After.IsUndelivered);
+        var losses = new List<AlertLoss>();
+        foreach (var (alert, route) in alerts.Zip(routes))
+        {
+            var cause = alert.Cause ?? DescribeCause(pair);
+            var routeLosses = ReceiverComparison.Compare(route.Before, route.After, cause).ToList();
+            if (route.Before.ConditionalReceivers.Length + route.After.ConditionalReceivers.Length > 0 && !route.After.IsUndelivered)
+            {
+                // A receiver that the alert may reach in either version proves neither a loss nor its absence.
+                var isAtStake = routeLosses.Count > 0 || route.Before.ConditionsDigest != route.After.ConditionsDigest;
+                routeLosses = [.. ReceiverComparison.Compare(route.Before with { ConditionalReceivers = [] }, route.After, cause)];
+                var reason = failure ?? "the routes read a label that a template computes";
+                losses.AddRange(isAtStake && routeLosses.Count == 0 && !route.Before.IsUndelivered ? [AlertLoss.MayNotNotify(reason)] : []);
+            }
+
+            losses.AddRange(routeLosses.Select(loss => loss.Kind == AlertLossKind.Outage && stillNotifies ? ToPartialLoss(loss) : loss));
+            losses.AddRange(FindUnverifiableChange(alert, route, cause) is { } change ? [AlertLoss.MayNotNotify(change)] : []);
+        }
+
+        return ([.. routes.DistinctBy(route => (Describe(route.Before), Describe(route.After)))], losses);
+    }
+
+    private static AlertLoss ToPartialLoss(AlertLoss loss) =>
+        new(AlertLossKind.AtRisk, "would no longer notify any receiver for some series", loss.Cause);
+
+    /// <summary>The preview sends no alert, so it cannot try a new connection, or other labels on routes that it does not know.</summary>
+    private string? FindUnverifiableChange(AlertInstance alert, ReroutedAlert route, string cause)
+    {
+        foreach (var hop in route.Before.IsUndelivered || route.After.IsUndelivered ? [] : Before.Hops)
+        {
+            var destination = hop.Delivery.Destination;
+            var successors = After.Hops.Where(candidate => candidate.Delivery.Destination == destination).ToList();
+            var successor = successors.Find(candidate => candidate.Delivery.Connection == hop.Delivery.Connection);
+            if (successor is null && (successors.Count > 0 || hop.Routes is null))
+            {
+                return $"the connection to {destination} changes";
+            }
+
+            var sentBefore = hop.Send(alert.Before, out var error);
+            var sentAfter = successor?.Send(alert.After, out _);
+            var losesLabel = sentBefore?.KnownValues.Any(label => sentAfter?.Find(label.Key) != label.Value) ?? error is not null;
+            if (losesLabel && (hop.Routes is null || error is not null))
+            {
+                return $"{cause}, and {hop.Route(alert.Before).Caveats[0]}";
+            }
+        }
+
+        return _change.Before.Caveats.Except(_change.After.Caveats).FirstOrDefault();
+    }
+
+    private string DescribeCause(RulePair pair) =>
+        pair switch
+        {
+            _ when ChangesLabels(pair) => "the rule's labels change",
+            _ when _changesRoutes => "the routes change",
+            _ when _changesSettings => "the server's external labels, alert relabeling or Alertmanagers change",
+            _ => "the labels of the series change",
+        };
+
+    private static bool ChangesLabels(RulePair pair) =>
+        pair.IsChanged && pair.ChangedFields.Any(field => field.Field.StartsWith("labels.", StringComparison.Ordinal));
+
+    private bool DependsOnSeries(AlertRoute before, AlertRoute after, RulePair pair)
+    {
+        var isConditional = !before.ConditionalReceivers.IsEmpty || !after.ConditionalReceivers.IsEmpty;
+        var isSame = before.ConditionsDigest == after.ConditionsDigest && before.PossibleReceivers.SequenceEqual(after.PossibleReceivers);
+        var relabelsUnknownLabels = (_changesSettings || !isSame || ChangesLabels(pair)) && HasUnknownSourceLabel(pair.Rule!.Labels);
+        var hasUnknownRelabeling = Before
+            .Hops.Concat(After.Hops)
+            .Any(hop => hop.Send(pair.Rule!.Labels, out var error) is null && error is not null);
+        return (isConditional && !isSame) || relabelsUnknownLabels || hasUnknownRelabeling;
+    }
+
+    private bool HasUnknownSourceLabel(AlertLabels labels) =>
+        Before.Hops.Concat(After.Hops).SelectMany(hop => hop.Delivery.SourceLabels).Any(labels.IsUnknown);
+
+    private static string ListSentLabels(AlertPath path, AlertLabels labels, IEnumerable<InhibitionRule> inhibitions) =>
+        string.Join('\n', path.Hops.Select(hop => hop.Send(labels, out _)?.ToKey(inhibitions.SelectMany(rule => rule.Labels))));
+
+    private static string Describe(AlertRoute route) => PreviewMessages.DescribeRoute(route, maxNames: int.MaxValue);
+}

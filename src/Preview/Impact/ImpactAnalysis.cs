@@ -1,0 +1,112 @@
+namespace GitOpsOperator.Preview;
+
+/// <summary>Checks that each existing alert is still loaded, keeps its data, and still reaches its receivers.</summary>
+internal sealed class ImpactAnalysis(
+    IReadOnlyList<RuleChange> changes,
+    Func<AlertDestination, IReadOnlyList<RouteChange>> findRoutes,
+    QueryBudget budget
+)
+{
+    private readonly List<AlertLoss> _losses = [];
+    private readonly List<(RulePair Pair, ReroutedAlert Route)> _routes = [];
+
+    public async Task<Result> RunAsync(CancellationToken cancellationToken)
+    {
+        var unselected = ListUnselectedResources();
+        var servers = new List<TracedServer>();
+        foreach (var change in changes)
+        {
+            ReportUnloadedRules(change, unselected);
+            servers.Add(await TraceAsync(change, unselected, cancellationToken));
+        }
+
+        var inhibitions = new InhibitionCheck(
+            firing: servers.SelectMany(server => ListFiringAlerts(server).Select(alert => (server.Delivery, alert))),
+            possible: servers.SelectMany(server =>
+                server.Trace.Instances.Values.SelectMany(alerts => alerts).Select(alert => (server.Delivery, alert))
+            )
+        );
+        foreach (var server in servers)
+        {
+            foreach (var pair in server.Change.Pairs.Where(pair => pair.IsKept))
+            {
+                cancellationToken.ThrowIfCancellationRequested();
+                CompareDeliveries(server, pair, inhibitions);
+            }
+        }
+
+        var failures = servers.Select(server => server.Trace.Failure).OfType<ReplayFailure>();
+        return new([.. _losses.Distinct()], _routes.ToLookup(item => item.Pair, item => item.Route), [.. failures]);
+    }
+
+    /// <summary>A resource that moves to another server is not lost.</summary>
+    private HashSet<string> ListUnselectedResources()
+    {
+        var resourcesByIsSelected = changes.SelectMany(change => change.After.Selection).ToLookup(item => item.Value, item => item.Key);
+        return [.. resourcesByIsSelected[false].Except(resourcesByIsSelected[true])];
+    }
+
+    private void ReportUnloadedRules(RuleChange change, HashSet<string> unselected)
+    {
+        foreach (var pair in change.Pairs.Where(pair => pair is { Rule: null, PreviousRule.Resource: not null }))
+        {
+            var resource = pair.PreviousRule!.Resource!.Value;
+            var name = $"PrometheusRule {resource.Namespace}/{resource.Name}";
+            Report(change, pair, unselected.Contains(name) ? [AlertLoss.CannotFire($"{name} is no longer selected")] : []);
+        }
+    }
+
+    private async Task<TracedServer> TraceAsync(RuleChange change, HashSet<string> unselected, CancellationToken cancellationToken)
+    {
+        var delivery = new DeliveryCheck(change, findRoutes);
+        var routedRules = change.Pairs.Where(pair => pair.IsKept && delivery.MayReroute(pair) && delivery.NeedsSeries(pair)).ToHashSet();
+        var trace = await change.Tracer.TraceAsync(new(change, routedRules, delivery.RoutedLabels, unselected), budget, cancellationToken);
+        _losses.AddRange(trace.Losses.Select(loss => loss with { Cluster = change.Cluster }));
+        return new(change, delivery, routedRules, trace);
+    }
+
+    private void CompareDeliveries(TracedServer server, RulePair pair, InhibitionCheck inhibitions)
+    {
+        var (change, delivery, routedRules, trace) = server;
+        var tracedAlerts = trace.Instances.GetValueOrDefault(pair);
+        if (!delivery.MayReroute(pair))
+        {
+            tracedAlerts = tracedAlerts?.FindAll(alert =>
+                alert.Cause is not null || alert.Before.ToKey(delivery.RoutedLabels) != alert.After.ToKey(delivery.RoutedLabels)
+            );
+        }
+
+        List<AlertInstance> alerts = tracedAlerts ?? (delivery.MayReroute(pair) ? [new(pair.PreviousRule!.Labels, pair.Rule!.Labels)] : []);
+        var (routes, losses) = delivery.Compare(pair, alerts, trace.Failure?.Reason);
+        _routes.AddRange(routes.Select(route => (pair, route)));
+        if (losses.Count == 0 && tracedAlerts is not null)
+        {
+            var notifyingAlerts = tracedAlerts.Where(alert => !delivery.Before.Route(alert.Before).IsUndelivered);
+            losses.AddRange(notifyingAlerts.Select(alert => inhibitions.FindLoss(delivery, alert)).OfType<AlertLoss>().Take(1));
+        }
+
+        var lacksEvidence = tracedAlerts is null && routedRules.Contains(pair) && routes.Exists(route => !route.Before.IsUndelivered);
+        Report(change, pair, losses.Count == 0 && lacksEvidence ? [AlertLoss.MayNotNotify(trace.Failure!.Reason)] : losses);
+    }
+
+    /// <summary>A firing alert gets the labels that its rule sets after the change. The alert of a removed rule inhibits nothing.</summary>
+    private static IEnumerable<AlertInstance> ListFiringAlerts(TracedServer server)
+    {
+        var pairsByName = server.Change.Pairs.Where(pair => pair.IsKept).ToLookup(pair => pair.Rule!.Name);
+        foreach (var alert in server.Trace.Firing)
+        {
+            if (pairsByName[alert.Find("alertname")!].FirstOrDefault(pair => pair.PreviousRule!.MayHaveFired(alert)) is { } pair)
+            {
+                yield return pair.ApplyLabelEdits(alert);
+            }
+        }
+    }
+
+    private void Report(RuleChange change, RulePair pair, List<AlertLoss> losses) =>
+        _losses.AddRange(losses.Select(loss => loss with { Cluster = change.Cluster, Alert = pair.Title }));
+
+    /// <param name="Routes">The distinct routes of each rule whose notifications were compared.</param>
+    internal sealed record Result(ImmutableArray<AlertLoss> Losses, ILookup<RulePair, ReroutedAlert> Routes, List<ReplayFailure> Failures);
+
+    private sealed record TracedServer(RuleChange Change, DeliveryCheck Delivery, HashSet<RulePair> RoutedRules, TraceResult Trace);
+}

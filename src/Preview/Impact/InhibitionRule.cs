@@ -1,0 +1,28 @@
+namespace GitOpsOperator.Preview;
+
+/// <summary>Suppresses the target alerts while a source alert fires. The methods follow inhibit/inhibit.go in Alertmanager.</summary>
+/// <param name="Equal">The labels on which both alerts must agree.</param>
+public sealed record InhibitionRule(IReadOnlyList<LabelMatcher> Source, IReadOnlyList<LabelMatcher> Target, IReadOnlyList<string> Equal)
+{
+    public IEnumerable<string> Labels => Source.Concat(Target).Select(matcher => matcher.Label).Concat(Equal);
+
+    /// <summary>A text that is the same for equal rules.</summary>
+    public string Key { get; } = $"{string.Join(',', Source)};{string.Join(',', Target)};{string.Join(',', Equal)}";
+
+    public bool MayInvolve(AlertLabels alert) => MayMatch(Source, alert) || MayMatch(Target, alert);
+
+    public bool IsSource(AlertLabels alert) => MayMatch(Source, alert);
+
+    /// <summary>Alerts that match both sides do not inhibit each other.</summary>
+    public bool Inhibits(AlertLabels source, AlertLabels target) =>
+        source.ToKey(Equal) == target.ToKey(Equal)
+        && MayMatch(Source, source)
+        && MayMatch(Target, target)
+        && !(MayMatch(Target, source) && MayMatch(Source, target));
+
+    /// <summary>Two absent labels count as equal, so a source without the compared labels inhibits unrelated alerts.</summary>
+    public bool LacksComparedLabels(AlertLabels source) => Equal.Count > 0 && Equal.All(name => source.Find(name) == "");
+
+    private static bool MayMatch(IReadOnlyList<LabelMatcher> matchers, AlertLabels alert) =>
+        matchers.All(matcher => matcher.Matches(alert) != false);
+}
