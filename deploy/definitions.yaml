@@ -223,7 +223,7 @@ spec:
                   properties:
                     schedule: {type: string, description: "Backup schedule in the five-field format of a CronJob (minute, hour, day of month, month, day of week). Required if backup is set."}
                     timeZone: {type: string, description: "IANA time zone of the schedule, such as Europe/Berlin. Default: UTC."}
-                    keep: {type: integer, minimum: 2, maximum: 30, description: "Number of recent snapshots to keep on the PVC and in the S3 bucket. Default: 2."}
+                    keep: {type: integer, minimum: 2, maximum: 30, description: "Number of scheduled snapshots to keep on the PVC and in the S3 bucket. Default: 2."}
                     retain:
                       type: object
                       description: "Daily, weekly and monthly snapshots to keep in the S3 bucket, in addition to the recent snapshots that backup.keep retains. Requires backup.s3."

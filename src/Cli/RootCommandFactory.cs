@@ -23,6 +23,7 @@ internal static class RootCommandFactory
         root.Subcommands.Add(BackupsCommand.Create(modules, program));
         root.Subcommands.Add(StoreCommands.CreateFetchCommand());
         root.Subcommands.Add(StoreBackupCommand.Create());
+        root.Subcommands.Add(DeleteBackupCommand.Create());
         modules().SelectMany(module => module.CreateCommands()).ToList().ForEach(root.Subcommands.Add);
         return root;
     }

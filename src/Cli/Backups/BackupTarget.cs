@@ -42,6 +42,9 @@ internal sealed record BackupTarget(ClusterKey Cluster, IBackupRecords Records, 
             $"Cluster {Cluster} not found: ConfigMap {Names.Record} does not exist in namespace {Cluster.Namespace}"
         );
 
+    public RecordedBackups ParseRecord(V1ConfigMap record) =>
+        Records.Read(record) ?? throw new CommandException($"Cannot read ConfigMap {Names.Record}. Check the status of {Cluster}");
+
     public Task<V1PersistentVolumeClaim?> FindClaimAsync(CancellationToken cancellationToken) =>
         FindAsync(
             Connection.Client.CoreV1.ReadNamespacedPersistentVolumeClaimAsync(

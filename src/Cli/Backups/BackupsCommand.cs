@@ -32,9 +32,7 @@ internal static class BackupsCommand
             async (parsed, terminal, cancellationToken) =>
             {
                 using var target = connect(parsed);
-                var recorded =
-                    target.Records.Read(await target.ReadRecordAsync(cancellationToken))
-                    ?? throw new CommandException($"Cannot read ConfigMap {target.Names.Record}. Check the status of {target.Cluster}");
+                var recorded = target.ParseRecord(await target.ReadRecordAsync(cancellationToken));
                 var claim = await target.FindClaimAsync(cancellationToken);
                 var catalog = recorded.Catalog.OnClaim(claim is { Metadata.DeletionTimestamp: null } ? claim.Uid() : null);
                 var entries = catalog.Backups.Select(backup => new Entry(backup, [.. ListSources(backup, target.Names, recorded.Store)]));
@@ -62,8 +60,7 @@ internal static class BackupsCommand
         if (backup.Object is { } objectKey && (backup.Store ?? currentStore) is { } store)
         {
             // The current manifest has the CA bundle, and the Secret may have been renamed since the upload.
-            var isCurrentBucket = store.Bucket == currentStore?.Bucket && store.Endpoint == currentStore.Endpoint;
-            yield return new() { ["file"] = objectKey, ["s3"] = RenderStore(isCurrentBucket ? currentStore! : store) };
+            yield return new() { ["file"] = objectKey, ["s3"] = RenderStore(backup.IsInStore(currentStore) ? currentStore! : store) };
         }
     }
 
@@ -89,20 +86,23 @@ internal static class BackupsCommand
 
         List<TextCell[]> rows =
         [
-            ["TAKEN", "SIZE", "KEYS", "TO RESTORE"],
+            ["TAKEN", "KIND", "SIZE", "KEYS", "TO RESTORE"],
         ];
         foreach (var (backup, sources) in entries)
         {
             TextCell[] facts =
             [
                 backup.TakenAt == default ? "unknown" : StoredBackup.FormatTime(backup.TakenAt),
+                backup is { Kind: BackupKind.Manual, KeptUntil: { } expiry }
+                    ? $"Manual, until {StoredBackup.FormatTime(expiry)}"
+                    : $"{backup.Kind}",
                 backup.Bytes is { } bytes ? ByteSize.Format(bytes) : "unknown",
                 backup.Keys?.ToString(CultureInfo.InvariantCulture) ?? "unknown",
             ];
             foreach (var source in sources)
             {
                 rows.Add([.. facts, $"restore: {FormatFlowYaml(source)}"]);
-                facts = ["", "", ""];
+                facts = ["", "", "", ""];
             }
         }
 
@@ -120,6 +120,8 @@ internal static class BackupsCommand
         var backups = entries.Select(entry => new JsonObject
         {
             ["takenAt"] = DriftTime.ToText(entry.Backup.TakenAt),
+            ["kind"] = entry.Backup.Kind.ToString(),
+            ["keptUntil"] = DriftTime.ToText(entry.Backup.KeptUntil),
             ["bytes"] = entry.Backup.Bytes,
             ["keys"] = entry.Backup.Keys,
             ["protectedUntil"] = DriftTime.ToText(entry.Backup.ProtectedUntil),

@@ -11,6 +11,9 @@ namespace GitOpsOperator.Cli.Backups;
 
 internal static class SnapshotCommand
 {
+    /// <summary>The record and the status list every snapshot, and both have a limited size.</summary>
+    private const int MaxManualSnapshots = 50;
+
     public static Command Create(ModuleFactory modules, ProgramAccess program)
     {
         var command = new OperatorCommand(
@@ -18,12 +21,19 @@ internal static class SnapshotCommand
             """
             Back up a database cluster now, and wait for the result. The running operator copies a healthy member,
             verifies the file, and stores it like a scheduled backup. The command also works without spec.backup.
+            The snapshot does not count toward backup.keep, and remains at least until the time that the command prints.
 
             The command reports an error if the cluster does not exist, if the request times out, or if the snapshot fails.
             """,
-            OperatorCommand.DescribeExit(ExitCode.Success, "the snapshot was stored")
+            OperatorCommand.DescribeExit(ExitCode.Success, "the snapshot was stored or deleted")
         );
         var connect = BackupTarget.AddTo(command, modules, program);
+        var keepOption = command.AddOption(
+            TimeoutOption.Create("--keep-for", "How long to keep the snapshot", BackupCatalog.ProtectionPeriod, hasLimits: false)
+        );
+        var deleteOption = command.AddOption(
+            new Option<string?>("--delete") { HelpName = "FILE", Description = "Delete this manual snapshot instead of taking one" }
+        );
 
         // The operator reports a pod that cannot be scheduled only after the provisioning limit.
         var timeoutOption = command.AddTimeout(PodLimits.Provisioning + TimeSpan.FromMinutes(10), "How long to wait for the snapshot");
@@ -33,7 +43,10 @@ internal static class SnapshotCommand
                 using var target = connect(parsed);
                 using var loggers = program.CreateLoggerFactory();
                 var record = await target.ReadRecordAsync(cancellationToken);
-                if (target.Records.Read(record) is { IsPaused: true })
+                var recorded = target.ParseRecord(record);
+                var deletedName = parsed.GetValue(deleteOption);
+                var createName = PrepareRequest(target, recorded.Catalog, deletedName, parsed.GetValue(keepOption), TimeProvider.System);
+                if (recorded.IsPaused)
                 {
                     terminal.Warn($"Waiting, because {target.Cluster} is suspended or does not serve. Check its status");
                 }
@@ -41,7 +54,7 @@ internal static class SnapshotCommand
                 ObjectMetadata.Current = ObjectMetadata.FromObject(record);
                 var (timeout, ownerLabel) = (parsed.GetValue(timeoutOption), record.GetLabel(ObjectLabels.Owner));
                 var outcome =
-                    await RequestAndWaitAsync(target, ownerLabel, timeout, TimeProvider.System, loggers, cancellationToken)
+                    await RequestAndWaitAsync(target, ownerLabel, createName, timeout, TimeProvider.System, loggers, cancellationToken)
                     ?? throw new CommandException(
                         $"Timed out after {timeout.TotalSeconds:0} s waiting for a snapshot of {target.Cluster}. Check that the operator "
                             + "is running, then check the cluster's status. Snapshots are postponed while the cluster is suspended, has "
@@ -49,23 +62,64 @@ internal static class SnapshotCommand
                     );
                 if (outcome.Error is { } error)
                 {
-                    throw new CommandException($"Cannot take a snapshot of {target.Cluster}: {error}");
+                    var action = deletedName is null ? "take a snapshot" : $"delete {deletedName}";
+                    throw new CommandException($"Cannot {action} of {target.Cluster}: {error}{recorded.Catalog.SuggestMakingRoom(error)}");
                 }
 
                 terminal.Warn($"Kubernetes API: {target.Connection.Client.BaseUri}");
                 terminal.Print(
-                    $"Snapshot {outcome.File} of {target.Cluster} was verified and stored on PVC {target.Names.Claim} in namespace "
-                        + target.Cluster.Namespace
+                    deletedName is null
+                        ? await DescribeSnapshotAsync(target, outcome.File, cancellationToken)
+                        : DescribeDeletion(target, recorded, deletedName)
                 );
                 return Verdict.Done;
             }
         );
     }
 
+    private static Func<DateTimeOffset, string> PrepareRequest(
+        BackupTarget target,
+        BackupCatalog catalog,
+        string? deletedName,
+        TimeSpan lifetime,
+        TimeProvider time
+    )
+    {
+        var advice = $"To list them, run gitops-operator backups {target.Cluster}";
+        if (deletedName is not null)
+        {
+            var backup =
+                catalog.FindManual(deletedName)
+                ?? throw new CommandException($"Cannot find {deletedName} among the manual snapshots. {advice}");
+            return now => SnapshotRequest.CreateDeletionName(now, backup);
+        }
+
+        return catalog.Manual.Count(backup => backup.KeptUntil > time.GetUtcNow()) < MaxManualSnapshots
+            ? now => SnapshotRequest.CreateFileName(now, lifetime)
+            : throw new CommandException(
+                $"Cannot keep more than {MaxManualSnapshots} manual snapshots. Remove one with --delete. {advice}"
+            );
+    }
+
+    /// <summary>Prints the expiry from the record, so that the command promises only what the operator has accepted.</summary>
+    private static async Task<string> DescribeSnapshotAsync(BackupTarget target, string? file, CancellationToken cancellationToken)
+    {
+        var expiry = target.ParseRecord(await target.ReadRecordAsync(cancellationToken)).Catalog.FindManual(file)?.KeptUntil;
+        return $"Snapshot {file} of {target.Cluster} was verified and stored on PVC {target.Names.Claim} in namespace "
+            + target.Cluster.Namespace
+            + (expiry is { } time ? $". It is kept until {StoredBackup.FormatTime(time)}" : "");
+    }
+
+    private static string DescribeDeletion(BackupTarget target, RecordedBackups before, string name) =>
+        before.Catalog.FindManual(name) is { Object: { } key } backup && !backup.IsInStore(before.Store)
+            ? $"Snapshot {name} of {target.Cluster} was deleted, except for object {key} in the previous bucket {backup.Store?.Bucket}"
+            : $"Snapshot {name} of {target.Cluster} was deleted";
+
     /// <summary>Submits the snapshot request and waits for the operator's result. Returns null on timeout.</summary>
     private static async Task<SnapshotOutcome?> RequestAndWaitAsync(
         BackupTarget target,
         string? ownerLabel,
+        Func<DateTimeOffset, string> createName,
         TimeSpan timeout,
         TimeProvider time,
         ILoggerFactory loggers,
@@ -86,7 +140,7 @@ internal static class SnapshotCommand
         try
         {
             var queue = new SnapshotQueue(target.Connection.Client, target.Cluster, target.Records, record, time);
-            return await queue.RequestAsync(ownerLabel, cancellation.Token);
+            return await queue.RequestAsync(ownerLabel, createName, cancellation.Token);
         }
         catch (OperationCanceledException) when (deadline.IsCancellationRequested && !cancellationToken.IsCancellationRequested)
         {

@@ -53,16 +53,17 @@ public sealed class ValkeyBackupTests
         var commands = new BackupCommands(run.Sandbox.Environment.Kubeconfig, "valkey/carts", ValkeyRun.Token);
         var schedule = $"backup: {{schedule: '0 3 1 1 *', {ValkeyBackups.Store}}}";
         await run.CommitAsync(run.Carts.WriteManifest(size, fields: schedule));
+        await ValkeyBackups.WaitForSuccessAsync(run);
         await run.Carts.SendAsync("MSET", "a", "1", "b", "2", "c", "3");
-        await commands.TakeAsync();
+        await commands.TakeAsync(count: 1, "--keep-for", "0");
         await run.Carts.SendAsync("FLUSHALL");
         await run.Carts.SendAsync("SET", "later", "4");
 
-        await commands.TakeAsync(count: 3);
+        await commands.TakeAsync(count: 3, "--keep-for", "0");
 
         var backups = await commands.ListAsync();
-        Assert.Equal(["1", "1", "3"], backups.Select(backup => backup.Keys));
-        Assert.Equal(3, (await ValkeyBackups.ListFilesAsync(run)).Length);
+        Assert.Equal(["1", "1", "3", "0"], backups.Select(backup => backup.Keys));
+        Assert.Equal(4, (await ValkeyBackups.ListFilesAsync(run)).Length);
         await ValkeyBackups.WaitForConditionAsync(run, "the warning", condition => condition.Reason == "KeysDropped");
 
         var restore = backups[2].RestoreLines[source];

@@ -92,6 +92,55 @@ public sealed class BackupCatalogTests
         Assert.Equal((2, "Verified"), (pruned.Backups.Count, schedule.CreateCondition(pruned, "backups", isOverdue: false).Reason));
     }
 
+    /// <param name="kinds">One backup for each night: scheduled, manual for three days, or before a risky change.</param>
+    /// <param name="expected">The nights of the remaining backups, newest first.</param>
+    [Theory]
+    [InlineData("msss", new[] { 3, 2, 0 })]
+    [InlineData("mssss", new[] { 4, 3 })]
+    [InlineData("ssmmm", new[] { 4, 3, 2, 1, 0 })]
+    [InlineData("ssbbb", new[] { 4, 3, 1, 0 })]
+    [InlineData("mbbs", new[] { 3, 2, 1, 0 })]
+    [InlineData("bsssssssssssssss", new[] { 15, 14 })]
+    public void Each_kind_has_its_own_retention(string kinds, int[] expected)
+    {
+        var catalog = new BackupCatalog([]);
+        foreach (var (night, letter) in kinds.Index())
+        {
+            var kind = (BackupKind)"smb".IndexOf(letter, StringComparison.Ordinal);
+            var request = kind == BackupKind.Manual ? SnapshotRequest.CreateFileName(Start.AddDays(night), TimeSpan.FromDays(3)) : null;
+            catalog = catalog.Add(CreateBackup(night, 5).AsKind(kind, request), keep: 2, retention: null);
+        }
+
+        Assert.Equal(expected.Select(night => $"uid/{night}"), catalog.Backups.Select(backup => backup.File));
+        Assert.Equal(expected.Select(night => $"s3/{night}"), catalog.Backups.Select(backup => backup.Object));
+    }
+
+    [Fact]
+    public void Manual_snapshot_does_not_replace_the_periodic_object_of_its_day()
+    {
+        var retention = new SnapshotRetention(Daily: 7, Weekly: 0, Monthly: 0);
+        var manual = new StoredBackup("uid/manual", "s3/manual") { TakenAt = Start.AddHours(1) }.AsKind(BackupKind.Manual, name: null);
+        var catalog = TakeNightly([5], retention).Add(manual, keep: 2, retention);
+
+        catalog = catalog.Add(CreateBackup(1, 5), keep: 2, retention).Add(CreateBackup(2, 5), keep: 2, retention);
+
+        Assert.Equal(["s3/2", "s3/1", "s3/manual", "s3/0"], catalog.Backups.Select(backup => backup.Object));
+    }
+
+    [Fact]
+    public void Manual_snapshot_needs_room_and_a_full_volume_names_the_fix()
+    {
+        var catalog = new BackupCatalog([(CreateBackup(0, 5) with { Bytes = 10 }).AsKind(BackupKind.Manual, name: null)]);
+        var schedule = new BackupSchedule(new(new("0 3 * * *"), Keep: 2), "uid", Start) { Error = "save: No space left on device" };
+
+        Assert.Equal(40, catalog.EstimateBytes(otherFileCount: 3));
+        Assert.Contains(
+            "snapshot --delete",
+            schedule.CreateCondition(catalog, "backups", isOverdue: false).Message,
+            StringComparison.Ordinal
+        );
+    }
+
     private static BackupCatalog TakeNightly(int[] keyCounts, SnapshotRetention? retention = null, params StoredBackup[] earlierBackups) =>
         keyCounts
             .Select((keyCount, night) => CreateBackup(night, keyCount))

@@ -23,6 +23,24 @@ public sealed class ScheduledBackupTests
         Assert.Equal(isDue, Create(history, Idle with { Now = Noon.AddMinutes(minutes) }).DecideNextAction() is BackupAction.Start);
     }
 
+    [Theory]
+    [InlineData("by-hand.db", 1, false)]
+    [InlineData("by-hand.db", 16, true)]
+    [InlineData("delete-1.db", 1, false)]
+    [InlineData("delete-1.db", 16, true)]
+    public void Request_neither_replaces_nor_adds_a_scheduled_backup(string request, int hours, bool isDue)
+    {
+        var live = Idle with { Now = Noon.AddHours(hours), Request = request };
+        var history = RunAttempt(history: null, error: null);
+        var start = Assert.IsType<BackupAction.Start>(Create(history, live).DecideNextAction());
+        var pod = new BackupPod("pod", start.At, start.Settings) { Request = start.Request, Result = new("uid/b.rdb", Object: null) };
+
+        history = Assert.IsType<BackupAction.Record>(Create(history, live with { Pod = pod }).DecideNextAction()).History;
+
+        Assert.IsType<BackupAction.DeletePod>(Create(history, live with { Pod = pod }).DecideNextAction());
+        Assert.Equal(isDue, Create(history, live).DecideNextAction() is BackupAction.Start { Request: null });
+    }
+
     [Fact]
     public void Changed_settings_are_tried_at_once() =>
         Assert.IsType<BackupAction.Start>(

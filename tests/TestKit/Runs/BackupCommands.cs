@@ -5,13 +5,16 @@ namespace GitOpsOperator.TestKit.Runs;
 /// <summary>Runs the commands <c>snapshot</c> and <c>backups</c> for one cluster.</summary>
 internal sealed class BackupCommands(string kubeconfig, string cluster, CancellationToken cancellationToken)
 {
-    public async Task TakeAsync(int count = 1)
+    public async Task TakeAsync(int count = 1, params string[] options)
     {
         for (var taken = 0; taken < count; taken++)
         {
-            await RunAsync("snapshot", "--timeout", "3m");
+            await SnapshotAsync(options);
         }
     }
+
+    /// <summary>Runs <c>snapshot</c> once and returns its output.</summary>
+    public Task<string> SnapshotAsync(params string[] options) => RunAsync("snapshot", ["--timeout", "3m", .. options]);
 
     /// <summary>Reads the table as a user would, newest first.</summary>
     public async Task<List<Row>> ListAsync()
@@ -26,7 +29,7 @@ internal sealed class BackupCommands(string kubeconfig, string cluster, Cancella
         {
             if (line[0] != ' ')
             {
-                rows.Add(new(line[keysColumn..restoreColumn].Trim(), []));
+                rows.Add(new(line[keysColumn..restoreColumn].Trim(), []) { Text = line });
             }
 
             rows[^1].RestoreLines.Add(line[restoreColumn..]);
@@ -43,5 +46,8 @@ internal sealed class BackupCommands(string kubeconfig, string cluster, Cancella
         );
 
     /// <param name="RestoreLines">The line for the PVC comes before the line for the bucket.</param>
-    public sealed record Row(string Keys, List<string> RestoreLines);
+    public sealed record Row(string Keys, List<string> RestoreLines)
+    {
+        public string Text { get; init; } = "";
+    }
 }

@@ -171,7 +171,7 @@ spec:
                   properties:
                     schedule: {type: string, description: "Backup schedule in the five-field format of a CronJob."}
                     timeZone: {type: string, description: "IANA time zone of the schedule, such as Europe/Berlin. Default: UTC."}
-                    keep: {type: integer, minimum: 2, maximum: 30, description: "Number of recent backups to keep on the PVC and in the S3 bucket. Default: 2."}
+                    keep: {type: integer, minimum: 2, maximum: 30, description: "Number of scheduled backups to keep on the PVC and in the S3 bucket. Default: 2."}
                     retain:
                       type: object
                       description: "Daily, weekly and monthly backups to keep in the S3 bucket, in addition to the recent backups. Requires backup.s3."

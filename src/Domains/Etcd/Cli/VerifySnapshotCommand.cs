@@ -32,6 +32,7 @@ internal static class VerifySnapshotCommand
         var keep = new Option<int>("--keep");
         var retain = new Option<string?>("--retain");
         var spare = new Option<string[]>("--spare");
+        var delete = new Option<string[]>("--delete");
         var command = new OperatorCommand(
             "prove-snapshot",
             "Verify a snapshot by querying a temporary etcd server restored from it, then upload the snapshot.",
@@ -46,6 +47,7 @@ internal static class VerifySnapshotCommand
             keep,
             retain,
             spare,
+            delete,
         };
         command.Hidden = true;
         command.SetAction(
@@ -57,25 +59,21 @@ internal static class VerifySnapshotCommand
                     TimeProvider.System,
                     cancellationToken
                 );
-                var objectStore = parsed.GetValue(store) is { } storeJson ? StoreCommands.ParseStore(storeJson) : null;
-                if (objectStore is null)
-                {
-                    await WriteResultAsync(new SnapshotVerification(testRestore, Object: null), cancellationToken);
-                    return ExitCode.Success;
-                }
-
-                var upload = await StoreCommands.UploadAndPruneAsync(
-                    objectStore,
-                    parsed.GetRequiredValue(file),
-                    parsed.GetRequiredValue(folder),
-                    parsed.GetRequiredValue(purpose),
-                    parsed.GetRequiredValue(keep),
-                    ParseRetention(parsed.GetValue(retain)),
-                    parsed.GetValue(spare) ?? [],
-                    cancellationToken
-                );
+                var upload = parsed.GetValue(store) is { } storeJson
+                    ? await StoreCommands.UploadAndPruneAsync(
+                        StoreCommands.ParseStore(storeJson),
+                        parsed.GetRequiredValue(file),
+                        parsed.GetRequiredValue(folder),
+                        parsed.GetRequiredValue(purpose),
+                        parsed.GetRequiredValue(keep),
+                        ParseRetention(parsed.GetValue(retain)),
+                        parsed.GetValue(spare) ?? [],
+                        cancellationToken
+                    )
+                    : null;
+                Array.ForEach(parsed.GetValue(delete) ?? [], File.Delete);
                 await WriteResultAsync(
-                    new SnapshotVerification(testRestore, upload.Object) { Store = upload.Store, PruningError = upload.PruningError },
+                    new SnapshotVerification(testRestore, upload?.Object) { Store = upload?.Store, PruningError = upload?.PruningError },
                     cancellationToken
                 );
                 return ExitCode.Success;

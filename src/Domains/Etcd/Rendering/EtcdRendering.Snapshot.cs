@@ -101,6 +101,29 @@ public static partial class EtcdRendering
         return pod;
     }
 
+    public static V1Pod RenderDeletionPod(EtcdTarget desired, string request, StoredBackup backup, string image, ToolPodContext context)
+    {
+        var names = new EtcdNames(desired.Cluster);
+        var tool = DeleteBackupCommand.RenderContainer(
+            SnapshotLive.DeletingContainer,
+            image,
+            backup,
+            desired.Spec.Backup?.Store,
+            MountSnapshots()
+        );
+        var pod = RenderToolPod(
+            desired,
+            names.SnapshotPod,
+            memberIndex: 0,
+            [],
+            [tool],
+            RenderSnapshotVolumes(names, usesTls: false),
+            context
+        );
+        pod.Metadata.Annotations[SnapshotLive.FileAnnotation] = request;
+        return pod;
+    }
+
     private static List<V1Volume> RenderSnapshotVolumes(EtcdNames names, bool usesTls)
     {
         var claimVolume = RenderClaimVolume("snapshots", names.SnapshotClaim);
@@ -139,8 +162,13 @@ public static partial class EtcdRendering
             SnapshotLive.VerifyingContainer,
             verifier.Image,
             desired.Spec.Backup?.Store,
-            ["prove-snapshot", TestServerUrl, .. uploadArguments],
-            MountSnapshotsReadOnly()
+            [
+                "prove-snapshot",
+                TestServerUrl,
+                .. uploadArguments,
+                .. verifier.ExpiredFiles.Select(file => $"--delete={SnapshotsMount}/{file}"),
+            ],
+            verifier.ExpiredFiles.Count == 0 ? MountSnapshotsReadOnly() : MountSnapshots()
         );
     }
 

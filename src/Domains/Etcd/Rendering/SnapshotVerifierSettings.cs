@@ -13,4 +13,7 @@ public sealed record SnapshotVerifierSettings(string Image, string Etcd, string 
 
     /// <summary>The keys of the objects that pruning must keep.</summary>
     public ValueList<string> SparedObjects { get; init; } = [];
+
+    /// <summary>The files on the PVC to delete once the new snapshot is verified and uploaded.</summary>
+    public ValueList<string> ExpiredFiles { get; init; } = [];
 }

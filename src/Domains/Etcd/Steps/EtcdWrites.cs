@@ -128,7 +128,8 @@ internal sealed class EtcdWrites(EtcdTarget accepted, EtcdLive live, EtcdHashes 
     /// </summary>
     private IEnumerable<ObjectWrite> ListSnapshotWrites(EtcdStep.TakeSnapshot step)
     {
-        if (EtcdRendering.RenderSnapshotClaim(accepted, live.Record) is { } claim)
+        // The room for further snapshots is omitted, because the step continues if the PVC cannot be expanded.
+        if (EtcdRendering.RenderSnapshotClaim(accepted) is { } claim)
         {
             yield return new ObjectWrite.Apply(claim);
         }

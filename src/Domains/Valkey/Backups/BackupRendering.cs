@@ -57,7 +57,8 @@ internal sealed class BackupRendering(ValkeyDesired desired, ValkeyRecord record
         var file = new BackupFile($"/{Volume}", cluster, record.Uid, attempt.At, ".rdb", _keep)
         {
             Retain = _settings?.Retain,
-            Spared = [.. ListSparedNames(attempt.At)],
+            Spared = [.. ListSparedNames(attempt)],
+            Purpose = Path.GetFileNameWithoutExtension(attempt.Request) ?? "scheduled",
         };
         string[] storeArguments = [StoreBackupCommand.Name, JsonSerializer.Serialize(file)];
         V1Container[] initContainers =
@@ -72,6 +73,18 @@ internal sealed class BackupRendering(ValkeyDesired desired, ValkeyRecord record
             storeArguments,
             RenderVolumeMount()
         );
+        if (record.ReadCatalog().FindDeletionTarget(attempt.Request) is { } backup)
+        {
+            initContainers = [];
+            storeContainer = DeleteBackupCommand.RenderContainer(
+                BackupPod.StoreContainer,
+                operatorImage,
+                backup,
+                _settings?.Store,
+                RenderVolumeMount()
+            );
+        }
+
         foreach (var container in initContainers.Append(storeContainer))
         {
             container.SecurityContext = serverContainer.SecurityContext;
@@ -94,11 +107,11 @@ internal sealed class BackupRendering(ValkeyDesired desired, ValkeyRecord record
     }
 
     /// <summary>A restore can wait for its approval or for a window, while the backups continue.</summary>
-    private IEnumerable<string> ListSparedNames(DateTimeOffset now) =>
+    private IEnumerable<string> ListSparedNames(BackupAction.Start attempt) =>
         record
             .ReadCatalog()
             .Sparing(desired.Spec.Restore?.File)
-            .SelectSurvivors(_keep, _settings?.Retain, now)
+            .SelectSurvivors(_keep, _settings?.Retain, attempt.At, attempt.Request is null ? BackupKind.Scheduled : BackupKind.Manual)
             .Backups.SelectMany(backup => new[] { backup.File, backup.Object })
             .Append(desired.Spec.Restore?.File)
             .OfType<string>();

@@ -122,6 +122,13 @@ internal static class BackupRules
             return new RecordBackup(backups.CreateFailureRecord($"the allow settings forbid the pod: {violation.Message}").History);
         }
 
+        if (SnapshotRequest.IsDeletion(attempt.Request))
+        {
+            return live.Record.ReadCatalog().Sparing(desired.Spec.Restore?.File).FindDeletionTarget(attempt.Request) is null
+                ? new RecordBackup(backups.CreateFailureRecord(SnapshotRequest.MissingTargetError).History)
+                : new StartBackup(live.Primary.Index, attempt);
+        }
+
         return ChooseSourceMember(live) is { } sourceMember
             ? new StartBackup(sourceMember.Index, attempt)
             : new RecordBackup(backups.CreateFailureRecord("no replica has a complete copy of the primary's data").History);

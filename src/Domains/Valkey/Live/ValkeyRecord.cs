@@ -147,10 +147,13 @@ internal sealed record ValkeyRecord
 
     public BackupCatalog ReadCatalog() => new(Catalog ?? Backups?.ListLegacyBackups() ?? []);
 
-    /// <summary>Without a schedule, a snapshot replaces only the oldest of the files that a removed schedule has left.</summary>
+    /// <summary>Without a schedule, the files that a removed schedule has left remain.</summary>
     public int CountKeptBackups() =>
         Spec.Backup?.Keep
-        ?? Math.Max(BackupSettings.MinKept, ReadCatalog().Backups.Count(backup => backup is { File: not null, ProtectedUntil: null }));
+        ?? Math.Max(
+            BackupSettings.MinKept,
+            ReadCatalog().Backups.Count(backup => backup is { File: not null, ProtectedUntil: null, KeptUntil: null })
+        );
 
     /// <param name="backups">The observed PVC, or null to assume that it exists.</param>
     public RetentionChange CompareRetention(ValkeySpec spec, BackupLive? backups) =>

@@ -9,10 +9,19 @@ public sealed class BackupCatalog(IEnumerable<StoredBackup> newestFirst)
     /// <summary>Exceeds the most that one cluster can retain, and limits the entries of its predecessors.</summary>
     private const int MaxEntries = 400;
 
-    private static readonly TimeSpan ProtectionPeriod = TimeSpan.FromDays(14);
+    /// <summary>Covers a change and its revert.</summary>
+    private const int KeptSafetySnapshots = 2;
+
+    public static readonly TimeSpan ProtectionPeriod = TimeSpan.FromDays(14);
 
     public ValueList<StoredBackup> Backups { get; } =
-    [.. newestFirst.Where(backup => backup is { File: not null } or { Object: not null }).Take(MaxEntries)];
+    [
+        .. newestFirst
+            .Where(backup => backup is { File: not null } or { Object: not null })
+            .Where((backup, index) => index < MaxEntries || backup.Kind == BackupKind.Manual),
+    ];
+
+    public IEnumerable<StoredBackup> Manual => Backups.Where(backup => backup.Kind == BackupKind.Manual);
 
     public IEnumerable<StoredBackup> Protected => Backups.Where(backup => backup.ProtectedUntil is not null);
 
@@ -31,17 +40,31 @@ public sealed class BackupCatalog(IEnumerable<StoredBackup> newestFirst)
     public BackupCatalog OnClaim(string? claimUid) =>
         WithFiles(backup => claimUid is not null && (backup.ClaimUid ?? claimUid) == claimUid);
 
-    /// <summary>Returns the room for the protected files and for other files, if all are as large as the largest backup.</summary>
-    public long EstimateBytes(int otherFileCount) => (otherFileCount + Protected.Count()) * (Backups.Max(backup => backup.Bytes) ?? 0);
+    /// <summary>Returns the room for the files with their own retention and for other files, if all are as large as the largest.</summary>
+    public long EstimateBytes(int otherFileCount) =>
+        (otherFileCount + Backups.Count(backup => backup.File is not null && (backup.ProtectedUntil ?? backup.KeptUntil) is not null))
+        * (Backups.Max(backup => backup.Bytes) ?? 0);
+
+    /// <param name="name">The path on the PVC or the object key.</param>
+    public StoredBackup? FindManual(string? name) => Manual.FirstOrDefault(backup => backup.HasName(name));
+
+    /// <summary>Returns the manual snapshot that a request deletes, or null if there is none or a manifest restores it.</summary>
+    public StoredBackup? FindDeletionTarget(string? request) =>
+        Manual.FirstOrDefault(backup => SnapshotRequest.Deletes(request, backup) && !backup.HasName(RestoredName));
+
+    public BackupCatalog WithoutDeletionTarget(string? request) => new(Backups.Where(backup => !SnapshotRequest.Deletes(request, backup)));
+
+    public IEnumerable<string> ListFilesExcept(BackupCatalog other) =>
+        Backups.Select(backup => backup.File).Except(other.Backups.Select(backup => backup.File)).OfType<string>();
 
     /// <summary>Returns the backups that survive a new one. The newest is always among them, so that the two can be compared.</summary>
-    public BackupCatalog SelectSurvivors(int keep, SnapshotRetention? retention, DateTimeOffset now) =>
-        new(ApplyRetention(keep, retention, now));
+    public BackupCatalog SelectSurvivors(int keep, SnapshotRetention? retention, DateTimeOffset now, BackupKind newKind = default) =>
+        new(ApplyRetention(keep, retention, now, newKind));
 
     public BackupCatalog Add(StoredBackup newBackup, int keep, SnapshotRetention? retention)
     {
         var remainingBackups = Backups.Zip(
-            ApplyRetention(keep, retention, newBackup.TakenAt),
+            ApplyRetention(keep, retention, newBackup.TakenAt, newBackup.Kind),
             (backup, survivor) => ForgetPrunedLocations(backup, survivor, newBackup)
         );
         return new([newBackup, .. UpdateProtection([.. remainingBackups], newBackup)]);
@@ -61,15 +84,37 @@ public sealed class BackupCatalog(IEnumerable<StoredBackup> newestFirst)
         }
     }
 
-    /// <summary>Returns one entry for each backup, without the locations that expire.</summary>
-    internal IEnumerable<StoredBackup> ApplyRetention(int keep, SnapshotRetention? retention, DateTimeOffset now)
+    /// <summary>Returns a sentence to append to the error of a backup, or empty text if no manual snapshot is involved.</summary>
+    public string SuggestMakingRoom(string error) =>
+        error.Contains("no space left", StringComparison.OrdinalIgnoreCase) && Manual.Any(backup => backup.File is not null)
+            ? ". The operator deletes no manual snapshot to make room. Expand the PVC, or use gitops-operator snapshot --delete"
+            : "";
+
+    /// <summary>
+    /// Returns one entry for each backup, without the locations that expire. The newest backups of any kind always remain. An expiry is
+    /// compared with the newest backup instead of the clock, so that a pod and the later record agree about it.
+    /// </summary>
+    internal IEnumerable<StoredBackup> ApplyRetention(
+        int keep,
+        SnapshotRetention? retention,
+        DateTimeOffset now,
+        BackupKind newKind = default
+    )
     {
-        var uploadTimes = Backups.Where(backup => backup.Object is not null).Select(backup => backup.TakenAt.UtcDateTime);
-        var periodicTimes = retention?.SelectRetainedTimestamps(uploadTimes.Append(now.UtcDateTime), recentCount: 0);
+        var uploads = Backups.Where(backup => backup is { Object: not null, Kind: BackupKind.Scheduled }).Select(backup => backup.TakenAt);
+        var uploadTimes = newKind == BackupKind.Scheduled ? uploads.Append(now) : uploads;
+        var periodicTimes = retention?.SelectRetainedTimestamps(uploadTimes.Select(time => time.UtcDateTime), recentCount: 0);
         foreach (var (index, backup) in Backups.Index())
         {
-            var isRestored = RestoredName is not null && (backup.File == RestoredName || backup.Object == RestoredName);
-            var isKept = index < keep - 1 || backup.ProtectedUntil is not null || isRestored;
+            var newerOfKind = Backups.Take(index).Count(newer => newer.Kind == backup.Kind) + (newKind == backup.Kind ? 1 : 0);
+            var isUnexpired = backup.KeptUntil > Backups[0].TakenAt;
+            var isKeptForKind = backup.Kind switch
+            {
+                BackupKind.Scheduled => isUnexpired || newerOfKind < keep,
+                BackupKind.Safety => isUnexpired && newerOfKind < KeptSafetySnapshots,
+                _ => isUnexpired,
+            };
+            var isKept = index < keep - 1 || isKeptForKind || backup.ProtectedUntil is not null || backup.HasName(RestoredName);
             var isPeriodic = periodicTimes?.Contains(backup.TakenAt.UtcDateTime) == true;
             yield return backup with
             {

@@ -36,6 +36,15 @@ public sealed record StoredBackup([property: JsonPropertyName("File")] string? F
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public DateTimeOffset? ProtectedUntil { get; init; }
 
+    [JsonPropertyName("Kind")]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public BackupKind Kind { get; init; }
+
+    /// <summary>The end of a manual or safety snapshot's own retention.</summary>
+    [JsonPropertyName("KeptUntil")]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public DateTimeOffset? KeptUntil { get; init; }
+
     /// <summary>The reason why the expired objects could not be deleted after this upload, or null.</summary>
     [JsonPropertyName("PruningError")]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
@@ -53,8 +62,34 @@ public sealed record StoredBackup([property: JsonPropertyName("File")] string? F
     public static string FormatTime(DateTimeOffset time) =>
         time.UtcDateTime.ToString("yyyy-MM-dd HH:mm 'UTC'", CultureInfo.InvariantCulture);
 
+    /// <param name="name">The name of a manual snapshot's request, which may contain the expiry.</param>
+    public StoredBackup AsKind(BackupKind kind, string? name) =>
+        kind == BackupKind.Scheduled
+            ? this
+            : this with
+            {
+                Kind = kind,
+                KeptUntil = SnapshotRequest.ParseExpiry(name) ?? TakenAt + BackupCatalog.ProtectionPeriod,
+            };
+
+    public bool HasName(string? name) => name is not null && (File == name || Object == name);
+
+    public bool IsInStore(ObjectStore? store) =>
+        Object is not null && store is not null && (Store is null || (Store.Bucket == store.Bucket && Store.Endpoint == store.Endpoint));
+
     /// <summary>A backup of an earlier release has no key count, so only an empty successor proves a loss.</summary>
     public bool HasFarMoreKeysThan(StoredBackup laterBackup) => (Keys ?? 1) > 2 * laterBackup.Keys;
 
     public string Describe() => $"the backup of {FormatTime(TakenAt)}" + (Keys is { } keys ? $" with {Plural.Format(keys, "key")}" : "");
+}
+
+[JsonConverter(typeof(JsonStringEnumConverter<BackupKind>))]
+public enum BackupKind
+{
+    /// <summary>Counts toward <c>keep</c> and <c>retain</c>. Earlier releases stored every backup as this kind.</summary>
+    Scheduled,
+    Manual,
+
+    /// <summary>Taken by the operator before a risky change.</summary>
+    Safety,
 }

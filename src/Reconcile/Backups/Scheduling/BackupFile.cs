@@ -15,6 +15,9 @@ public sealed record BackupFile(string Volume, string Cluster, string ClusterUid
 
     public SnapshotRetention? Retain { get; init; }
 
+    /// <summary>The end of the object key, without the extension.</summary>
+    public string Purpose { get; init; } = "scheduled";
+
     /// <summary>The paths on the volume and the object keys that pruning must spare.</summary>
     public ValueList<string> Spared { get; init; } = [];
 
@@ -32,7 +35,7 @@ public sealed record BackupFile(string Volume, string Cluster, string ClusterUid
         var upload = store is null ? null : await UploadAndPruneAsync(store, pendingPath, cancellationToken);
 
         var bytes = new FileInfo(pendingPath).Length;
-        var fileName = TakenAt.UtcDateTime.ToString(TimeFormat, CultureInfo.InvariantCulture) + Extension;
+        var fileName = FormatTime(TakenAt) + Extension;
         File.Move(pendingPath, Path.Combine(Folder, fileName), overwrite: true);
 
         var expiredFileNames = ListOtherBackupsNewestFirst(fileName).Skip(Keep - 1).Where(name => !Spared.Contains($"{ClusterUid}/{name}"));
@@ -47,6 +50,8 @@ public sealed record BackupFile(string Volume, string Cluster, string ClusterUid
             Bytes = bytes,
         };
     }
+
+    internal static string FormatTime(DateTimeOffset time) => time.UtcDateTime.ToString(TimeFormat, CultureInfo.InvariantCulture);
 
     /// <summary>Returns null for a file that the operator has not written.</summary>
     internal static DateTimeOffset? ParseTime(string fileName) =>
@@ -65,7 +70,7 @@ public sealed record BackupFile(string Volume, string Cluster, string ClusterUid
             store,
             path,
             folder: $"{Cluster}/{ClusterUid}",
-            purpose: $"scheduled{Extension}",
+            purpose: Purpose + Extension,
             Keep,
             Retain,
             Spared,

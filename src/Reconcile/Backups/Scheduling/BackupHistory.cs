@@ -24,6 +24,11 @@ public sealed record BackupHistory(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Request { get; init; }
 
+    /// <summary>The reason why the last request to delete a snapshot has failed, or null.</summary>
+    [JsonPropertyName("DeletionError")]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? DeletionError { get; init; }
+
     /// <summary>Lists the backups of a record that has no catalog yet, newest first.</summary>
     public IEnumerable<StoredBackup> ListLegacyBackups()
     {

@@ -59,6 +59,11 @@ public sealed record BackupPod(string Uid, DateTimeOffset StartedAt, string? Set
             return attempt with { Error = error };
         }
 
+        if (SnapshotRequest.IsDeletion(attempt.Request))
+        {
+            return attempt with { Result = new(File: null, Object: null) };
+        }
+
         var storedBackup = StoredJson.TryDeserialize<StoredBackup>(successfulExit.Message);
         if (storedBackup?.File is null)
         {

@@ -35,6 +35,10 @@ public sealed record BackupSchedule(BackupSettings Settings, string ClusterUid, 
         return AttemptedAt is null || AttemptedAt > now || NeedsNewAttempt || isRetryDue || NextStart <= now;
     }
 
+    /// <summary>Returns whether the schedule would miss a backup if it continued from the given time.</summary>
+    internal bool WouldSkipBackup(DateTimeOffset time) =>
+        Error is not null || IsDue(time) || Settings.GetNextStart(time, ClusterUid) != NextStart;
+
     public bool IsOverdue(DateTimeOffset now) => NextStart + OverdueDelay < now;
 
     /// <param name="catalog">The backups that are available.</param>
@@ -63,7 +67,8 @@ public sealed record BackupSchedule(BackupSettings Settings, string ClusterUid, 
         var summary = string.Join(". ", catalog.ListNotes().Prepend(DescribeLatestBackup(catalog, claimName)));
         if (Error is not null)
         {
-            return new(ConditionType, false, "Failed", $"{summary}. The backup attempt at {FormatTime(attemptedAt)} failed: {Error}");
+            var failure = $"The backup attempt at {FormatTime(attemptedAt)} failed: {Error}{catalog.SuggestMakingRoom(Error)}";
+            return new(ConditionType, false, "Failed", $"{summary}. {failure}");
         }
 
         return NextStart switch

@@ -22,6 +22,8 @@ public sealed class ScheduledBackups(BackupSettings? settings, BackupHistory? hi
 
     private string SettingsDigest => field ??= BackupSettings.ComputeDigest(settings, clusterUid);
 
+    private string? PendingRequest => live.Request == history?.Request ? null : live.Request;
+
     private bool IsLastBackupLost =>
         history is { Error: null } && (live.ClaimUid is null || history.LastSuccess?.ClaimUid != live.ClaimUid);
 
@@ -33,8 +35,7 @@ public sealed class ScheduledBackups(BackupSettings? settings, BackupHistory? hi
             return DecideForPod(pod);
         }
 
-        var isRequested = live.Request is not null && live.Request != history?.Request;
-        if (!isRequested && Schedule?.IsDue(live.Now) != true)
+        if (PendingRequest is null && Schedule?.IsDue(live.Now) != true)
         {
             return null;
         }
@@ -44,34 +45,41 @@ public sealed class ScheduledBackups(BackupSettings? settings, BackupHistory? hi
             return CreateFailureRecord(error);
         }
 
-        return live.AwaitsDeletion ? null : new BackupAction.Start(live.Now, SettingsDigest) { Request = live.Request };
+        return live.AwaitsDeletion ? null : new BackupAction.Start(live.Now, SettingsDigest) { Request = PendingRequest };
     }
 
     /// <summary>Ends the attempt that is due without starting it.</summary>
-    public BackupAction.Record CreateFailureRecord(string error) => new(CreateHistory(live.Now, live.Request) with { Error = error });
+    public BackupAction.Record CreateFailureRecord(string error) => CreateRecord(live.Now, PendingRequest, error, backup: null);
 
     private BackupAction? DecideForPod(BackupPod pod)
     {
-        var isOutcomeRecorded = pod.StartedAt == history?.AttemptedAt;
+        var isOutcomeRecorded = pod.StartedAt == history?.AttemptedAt || (pod.Request is not null && pod.Request == history?.Request);
         if (pod.Settings != SettingsDigest || isOutcomeRecorded)
         {
             return new BackupAction.DeletePod(pod.Uid);
         }
 
-        var updatedHistory = CreateHistory(pod.StartedAt, pod.Request);
-        if (pod.Result is { } reportedBackup)
-        {
-            var backup = reportedBackup with { TakenAt = pod.StartedAt, ClaimUid = live.ClaimUid };
-            return new BackupAction.Record(updatedHistory with { LastSuccess = backup });
-        }
-
-        return pod.Error is null ? null : new BackupAction.Record(updatedHistory with { Error = pod.Error });
+        var backup = pod.Result is { } result ? result with { TakenAt = pod.StartedAt, ClaimUid = live.ClaimUid } : null;
+        return backup is null && pod.Error is null ? null : CreateRecord(pod.StartedAt, pod.Request, pod.Error, backup);
     }
 
-    private BackupHistory CreateHistory(DateTimeOffset attemptedAt, string? request) =>
-        new(attemptedAt, SettingsDigest, history?.FirstAttempt ?? attemptedAt)
+    /// <summary>An empty digest of the settings makes a scheduled backup due at once, so that a request never takes its place.</summary>
+    private BackupAction.Record CreateRecord(DateTimeOffset attemptedAt, string? request, string? error, StoredBackup? backup)
+    {
+        if (SnapshotRequest.IsDeletion(request))
         {
-            LastSuccess = history?.LastSuccess,
-            Request = request ?? history?.Request,
-        };
+            return new((history ?? new(attemptedAt, Settings: "", attemptedAt)) with { Request = request, DeletionError = error });
+        }
+
+        var kind = request is null ? BackupKind.Scheduled : BackupKind.Manual;
+        var skipsScheduledBackup = request is not null && Schedule?.WouldSkipBackup(attemptedAt) == true;
+        return new(
+            new(attemptedAt, skipsScheduledBackup ? "" : SettingsDigest, history?.FirstAttempt ?? attemptedAt)
+            {
+                Error = error,
+                LastSuccess = backup?.AsKind(kind, request) ?? history?.LastSuccess,
+                Request = request ?? history?.Request,
+            }
+        );
+    }
 }

@@ -28,10 +28,15 @@ public sealed class SnapshotQueue(
     private SnapshotOutcome? LastOutcome => record.Current is { } current ? records.Read(current)?.LastRequest : null;
 
     /// <param name="ownerLabel">The owner label of the cluster's record.</param>
-    public async Task<SnapshotOutcome> RequestAsync(string? ownerLabel, CancellationToken cancellationToken)
+    /// <param name="createName">Returns the request's name for the time at which it is submitted.</param>
+    public async Task<SnapshotOutcome> RequestAsync(
+        string? ownerLabel,
+        Func<DateTimeOffset, string> createName,
+        CancellationToken cancellationToken
+    )
     {
         V1ConfigMap? request;
-        while ((request = await TrySubmitAsync(ownerLabel, cancellationToken)) is null)
+        while ((request = await TrySubmitAsync(ownerLabel, createName(time.GetUtcNow()), cancellationToken)) is null)
         {
             await DeleteFinishedRequestAsync(ownerLabel, cancellationToken);
             await Task.Delay(PollInterval, time, cancellationToken);
@@ -49,9 +54,8 @@ public sealed class SnapshotQueue(
     }
 
     /// <summary>Returns null if another request exists. Without force, an apply conflicts with the fields of another manager.</summary>
-    private async Task<V1ConfigMap?> TrySubmitAsync(string? ownerLabel, CancellationToken cancellationToken)
+    private async Task<V1ConfigMap?> TrySubmitAsync(string? ownerLabel, string fileName, CancellationToken cancellationToken)
     {
-        var fileName = SnapshotRequest.CreateFileName(time.GetUtcNow());
         var request = ObjectMetadata.Current.AddTo(
             SnapshotRequest.Render(cluster, records.GetNames(cluster).Request, ownerLabel, fileName, _requester)
         );

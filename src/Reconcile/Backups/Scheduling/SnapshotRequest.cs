@@ -7,15 +7,32 @@ namespace GitOpsOperator.Reconcile.Backups;
 /// <summary>
 /// A request for an immediate snapshot, stored as a ConfigMap that contains a unique name. Because the request is a Kubernetes object, the
 /// user does not need network access to the operator. The request is not part of the cluster's record ConfigMap, because only the operator
-/// may write that ConfigMap.
+/// may write that ConfigMap. The name contains the expiry, which thereby also appears in the object key, or the snapshot to delete.
 /// </summary>
 public static partial class SnapshotRequest
 {
+    public const string MissingTargetError = "it is not a manual snapshot, or spec.restore names it";
+
     private const string FileKey = "file";
     private const string ManualPrefix = "by-hand-";
+    private const string DeletionPrefix = "delete-";
+    private const string ExpiryMarker = "-until-";
 
-    public static string CreateFileName(DateTimeOffset now) =>
-        string.Create(CultureInfo.InvariantCulture, $"{ManualPrefix}{now:yyyyMMdd-HHmmss}.db");
+    public static string CreateFileName(DateTimeOffset now, TimeSpan lifetime) =>
+        $"{ManualPrefix}{BackupFile.FormatTime(now)}{ExpiryMarker}{BackupFile.FormatTime(now + lifetime)}.db";
+
+    /// <summary>Identifies the snapshot by its time, because etcd's file names are reused.</summary>
+    public static string CreateDeletionName(DateTimeOffset now, StoredBackup backup) =>
+        $"{DeletionPrefix}{BackupFile.FormatTime(backup.TakenAt)}-{BackupFile.FormatTime(now)}.db";
+
+    public static bool IsDeletion(string? name) => name?.StartsWith(DeletionPrefix, StringComparison.Ordinal) == true;
+
+    public static bool Deletes(string? name, StoredBackup backup) =>
+        backup.Kind == BackupKind.Manual
+        && name?.StartsWith(DeletionPrefix + BackupFile.FormatTime(backup.TakenAt), StringComparison.Ordinal) == true;
+
+    internal static DateTimeOffset? ParseExpiry(string? name) =>
+        name?.Split(ExpiryMarker) is [_, .., var time] ? BackupFile.ParseTime(time) : null;
 
     public static bool IsManual(string? name) => name?.StartsWith(ManualPrefix, StringComparison.Ordinal) == true;
 

@@ -131,6 +131,16 @@ public sealed partial class SnapshotStore : IDisposable
             cancellationToken
         );
 
+    public Task<string> DeleteAsync(string objectName, CancellationToken cancellationToken) =>
+        RunTransferAsync(
+            async cancellationToken =>
+            {
+                await _client.DeleteObjectAsync(_store.Bucket, objectName, cancellationToken);
+                return objectName;
+            },
+            cancellationToken
+        );
+
     private async Task<string?> DownloadAndGetStoredHashAsync(string objectName, string path, CancellationToken cancellationToken)
     {
         await using var file = new FileStream(path, FileMode.CreateNew, FileAccess.Write);
@@ -216,7 +226,9 @@ public sealed partial class SnapshotStore : IDisposable
         var retainedTimes = retention.SelectRetainedTimestamps(timesByKey.Values, keepCount);
         foreach (var (key, takenAt) in timesByKey)
         {
-            if (key != newestKey && !retainedTimes.Contains(takenAt) && !SparedKeys.Contains(key))
+            // The expiry in the key protects a manual snapshot even if the cluster's record has been lost.
+            var isSpared = SparedKeys.Contains(key) || SnapshotRequest.ParseExpiry(key) > _time.GetUtcNow();
+            if (key != newestKey && !retainedTimes.Contains(takenAt) && !isSpared)
             {
                 await _client.DeleteObjectAsync(_store.Bucket, key, cancellationToken);
             }

@@ -82,7 +82,7 @@ public static class StoreCommands
         return new(File: null, objectKey) { Store = store with { Authorities = null }, PruningError = pruningError };
     }
 
-    private static async Task<string> TranslateStoreErrorsAsync(Func<Task<string>> call)
+    internal static async Task<string> TranslateStoreErrorsAsync(Func<Task<string>> call)
     {
         try
         {

@@ -95,6 +95,22 @@ public sealed class SnapshotStoreTests : IAsyncLifetime
         );
     }
 
+    [Theory]
+    [InlineData(5, true)]
+    [InlineData(7, false)]
+    public async Task Manual_snapshot_stays_until_the_expiry_in_its_key_without_a_record(int days, bool isKept)
+    {
+        using var store = Open();
+        var key = await PutAsync(store, [1], SnapshotRequest.CreateFileName(_time.GetUtcNow(), TimeSpan.FromDays(6)));
+        for (var day = 0; day < days; day++)
+        {
+            _time.Advance(TimeSpan.FromDays(1));
+            await PutAsync(store, [2], "scheduled.db");
+        }
+
+        Assert.Equal(isKept, Names().Contains(key));
+    }
+
     [Fact]
     public async Task Snapshots_with_future_timestamps_do_not_displace_newer_uploads()
     {

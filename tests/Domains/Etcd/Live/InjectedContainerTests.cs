@@ -115,7 +115,7 @@ public sealed class InjectedContainerTests
     [Fact]
     public void Every_rendered_container_is_known_as_an_own_container()
     {
-        var rendered = Pods.Select(Render).SelectMany(pod => pod.Spec.InitContainers.Concat(pod.Spec.Containers));
+        var rendered = Pods.Append("deletion").Select(Render).SelectMany(pod => pod.Spec.InitContainers.Concat(pod.Spec.Containers));
 
         Assert.Equal(ToolContainers.Names.Order(), rendered.Select(container => container.Name).Distinct().Order());
     }
@@ -155,6 +155,7 @@ public sealed class InjectedContainerTests
                 verifier: new("operator", image, "uid")
             ),
             "snapshot without a test server" => EtcdRendering.RenderSnapshotPod(desired.ToTarget(), "why", source.File, 0, version, image),
+            "deletion" => EtcdRendering.RenderDeletionPod(desired.ToTarget(), "why", new("file", null), "operator", ToolPodContext.Empty),
             "restore" => Restore(desired, source),
             "restore with TLS" => Restore(desired.Changed(spec => spec with { Tls = new() }), source),
             "restore from S3" => Restore(desired, source with { Store = new("backups") }),

@@ -272,8 +272,15 @@ internal sealed record World(
         bool IsOverwriteAnnounced(EtcdRecord record) =>
             !record.SnapshotDue
             || Truth.Snapshot is not null
-            || record.Earlier?.Files.Any(kept => kept.File == KeptSnapshot.GetNextFileName(record, record.Accepted!.Spec.KeptSnapshots))
-                != true;
+            || record.Earlier?.Files.Any(kept => kept.File == GetNextFileName(record)) != true;
+
+        static string GetNextFileName(EtcdRecord record) =>
+            KeptSnapshot.GetNextFileName(
+                KeptSnapshot
+                    .ReadCatalog(record)
+                    .SelectSurvivors(record.Accepted!.Spec.KeptSnapshots, null, default, KeptSnapshot.GetKind("before")),
+                restoredName: null
+            );
 
         static bool IsBeforeAccepted(string file, EtcdRecord record) =>
             file.StartsWith(record.Accepted!.Commit, StringComparison.Ordinal)

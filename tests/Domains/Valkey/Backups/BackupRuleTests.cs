@@ -161,6 +161,25 @@ public sealed class BackupRuleTests
         Assert.True(isComplete ? error is null && content == "data" : error is IOException, $"{error} {content}");
     }
 
+    [Theory]
+    [InlineData(BackupKind.Manual, true)]
+    [InlineData(BackupKind.Scheduled, false)]
+    public void Request_deletes_only_a_manual_snapshot(BackupKind kind, bool isDeleted)
+    {
+        var backup = new StoredBackup("uid/1.rdb", Object: null) { TakenAt = Now.AddDays(-1), Kind = kind };
+        var live = Observe(Keep(2));
+        live = live with
+        {
+            Record = live.Record! with { Catalog = [backup] },
+            Backup = new(Now) { ClaimUid = "claim", Request = SnapshotRequest.CreateDeletionName(Now, backup) },
+        };
+
+        var step = Decide(Keep(2), live);
+
+        Assert.Equal(isDeleted, step is StartBackup);
+        Assert.Equal(isDeleted ? null : SnapshotRequest.MissingTargetError, (step as RecordBackup)?.History.DeletionError);
+    }
+
     private static ValkeyDesired Keep(int count) => ValkeyTestStates.Desire($"backup: {{schedule: '0 3 * * *', keep: {count}}}");
 
     private static ValkeyLive WithBackups(ValkeyDesired desired, int count)

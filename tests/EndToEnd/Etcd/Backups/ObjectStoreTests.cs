@@ -36,14 +36,15 @@ public sealed class ObjectStoreTests
         await run.ApplyAsync(ValkeyBackups.StoreObjects, Token);
         var commands = new BackupCommands(run.Environment.Kubeconfig, "etcd/orders", Token);
         await run.ConvergedAsync(await run.CommitAsync(1, Version, Token, $"  backup: {{schedule: '0 3 1 1 *', {Store}}}"), 1, Token);
+        await run.UntilAsync("the first backup", status => ValkeyBackups.FindCondition(status)?.Status == "True", Token);
         await run.EtcdctlAsync(["put", "before", "the loss"], Token);
-        await commands.TakeAsync();
+        await commands.TakeAsync(count: 1, "--keep-for", "0");
         await run.EtcdctlAsync(["del", "before"], Token);
 
-        await commands.TakeAsync(count: 3);
+        await commands.TakeAsync(count: 3, "--keep-for", "0");
 
         var backups = await commands.ListAsync();
-        Assert.Equal(["0", "0", "1"], backups.Select(backup => backup.Keys));
+        Assert.Equal(["0", "0", "1", "0"], backups.Select(backup => backup.Keys));
         await run.UntilAsync("the warning", status => ValkeyBackups.FindCondition(status)?.Reason == "KeysDropped", Token);
         var sources = backups[2].RestoreLines.ConvertAll(line => line["restore: ".Length..]);
         Assert.Equal("the loss", await run.CopyAsync("volume", sources[0], "before", Token));

@@ -45,9 +45,9 @@ public sealed class SnapshotTests
             await run.KubectlAsync(["get", "configmap", "orders-snapshot-request", "--ignore-not-found", "-o", "name"], cancellationToken)
         );
 
-        // The operator keeps two snapshots and overwrites the older one.
+        // A later snapshot overwrites no manual one.
         Assert.StartsWith("Snapshot snapshot-2.db ", await run.SnapshotAsync("etcd/orders", cancellationToken), StringComparison.Ordinal);
-        Assert.StartsWith("Snapshot snapshot-1.db ", await run.SnapshotAsync("etcd/orders", cancellationToken), StringComparison.Ordinal);
+        Assert.StartsWith("Snapshot snapshot-3.db ", await run.SnapshotAsync("etcd/orders", cancellationToken), StringComparison.Ordinal);
         await run.KeptItsPlansAsync(cancellationToken);
     }
 }

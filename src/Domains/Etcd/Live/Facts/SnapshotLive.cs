@@ -31,6 +31,7 @@ public sealed record SnapshotLive(
     public const string ScratchAnnotation = "gitops-operator.dev/requests-scratch-space";
 
     internal const string RestoringContainer = "restore";
+    internal const string DeletingContainer = "delete";
 
     /// <summary>
     /// The name of the container that runs a test etcd server on a copy of the snapshot. This container exits only if the test server
@@ -103,7 +104,7 @@ public sealed record SnapshotLive(
         var containers = new ToolContainers(pod);
         var testServer = containers.Find(ServingContainer);
         var verification = ReadVerification(containers);
-        var isDone = verification is not null || containers.HasEndedWithRestore;
+        var isDone = verification is not null || containers.HasEndedWithoutTestServer;
         var failedContainer = containers.FindFailedContainer();
         var schedulingCauses = EtcdPod.ReadSchedulingCauses(pod);
         var waitingReason = isDone ? null : FindWaitingReason(pod, containers);

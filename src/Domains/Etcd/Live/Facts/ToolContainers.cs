@@ -19,6 +19,7 @@ internal sealed class ToolContainers(V1Pod pod)
         "check",
         "keys",
         SnapshotLive.RestoringContainer,
+        SnapshotLive.DeletingContainer,
         SnapshotLive.ServingContainer,
         SnapshotLive.VerifyingContainer
     );
@@ -31,9 +32,11 @@ internal sealed class ToolContainers(V1Pod pod)
 
     private IEnumerable<V1ContainerStatus> MainContainers => _allMainStatuses.Where(IsOperatorContainer);
 
-    /// <summary>True if the pod starts no test server and its last command, the restore, has succeeded.</summary>
-    public bool HasEndedWithRestore =>
-        MainContainers.Any(status => status is { Name: SnapshotLive.RestoringContainer, State.Terminated.ExitCode: 0 });
+    /// <summary>True if the pod starts no test server and its last command, a restore or a deletion, has succeeded.</summary>
+    public bool HasEndedWithoutTestServer =>
+        MainContainers.Any(status =>
+            status is { Name: SnapshotLive.RestoringContainer or SnapshotLive.DeletingContainer, State.Terminated.ExitCode: 0 }
+        );
 
     /// <summary>True if Kubernetes reports an error that prevents any container from starting, including an injected container.</summary>
     public bool HasStartError => _allInitStatuses.Concat(_allMainStatuses).Any(EtcdPod.CannotStart);

@@ -8,6 +8,8 @@ namespace GitOpsOperator.Domains.Etcd.Live;
 /// <param name="Version">The etcd version of the source member. Use the same version to restore the snapshot.</param>
 public sealed record KeptSnapshot([property: JsonPropertyName("File")] string File, [property: JsonPropertyName("Of")] EtcdVersion Version)
 {
+    internal const string ScheduledPrefix = "scheduled-";
+
     private const string Prefix = "snapshot-";
 
     /// <summary>The reason why the snapshot was taken, or null if the file name already describes the reason.</summary>
@@ -67,9 +69,18 @@ public sealed record KeptSnapshot([property: JsonPropertyName("File")] string Fi
     public static BackupCatalog ReadCatalog(EtcdRecord record)
     {
         var files = ListAll(record).Select(snapshot => snapshot.ToStoredBackup()).ToList();
-        return new BackupCatalog(record.Catalog?.AsEnumerable() ?? files).WithFiles(backup =>
-            files.Exists(file => file.File == backup.File && file.TakenAt == backup.TakenAt)
+        StoredBackup? FindFile(StoredBackup backup) => files.Find(file => file.File == backup.File && file.TakenAt == backup.TakenAt);
+
+        // Earlier releases recorded the purpose of a manual snapshot, but no expiry.
+        var backups = record.Catalog?.Select(backup =>
+            backup.KeptUntil is null && FindFile(backup) is { Kind: BackupKind.Manual } file
+                ? backup with
+                {
+                    KeptUntil = file.KeptUntil,
+                }
+                : backup
         );
+        return new BackupCatalog(backups ?? files).WithFiles(backup => FindFile(backup) is not null);
     }
 
     /// <summary>Returns null if no manifest is accepted, or if the spec has the same backup settings.</summary>
@@ -82,26 +93,33 @@ public sealed record KeptSnapshot([property: JsonPropertyName("File")] string Fi
             )
             : null;
 
-    /// <summary>
-    /// Returns the file name for the next snapshot. The names are reused in rotation, so a new snapshot overwrites the oldest file that is
-    /// not protected. Old files cannot be deleted instead, because etcd images contain no tool for deleting files.
-    /// </summary>
-    public static string GetNextFileName(EtcdRecord record, int keep)
-    {
-        var protectedFiles = ReadCatalog(record).Protected.Select(backup => backup.File).OfType<string>().ToList();
-        var rotation = Enumerable.Range(1, keep + protectedFiles.Count).Select(FormatFileName).Except(protectedFiles).ToList();
-        return rotation[(rotation.IndexOf(record.Snapshot?.File ?? "") + 1) % rotation.Count];
-    }
+    /// <summary>Returns the first free name. Names are reused, because a pod without the operator's image cannot delete files.</summary>
+    /// <param name="restoredName">The file that a pending restore names, or null.</param>
+    public static string GetNextFileName(BackupCatalog survivors, string? restoredName) =>
+        Enumerable
+            .Range(1, int.MaxValue)
+            .Select(FormatFileName)
+            .Except(survivors.Backups.Select(backup => backup.File).Append(restoredName))
+            .First()!;
+
+    /// <param name="purpose">The snapshot's logical name, with or without its extension.</param>
+    public static BackupKind GetKind(string? purpose) =>
+        purpose switch
+        {
+            _ when purpose is null || purpose.StartsWith(ScheduledPrefix, StringComparison.Ordinal) => BackupKind.Scheduled,
+            _ when SnapshotRequest.IsManual(purpose) => BackupKind.Manual,
+            _ => BackupKind.Safety,
+        };
 
     public StoredBackup ToStoredBackup() =>
-        new(File, Object)
+        new StoredBackup(File, Object)
         {
             TakenAt = TakenAt ?? default,
             ClaimUid = Claim,
             Store = Store,
             Bytes = Bytes,
             Keys = TestRestore?.Content?.Keys ?? TestRestore?.KeysInMetrics,
-        };
+        }.AsKind(GetKind(Purpose), Purpose);
 
     private static string FormatFileName(int slot) => string.Create(CultureInfo.InvariantCulture, $"{Prefix}{slot}.db");
 }

@@ -5,7 +5,7 @@ namespace GitOpsOperator.Domains.Etcd.Live;
 /// <summary>Connects the record to the <see cref="BackupSchedule"/>. A scheduled snapshot's name contains its start time.</summary>
 internal static class ScheduledSnapshots
 {
-    private const string Prefix = "scheduled-";
+    private const string Prefix = KeptSnapshot.ScheduledPrefix;
     private const string Suffix = ".db";
     private const string TimestampFormat = "yyyyMMdd-HHmm";
 

@@ -1,6 +1,7 @@
 using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Domains.Etcd.Steps;
+using GitOpsOperator.Reconcile.Backups;
 using GitOpsOperator.Reconcile.Decisions;
 using static GitOpsOperator.Domains.Etcd.Planning.CommonDecisions;
 using static GitOpsOperator.Reconcile.Decisions.Decision<GitOpsOperator.Domains.Etcd.Steps.EtcdStep>;
@@ -129,9 +130,42 @@ internal static class KeptSnapshots
             return null;
         }
 
-        var location = KeptSnapshot.GetNextFileName(context.Record, context.Accepted.Spec.KeptSnapshots);
-        var restore = context.Record.Successor?.From ?? context.Desired.Spec.Restore;
-        return new(file, location, member.Index, version, image) { RestoredObject = restore?.Store is null ? null : restore.File };
+        // Only the periods of the object store depend on the time, and they keep no file.
+        var (keep, restoredName) = (context.Accepted.Spec.KeptSnapshots, FindRestoredName(context));
+        var survivors = KeptSnapshot
+            .ReadCatalog(context.Record)
+            .SelectSurvivors(keep, retention: null, default, KeptSnapshot.GetKind(file));
+        return new(file, KeptSnapshot.GetNextFileName(survivors, restoredName), member.Index, version, image)
+        {
+            RestoredName = restoredName,
+        };
+    }
+
+    private static BackupCatalog ReadCatalog(EtcdPlanningContext context) =>
+        KeptSnapshot.ReadCatalog(context.Record).OnClaim(context.Live.SnapshotClaim?.Uid).Sparing(FindRestoredName(context));
+
+    /// <summary>Returns the file or the object that a pending restore names, unless the file is on another cluster's PVC.</summary>
+    private static string? FindRestoredName(EtcdPlanningContext context) =>
+        (context.Record.Successor?.From ?? context.Desired.Spec.Restore) is { } restore
+        && (restore.Store is not null || RestoreRequest.IsOnOwnClaim(context, restore))
+            ? restore.File
+            : null;
+
+    public static StoredBackup? FindDeletionTarget(EtcdPlanningContext context, string request) =>
+        ReadCatalog(context).FindDeletionTarget(request);
+
+    public static EtcdRecord WithoutDeletionTarget(EtcdRecord record, string request)
+    {
+        var snapshots = KeptSnapshot
+            .ListAll(record)
+            .Where(snapshot => !SnapshotRequest.Deletes(request, snapshot.ToStoredBackup()))
+            .ToList();
+        return record with
+        {
+            Snapshot = snapshots.FirstOrDefault(),
+            Earlier = snapshots is [var newest, ..] ? CreateEarlierSnapshotsExcept(snapshots, newest.File) : null,
+            Catalog = KeptSnapshot.ReadCatalog(record).WithoutDeletionTarget(request).Backups,
+        };
     }
 
     /// <summary>
@@ -163,9 +197,7 @@ internal static class KeptSnapshots
         var existingSnapshots = KeptSnapshot.ListAll(context.Record).Where(snapshot => snapshot.IsStoredOn(context.Live.SnapshotClaim));
         var spec = context.Accepted.Spec;
         var isPlanned = verifiedPod.Uid == EtcdStep.TakeSnapshot.PlannedPodUid;
-        var catalog = KeptSnapshot
-            .ReadCatalog(context.Record)
-            .OnClaim(newSnapshot.Claim)
+        var catalog = ReadCatalog(context)
             .Add(
                 newSnapshot.ToStoredBackup() with
                 {
@@ -175,10 +207,13 @@ internal static class KeptSnapshots
                 spec.KeptSnapshots,
                 spec.Backup?.Retain
             );
+
+        // Only a pod with a test server runs the operator's image, which deletes the expired files.
+        var deletedFiles = verifiedPod.TestRestore is null ? [] : ReadCatalog(context).ListFilesExcept(catalog);
         return context.Record with
         {
             Snapshot = newSnapshot,
-            Earlier = CreateEarlierSnapshotsExcept(existingSnapshots, newSnapshot.File),
+            Earlier = CreateEarlierSnapshotsExcept(existingSnapshots.ExceptBy(deletedFiles, snapshot => snapshot.File), newSnapshot.File),
             Catalog = catalog.Backups,
         };
     }

@@ -93,13 +93,20 @@ internal static class RequestedSnapshotRules
     /// <summary>Starts the snapshot. The preferred source is a healthy follower that is not about to restart.</summary>
     private static Decision<EtcdStep>? DecideSnapshotStart(EtcdPlanningContext context, string file)
     {
+        var isClaimTerminating = context.Live.SnapshotClaim is { Terminating: true };
+        if (SnapshotRequest.IsDeletion(file) && !isClaimTerminating)
+        {
+            return KeptSnapshots.FindDeletionTarget(context, file) is { } backup
+                ? new Act(new EtcdStep.DeleteManualSnapshot(file, backup))
+                : DecideFailureWrite(context, file, SnapshotRequest.MissingTargetError);
+        }
+
         var member = context
             .Voters.Where(voter => MemberHealth.IsHealthyVoter(voter) && voter.Index != context.Intent?.Index)
             .OrderBy(voter => voter.Index == context.Leader?.Index)
             .ThenBy(context.IsOutdated)
             .FirstOrDefault();
         var step = KeptSnapshots.CreateSnapshotStep(context, file, member);
-        var isClaimTerminating = context.Live.SnapshotClaim is { Terminating: true };
         return step is not null && !isClaimTerminating ? KeptSnapshots.DecideSnapshotStart(context, step) : null;
     }
 
@@ -117,6 +124,12 @@ internal static class RequestedSnapshotRules
 
     private static Decision<EtcdStep>? DecideSnapshotOutcome(EtcdPlanningContext context, string file, SnapshotLive livePod)
     {
+        if (livePod.State == SnapshotState.Verified && SnapshotRequest.IsDeletion(file))
+        {
+            var record = KeptSnapshots.WithoutDeletionTarget(context.Record, file) with { LastRequestResult = new(file, Error: null) };
+            return DecideRecordWrite(context, record, "a manual snapshot was deleted on request");
+        }
+
         if (livePod.State == SnapshotState.Verified)
         {
             return DecideSuccessWrite(context, CreateRecordWithSnapshot(context, livePod), file);

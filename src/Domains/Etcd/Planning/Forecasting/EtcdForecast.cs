@@ -2,7 +2,6 @@ using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Rendering;
 using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Domains.Etcd.Steps;
-using GitOpsOperator.Reconcile.Backups;
 using GitOpsOperator.Reconcile.Decisions;
 using GitOpsOperator.Reconcile.Plans;
 
@@ -60,11 +59,7 @@ public static class EtcdForecast
             DeletesCluster = desired.Tombstone is not null && forecast.End.Record is { Deleted: not null },
             Trace = forecast.Trace,
             End = forecast.End,
-            ChangeEffects =
-            [
-                .. ListOverwrittenSnapshots(start, forecast.Actions).Select(loss => new PlanEffect(EffectKind.DataLoss, loss)),
-                .. ClientEffects.ListFailedVerifications(start.Record?.Accepted?.Spec.Tls, desired.Spec.Tls),
-            ],
+            ChangeEffects = [.. ClientEffects.ListFailedVerifications(start.Record?.Accepted?.Spec.Tls, desired.Spec.Tls)],
 
             // The plan counts minor steps, such as a certificate replacement, but does not list them. Warn if one causes an outage.
             Warnings =
@@ -188,29 +183,5 @@ public static class EtcdForecast
     {
         var nextState = EtcdModel.ExpireGracePeriods(live);
         return EtcdPlanner.Create(desired, hashes).Next(nextState).Decision is Decision<EtcdStep>.Act ? nextState : live;
-    }
-
-    /// <summary>
-    /// Describes each manual snapshot that the change would overwrite. All snapshots share a few files that are reused in
-    /// rotation.
-    /// </summary>
-    private static IEnumerable<string> ListOverwrittenSnapshots(EtcdLive start, ImmutableArray<EtcdStep> actions)
-    {
-        if (start.Record is not { } record)
-        {
-            yield break;
-        }
-
-        var snapshotStepsOfChange = actions.OfType<EtcdStep.TakeSnapshot>().Where(step => step.File != start.RequestedSnapshot);
-        foreach (var snapshot in KeptSnapshot.ListAll(record))
-        {
-            var isStoredManualSnapshot = SnapshotRequest.IsManual(snapshot.Purpose) && snapshot.IsStoredOn(start.SnapshotClaim);
-            if (isStoredManualSnapshot && snapshotStepsOfChange.Any(step => step.Location == snapshot.File))
-            {
-                yield return $"this change takes a snapshot that overwrites the manual snapshot {snapshot.File} ({snapshot.Purpose}) "
-                    + $"on PVC {new EtcdNames(start.Cluster).SnapshotClaim}. "
-                    + "If you still need the manual snapshot, copy it before you make this change";
-            }
-        }
     }
 }

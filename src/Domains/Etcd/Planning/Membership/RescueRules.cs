@@ -160,7 +160,7 @@ internal static class RescueRules
 
     private static Decision<EtcdStep>? DecideSnapshotSaving(EtcdPlanningContext context, ToolPod pod, VolumeRescue endedRescue)
     {
-        // The snapshot could overwrite the file that a pending restore needs.
+        // A pending restore replaces the data, so it needs no snapshot.
         var healthyVoters = context.Voters.Where(voter => MemberHealth.IsHealthyVoter(voter) && voter.Index != context.Intent?.Index);
         var sourceMember = context.Record.Successor is null
             ? healthyVoters.OrderBy(member => member.Index == context.Leader?.Index).FirstOrDefault()

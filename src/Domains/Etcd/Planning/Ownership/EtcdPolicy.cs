@@ -121,7 +121,7 @@ internal sealed class EtcdPolicy(ManifestPolicy policy, EtcdDesired storedDesire
             EtcdStep.OrphanStatefulSet orphan => GetStartingSpec(orphan.Index),
             EtcdStep.RestoreMember restore when !HasStatefulSet(restore.Index) => GetStartingSpec(restore.Index),
             EtcdStep.UpdateMember { IsRepair: true } repair => GetTarget(repair.Index).Repaired.Spec,
-            EtcdStep.UpdateMember or EtcdStep.KeepPod or EtcdStep.TakeSnapshot => _effectiveTarget.Spec,
+            EtcdStep.UpdateMember or EtcdStep.KeepPod or EtcdStep.TakeSnapshot or EtcdStep.DeleteManualSnapshot => _effectiveTarget.Spec,
             EtcdStep.WriteRecord { Record: { Intent: not null } record } when live.Record?.Intent is null => record.Accepted?.Spec,
             EtcdStep.RestoreSnapshot => live.Record?.Successor?.Accepted.Spec ?? _effectiveTarget.Spec,
             EtcdStep.DeleteMember => live.Record?.Successor?.Accepted.Spec,

@@ -25,6 +25,11 @@ internal static class RefusalFacts
             };
         }
 
+        if (refusal.FailedStep is EtcdStep.DeleteManualSnapshot deletion && deletion.Request == live.RequestedSnapshot)
+        {
+            return live with { RequestedSnapshotError = reason };
+        }
+
         return refusal.Write is ObjectWrite.Apply(V1Service service) && service.Name() == names.ClientService
             ? live with
             {

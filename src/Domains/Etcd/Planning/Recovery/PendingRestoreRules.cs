@@ -51,19 +51,7 @@ internal static class PendingRestoreRules
     private static EtcdPlanningContext WithoutRestore(EtcdPlanningContext context, SuccessorCluster successor)
     {
         var desired = context.Desired with { Source = context.Accepted.Source };
-        var live = context.Live with
-        {
-            Members = context.Live.Members.RemoveAll(member => member.Index == successor.Seed),
-            RequestedSnapshotError = context.Live.RequestedSnapshotError ?? FindOverwriteError(context, successor),
-        };
+        var live = context.Live with { Members = context.Live.Members.RemoveAll(member => member.Index == successor.Seed) };
         return new(desired, live, context.Hashes, context.Gate) { IsPostponed = context.IsPostponed };
-    }
-
-    private static string? FindOverwriteError(EtcdPlanningContext context, SuccessorCluster successor)
-    {
-        var nextFile = KeptSnapshot.GetNextFileName(context.Record, context.Accepted.Spec.KeptSnapshots);
-        return successor.From is { } restore && restore.File == nextFile && RestoreRequest.IsOnOwnClaim(context, restore)
-            ? $"the snapshot would overwrite {nextFile}, which spec.restore needs. Backups resume when the restore is complete or canceled"
-            : null;
     }
 }

@@ -1,4 +1,5 @@
 using GitOpsOperator.Domains.Etcd.Live;
+using GitOpsOperator.Reconcile.Backups;
 using GitOpsOperator.Reconcile.Decisions;
 
 namespace GitOpsOperator.Domains.Etcd.Steps;
@@ -24,7 +25,8 @@ internal static class SnapshotFailure
         var hasNewRequestResult = newRecord.LastRequestResult != oldRecord?.LastRequestResult;
         if (hasNewRequestResult && newRecord.LastRequestResult is { File: var file, Error: { } requestError })
         {
-            return new(Reason, $"cannot take the on-demand snapshot {file}: {requestError}");
+            var action = SnapshotRequest.IsDeletion(file) ? "delete a manual snapshot" : $"take the on-demand snapshot {file}";
+            return new(Reason, $"cannot {action}: {requestError}");
         }
 
         var hasNewScheduledResult = newRecord.Scheduled != oldRecord?.Scheduled;

@@ -23,8 +23,8 @@ public abstract partial record EtcdStep
         /// </summary>
         public string? ServedBy { get; init; }
 
-        /// <summary>The object that a pending restore names, or null. Pruning spares it, because the restore may wait for days.</summary>
-        public string? RestoredObject { get; init; }
+        /// <summary>The file or object that a pending restore names, or null. Pruning spares it, because the restore may wait.</summary>
+        public string? RestoredName { get; init; }
 
         public override StepDescription Describe(EtcdLive liveBefore) =>
             new()
@@ -57,15 +57,20 @@ public abstract partial record EtcdStep
             }
 
             var servesTls = execution.FindMember(Index)?.Pod is { ServesTls: true };
-            var survivors = KeptSnapshot
-                .ReadCatalog(execution.Live.Record!)
-                .SelectSurvivors(desired.Spec.KeptSnapshots, desired.Spec.Backup?.Retain, execution.Now);
+            var catalog = KeptSnapshot.ReadCatalog(execution.Live.Record!).OnClaim(execution.Live.SnapshotClaim?.Uid).Sparing(RestoredName);
+            var survivors = catalog.SelectSurvivors(
+                desired.Spec.KeptSnapshots,
+                desired.Spec.Backup?.Retain,
+                execution.Now,
+                KeptSnapshot.GetKind(File)
+            );
             SnapshotVerifierSettings? verifier = operatorImage is null
                 ? null
                 : new(operatorImage, ServedBy ?? Image, execution.Incarnation)
                 {
                     IsTrial = ServedBy is not null,
-                    SparedObjects = [.. survivors.Backups.Select(backup => backup.Object).Append(RestoredObject).OfType<string>()],
+                    SparedObjects = [.. survivors.Backups.Select(backup => backup.Object).Append(RestoredName).OfType<string>()],
+                    ExpiredFiles = [.. catalog.ListFilesExcept(survivors).Where(file => file != Location)],
                 };
             await ToolPodWriter.ApplyOrRetryWithoutScratchSpaceAsync(
                 objects,

@@ -14,14 +14,20 @@ internal sealed record RecordBackup(BackupHistory History, string? RestoredName 
             : $". The operator retries within {Duration.Format(BackupSchedule.RetryDelay)}";
         return DescribeHarmless(liveBefore, memberIndex: null, "record the outcome of the backup", isMinor: true) with
         {
-            Warning = History.Error is { } error ? new("BackupFailed", $"the backup failed: {error}{retry}") : null,
+            Warning =
+                History.Error is { } error && !EndsDeletion(liveBefore) ? new("BackupFailed", $"the backup failed: {error}{retry}") : null,
         };
     }
 
     public override ImmutableArray<Write> ListWrites(ValkeyLive live)
     {
         var record = live.Record!;
-        if (History is { Error: null, LastSuccess: { } backup })
+        if (EndsDeletion(live))
+        {
+            var deletion = History.DeletionError is null ? History.Request : null;
+            record = record with { Catalog = record.ReadCatalog().WithoutDeletionTarget(deletion).Backups };
+        }
+        else if (History is { Error: null, LastSuccess: { } backup })
         {
             var catalog = record
                 .ReadCatalog()
@@ -33,4 +39,7 @@ internal sealed record RecordBackup(BackupHistory History, string? RestoredName 
 
         return [new Write.Store(record with { Backups = History })];
     }
+
+    private bool EndsDeletion(ValkeyLive live) =>
+        SnapshotRequest.IsDeletion(History.Request) && History.Request != live.Record!.Backups?.Request;
 }

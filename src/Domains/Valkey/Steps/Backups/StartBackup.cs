@@ -8,5 +8,7 @@ namespace GitOpsOperator.Domains.Valkey.Steps;
 internal sealed record StartBackup(int Index, BackupAction.Start Attempt) : BackupStep
 {
     public override StepDescription Describe(ValkeyLive liveBefore) =>
-        DescribeHarmless(liveBefore, Index, $"start a backup of {liveBefore.Names.GetMember(Index)}", isMinor: true);
+        SnapshotRequest.IsDeletion(Attempt.Request)
+            ? DescribeHarmless(liveBefore, memberIndex: null, "delete a manual snapshot, as requested", isMinor: true)
+            : DescribeHarmless(liveBefore, Index, $"start a backup of {liveBefore.Names.GetMember(Index)}", isMinor: true);
 }

@@ -1,6 +1,7 @@
 using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Planning;
 using GitOpsOperator.Domains.Etcd.Steps;
+using GitOpsOperator.Reconcile.Backups;
 using GitOpsOperator.Reconcile.Decisions;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Planning;
@@ -13,6 +14,12 @@ public sealed class RequestedSnapshotTests
     private const string Due = "scheduled-20261221-0300.db";
 
     private static readonly EtcdLive Requested = EtcdTestStates.Running(3) with { RequestedSnapshot = File };
+
+    private static readonly EtcdDesired Nightly = EtcdTestStates
+        .Desired(3)
+        .Changed(spec => spec with { Backup = new(new("0 3 * * *"), Keep: 2) });
+
+    private static readonly EtcdLive Scheduled = Requested with { Record = Requested.Record! with { Accepted = Nightly.Source } };
 
     [Fact]
     public void Snapshot_is_taken_once_from_a_follower_and_recorded()
@@ -157,21 +164,21 @@ public sealed class RequestedSnapshotTests
     [Fact]
     public void Only_the_file_being_overwritten_is_removed_from_the_snapshot_list()
     {
-        var live = Requested;
+        var live = Scheduled;
         for (var turn = 1; turn <= 3; turn++)
         {
-            live = CompleteSnapshot(EtcdTestStates.Desired(3), live with { RequestedSnapshot = $"by-hand-{turn}.db" });
+            live = CompleteSnapshot(Nightly, live with { RequestedSnapshot = $"scheduled-20261221-030{turn}.db" });
         }
 
         Assert.Equal(["snapshot-1.db", "snapshot-2.db"], Files(live));
 
         var taking = EtcdTestStates.Until(
-            EtcdTestStates.Desired(3),
+            Nightly,
             live with
             {
-                RequestedSnapshot = "by-hand-4.db",
+                RequestedSnapshot = "scheduled-20261221-0304.db",
             },
-            now => now.Snapshot?.File == "by-hand-4.db"
+            now => now.Snapshot?.File == "scheduled-20261221-0304.db"
         );
         Assert.Equal(("snapshot-2.db", "snapshot-1.db"), (taking.Snapshot!.Location, Assert.Single(Files(taking))));
 
@@ -183,21 +190,68 @@ public sealed class RequestedSnapshotTests
                 Earlier = new([.. live.Record.Earlier!.Files, new("snapshot-7.db", new(3, 5, 16)) { Claim = "claim-snapshots" }]),
             },
         };
-        var after = CompleteSnapshot(EtcdTestStates.Desired(3), more with { RequestedSnapshot = "by-hand-5.db" });
+        var after = CompleteSnapshot(Nightly, more with { RequestedSnapshot = "scheduled-20261221-0305.db" });
         Assert.Equal(["snapshot-2.db", "snapshot-1.db", "snapshot-7.db"], Files(after));
 
         // A replacement PVC does not contain the snapshots from the deleted PVC.
         var replaced = CompleteSnapshot(
-            EtcdTestStates.Desired(3),
+            Nightly,
             after with
             {
                 SnapshotClaim = new("another", Terminating: false),
-                RequestedSnapshot = "by-hand-6.db",
+                RequestedSnapshot = "scheduled-20261221-0306.db",
             }
         );
         Assert.Equal(["snapshot-1.db"], Files(replaced));
 
         static string[] Files(EtcdLive live) => [.. KeptSnapshot.ListAll(live.Record!).Select(kept => kept.File)];
+    }
+
+    [Fact]
+    public void Manual_snapshot_of_an_earlier_release_survives_scheduled_ones()
+    {
+        var snapshot = new KeptSnapshot("snapshot-1.db", new(3, 5, 16)) { Purpose = "by-hand-20261220-120000" };
+        var live = Scheduled with
+        {
+            SnapshotClaim = new("claim-snapshots", Terminating: false),
+            Record = Scheduled.Record! with { Snapshot = snapshot, Catalog = [new(snapshot.File, Object: null)] },
+        };
+
+        for (var turn = 1; turn <= 4; turn++)
+        {
+            live = CompleteSnapshot(Nightly, live with { RequestedSnapshot = $"scheduled-20261221-030{turn}.db" });
+        }
+
+        Assert.Equal((3, snapshot), (KeptSnapshot.ListAll(live.Record!).Count(), KeptSnapshot.ListAll(live.Record!).Last()));
+    }
+
+    [Fact]
+    public void File_of_a_restore_survives_backups_while_the_restore_waits_for_its_approval()
+    {
+        var live = CompleteSnapshot(Nightly, Scheduled with { RequestedSnapshot = Due });
+        var snapshot = live.Record!.Snapshot!;
+        var restoring = Nightly.Changed(spec => spec with { Restore = new(null, snapshot.File) });
+
+        for (var turn = 1; turn <= 3; turn++)
+        {
+            live = CompleteSnapshot(restoring, live with { RequestedSnapshot = $"scheduled-20261221-030{turn}.db" });
+        }
+
+        Assert.Contains(snapshot, KeptSnapshot.ListAll(live.Record!));
+    }
+
+    [Fact]
+    public void Deleting_the_newest_snapshot_makes_its_predecessor_the_source_of_a_recovery()
+    {
+        var before = CompleteSnapshot(Nightly, Scheduled with { RequestedSnapshot = Due });
+        var taken = CompleteSnapshot(Nightly, before with { RequestedSnapshot = File });
+        var request = SnapshotRequest.CreateDeletionName(DateTimeOffset.UnixEpoch, taken.Record!.Snapshot!.ToStoredBackup());
+
+        var deleted = CompleteSnapshot(Nightly, taken with { RequestedSnapshot = request }).Record!;
+
+        Assert.Equal((before.Record!.Snapshot, null), (deleted.Snapshot, deleted.Earlier));
+        Assert.Equal(before.Record.Catalog, deleted.Catalog);
+        Assert.NotNull(CompleteSnapshot(Nightly, before with { RequestedSnapshot = request }).Record!.LastRequestResult!.Error);
     }
 
     [Fact]

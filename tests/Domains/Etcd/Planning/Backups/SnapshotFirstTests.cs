@@ -144,14 +144,7 @@ public sealed class SnapshotFirstTests
     [Fact]
     public void Snapshot_file_names_rotate()
     {
-        static string GetNext(string? lastFile) =>
-            KeptSnapshot.GetNextFileName(
-                EtcdTestStates.Running(3).Record! with
-                {
-                    Snapshot = lastFile is null ? null : new(lastFile, Newer.Spec.Version),
-                },
-                keep: 2
-            );
+        static string GetNext(string? lastFile) => KeptSnapshot.GetNextFileName(new([new(lastFile, Object: null)]), restoredName: null);
 
         Assert.Equal(("snapshot-1.db", "snapshot-2.db"), (GetNext(null), GetNext("snapshot-1.db")));
         Assert.Equal("snapshot-1.db", GetNext("snapshot-2.db"));

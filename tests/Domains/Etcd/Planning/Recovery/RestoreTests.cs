@@ -701,7 +701,7 @@ public sealed partial class RestoreTests
 
         var end = EtcdTestStates.AtRest(approved, failed with { RequestedSnapshot = "asked.db" });
 
-        Assert.Contains("overwrite snapshot-1.db", end.Record!.LastRequestResult!.Error, StringComparison.Ordinal);
+        Assert.Equal(("asked.db", "snapshot-2.db"), (end.Snapshot!.File, end.Snapshot.Location));
     }
 
     [Fact]

@@ -120,10 +120,9 @@ public sealed class PlanContentTests
     }
 
     [Theory]
-    [InlineData("by-hand-20260101-120000", true)]
-    [InlineData("scheduled-20260101-0300", false)]
-    [InlineData("c0ffee0-before-3.5.16", false)]
-    public void Plan_warns_only_if_its_snapshot_overwrites_a_manual_snapshot(string purpose, bool warns)
+    [InlineData("by-hand-20260101-120000")]
+    [InlineData("scheduled-20260101-0300")]
+    public void Upgrade_and_its_revert_overwrite_no_backup(string purpose)
     {
         var running = EtcdTestStates.Running(3);
         var version = EtcdTestStates.Desired(3).Spec.Version;
@@ -137,12 +136,11 @@ public sealed class PlanContentTests
             },
         };
 
-        var plan = EtcdForecast.ComputePlan(EtcdTestStates.Desired(3, version: "3.5.30"), live, EtcdTestStates.Hashes);
+        var upgraded = EtcdTestStates.AtRest(EtcdTestStates.Desired(3, version: "3.5.30"), live);
+        var reverted = EtcdTestStates.AtRest(EtcdTestStates.Desired(3), upgraded);
 
-        Assert.Equal(warns ? 1 : 0, plan.ListTexts(EffectKind.DataLoss).Length);
-        Assert.All(
-            plan.ListTexts(EffectKind.DataLoss),
-            warning => Assert.Contains($"snapshot-1.db ({purpose})", warning, StringComparison.Ordinal)
-        );
+        var snapshots = KeptSnapshot.ListAll(reverted.Record!).ToList();
+        Assert.Equal(["snapshot-4.db", "snapshot-3.db", "snapshot-2.db", "snapshot-1.db"], snapshots.Select(snapshot => snapshot.File));
+        Assert.Equal(KeptSnapshot.ListAll(live.Record!), snapshots.Skip(2));
     }
 }

@@ -1,0 +1,53 @@
+using System.CommandLine;
+using GitOpsOperator.Reconcile.Commands;
+using k8s.Models;
+
+namespace GitOpsOperator.Reconcile.Backups;
+
+/// <summary>The hidden command that deletes one snapshot from its volume and its bucket.</summary>
+public static class DeleteBackupCommand
+{
+    private const string Name = "delete-backup";
+
+    /// <summary>The pod has access only to the current store, so an object in a previous bucket remains.</summary>
+    public static V1Container RenderContainer(string name, string image, StoredBackup backup, ObjectStore? store, V1VolumeMount mount)
+    {
+        var isInStore = backup.IsInStore(store);
+        string[] fileArguments = backup.File is null ? [] : [$"--file={mount.MountPath}/{backup.File}"];
+        string[] objectArguments = isInStore ? [$"--object={backup.Object}"] : [];
+        return ToolPods.RenderOperatorTool(name, image, isInStore ? store : null, [Name, .. fileArguments, .. objectArguments], mount);
+    }
+
+    public static OperatorCommand Create()
+    {
+        Option<string?> file = new("--file"),
+            objectKey = new("--object"),
+            store = new("--store");
+        var exitCodes = OperatorCommand.DescribeExit(ExitCode.Success, "the backup was deleted");
+        var command = new OperatorCommand(Name, "Delete a backup from its volume and its object store.", exitCodes)
+        {
+            file,
+            objectKey,
+            store,
+        };
+        command.Hidden = true;
+        command.SetAction(
+            async (parsed, cancellationToken) =>
+            {
+                if (parsed.GetValue(objectKey) is { } key)
+                {
+                    using var bucket = new SnapshotStore(StoreCommands.ParseStore(parsed.GetValue(store) ?? "null"), TimeProvider.System);
+                    await StoreCommands.TranslateStoreErrorsAsync(() => bucket.DeleteAsync(key, cancellationToken));
+                }
+
+                if (parsed.GetValue(file) is { } path && File.Exists(path))
+                {
+                    File.Delete(path);
+                }
+
+                return ExitCode.Success;
+            }
+        );
+        return command;
+    }
+}
