@@ -93,10 +93,12 @@ internal sealed class BuiltManifestConverter(SourceTree tree, BuildSources sourc
 
         var start = tree.GetStartLocation(trace.File);
         var defaultNamespace = source.DefaultNamespace;
+        var hold = trace.Hold ?? source.Hold;
 
         var identity = BuildInput.ComputeDigest([
             substitution.Text,
             defaultNamespace?.Text ?? "",
+            hold?.Reason ?? "",
             .. substitution.Problems.Select(problem => $"{problem}"),
         ]);
         renderedSource.Files.Add(
@@ -114,6 +116,7 @@ internal sealed class BuiltManifestConverter(SourceTree tree, BuildSources sourc
             manifest.ReplaceRoot(root);
             manifest.Findings.SetAllLocations(root.Location);
             DefaultNamespace.Apply(manifest, defaultNamespace);
+            hold?.AddErrorTo(manifest);
             if (variables is not null && !substitution.Problems.IsEmpty)
             {
                 // Look for the variables in the original text. A variable that was replaced by its default value no longer appears in the
@@ -165,7 +168,7 @@ internal sealed class BuiltManifestConverter(SourceTree tree, BuildSources sourc
         ];
         var inputs = GetInputs(trace).Append(trace.File).Where(file => tree.Find(file) is not null);
         renderedSource.DeliveryManifests.Add(
-            new(DefaultNamespace.Apply(root, source.DefaultNamespace), [.. inputs], unresolvedExpressions)
+            new(DefaultNamespace.Apply(root, source.DefaultNamespace), [.. inputs], unresolvedExpressions) { Hold = trace.Hold }
         );
     }
 

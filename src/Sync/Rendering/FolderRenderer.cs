@@ -137,7 +137,7 @@ internal sealed class FolderRenderer(
     /// <summary>A source is redundant if it applies the configured folder without changing any manifest.</summary>
     private bool IsSkipped(ManifestSource source)
     {
-        var isRedundant = source.Folder == path && source is { IsPlain: true, DefaultNamespace: null, Directory: null };
+        var isRedundant = source.Folder == path && source is { IsPlain: true, DefaultNamespace: null, Directory: null, Hold: null };
         return scanner.IsIgnored(source.Folder) || isRedundant;
     }
 

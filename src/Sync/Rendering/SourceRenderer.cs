@@ -135,7 +135,7 @@ internal sealed class SourceRenderer(SourceTree tree, FolderScanner scanner, Bui
             AddBuild(_loader.Generate(source, manifestFiles.Select(file => file.Path).Concat(scan.BuildFolders)), source, renderedSource);
         }
 
-        files.ForEach(file => AddFile(file, source.DefaultNamespace, renderedSource));
+        files.ForEach(file => AddFile(file, source, renderedSource));
     }
 
     private IEnumerable<SourceFile> RecordScanAndSelectFiles(FolderScan scan, ManifestSource source, RenderedSource renderedSource)
@@ -182,16 +182,21 @@ internal sealed class SourceRenderer(SourceTree tree, FolderScanner scanner, Bui
         return scannedFiles.Files.Except(skippedFiles);
     }
 
-    private void AddFile(SourceFile file, YamlScalar? defaultNamespace, RenderedSource renderedSource)
+    private void AddFile(SourceFile file, ManifestSource source, RenderedSource renderedSource)
     {
+        var (defaultNamespace, hold) = (source.DefaultNamespace, source.Hold);
         renderedSource.DeliveryManifests.AddRange(FindDeliveryManifests(file, defaultNamespace));
         renderedSource.PrerequisiteReaders.Add(() =>
             RevisionFiles.Read.ReadPrerequisites(file).Select(item => item.WithDefaultNamespace(defaultNamespace?.Text))
         );
         renderedSource.Files.Add(
-            new(file.Path, file.Content, $"{file.BlobId} {defaultNamespace?.Text}", [])
+            new(file.Path, file.Content, $"{file.BlobId} {defaultNamespace?.Text} {hold?.Reason}", [])
             {
-                Complete = manifest => DefaultNamespace.Apply(manifest, defaultNamespace),
+                Complete = manifest =>
+                {
+                    DefaultNamespace.Apply(manifest, defaultNamespace);
+                    hold?.AddErrorTo(manifest);
+                },
             }
         );
     }

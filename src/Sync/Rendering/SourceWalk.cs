@@ -117,6 +117,7 @@ internal sealed class SourceWalk
     {
         var children = new List<ReachedSource>();
         var warningCount = Warnings.Count;
+        var inheritedHold = parent.Rendered.Source?.Hold is { AffectsNestedSources: true } parentHold ? parentHold : null;
         _claims.Origin = parent.Entry.Path;
         foreach (var manifest in parent.Rendered.DeliveryManifests.SelectMany(_sets.Expand))
         {
@@ -127,7 +128,10 @@ internal sealed class SourceWalk
 
             try
             {
-                var sources = ResolveSourcesOrWarn(manifest).FindAll(source => shouldFollow(source) && !_isSkipped(source));
+                var hold = manifest.Hold ?? inheritedHold;
+                var sources = ResolveSourcesOrWarn(manifest)
+                    .ConvertAll(source => source with { Hold = hold ?? source.Hold })
+                    .FindAll(source => shouldFollow(source) && !_isSkipped(source));
                 sources.ForEach(source => _claims.ClaimPath(source.Folder, isFollowed: true));
                 foreach (var source in sources.Where(source => !FollowedSources.ContainsKey(source.Key)))
                 {

@@ -128,6 +128,8 @@ public sealed class FluxTests : IDisposable
     [InlineData("${SIZE}", "substituteFrom: [{kind: ConfigMap, name: only-in-the-cluster}]")]
     [InlineData("${SIZE}", "substituteFrom: [{kind: Secret, name: values}]")]
     [InlineData("${SIZE:=3}", "substituteFrom: [{kind: Secret, name: values}]")]
+    [InlineData("${SIZE:=3}", "substituteFrom: [{kind: Secret, name: only-in-the-cluster}]")]
+    [InlineData("${SIZE:=3}", "substituteFrom: [{kind: ConfigMap, name: only-in-the-cluster, optional: true}]")]
     [InlineData("${SIZE:=3}", "substituteFrom: [{kind: ConfigMap, name: only-in-the-cluster}]")]
     [InlineData("${SIZE}", "substituteFrom: [{kind: ConfigMap, name: defaults}, {kind: ConfigMap, name: only-in-the-cluster}]")]
     public void Unresolved_variable_is_an_error_on_its_line_and_other_manifests_are_still_read(string size, string postBuild)

@@ -68,6 +68,7 @@ internal sealed class ApplicationSet(SourceTree tree, SourceMatcher matcher)
         return new(application, applicationSet.Inputs, [.. unresolvedExpressions.Take(MaxUnresolvedExpressions)])
         {
             IsGenerated = true,
+            Hold = applicationSet.Hold,
             SkipReason = parameters.SkipReason ?? ExplainUnsupportedPatch(applicationSet),
         };
     }

@@ -38,7 +38,8 @@ internal sealed class FluxKustomization(SourceTree tree, SourceMatcher matcher, 
     public ManifestSource? ResolveSourceOrSkip(DeliveryManifest kustomization)
     {
         var manifest = kustomization.Manifest;
-        if (ResolveFolderOrSkip(kustomization) is not { } folder)
+        var gitRepository = FindGitRepository(kustomization);
+        if (ResolveFolderOrSkip(manifest, gitRepository) is not { } folder)
         {
             return null;
         }
@@ -53,20 +54,21 @@ internal sealed class FluxKustomization(SourceTree tree, SourceMatcher matcher, 
             );
         }
 
-        if (manifest.IsTrue("spec", "suspend"))
-        {
-            matcher.Warn(
-                manifest,
-                "is suspended in Flux, but the operator still applies the manifests. To stop changes, suspend or pause each cluster"
-            );
-        }
-
         return new(folder, (manifest.Find("spec", "path") ?? manifest).Location)
         {
             Overrides = ReadOverrides(manifest, folder),
             Variables = FluxVariables.Read(kustomization, catalog),
+            Hold = FindSuspension(manifest) ?? FindSuspension(gitRepository),
         };
     }
+
+    private static ManifestHold? FindSuspension(YamlMapping? manifest) =>
+        manifest is not null && manifest.IsTrue("spec", "suspend")
+            ? new(
+                RenderRules.SourceSuspended,
+                $"{SourceMatcher.Describe(manifest)} is suspended in Flux. To resume, remove its spec.suspend"
+            )
+            : null;
 
     /// <summary>The Flux Operator generates the root Kustomization, so that manifest and its patched settings are not in Git.</summary>
     public void WarnOfPatchedRoot(YamlMapping instance)
@@ -95,28 +97,27 @@ internal sealed class FluxKustomization(SourceTree tree, SourceMatcher matcher, 
         return AppliedFields.Except(["path"]).FirstOrDefault(field => patchText.Contains(field, StringComparison.Ordinal));
     }
 
-    private string? ResolveFolderOrSkip(DeliveryManifest kustomization)
+    private YamlMapping? FindGitRepository(DeliveryManifest kustomization)
     {
-        var manifest = kustomization.Manifest;
-        var reference = manifest.Find("spec", "sourceRef");
+        var reference = kustomization.Manifest.Find("spec", "sourceRef");
         var sourceNamespace = reference.GetText("namespace") is { Length: > 0 } specifiedNamespace
             ? specifiedNamespace
             : kustomization.Namespace;
-        var source = catalog
+        return catalog
             .FindDefinitionsAndRecordLookup("GitRepository", sourceNamespace, reference.GetText("name"))
             .FirstOrDefault()
             ?.Manifest;
-        var isBootstrapSource = reference.GetText("name") == BootstrapSource;
-        var url = source?.GetText("spec", "url");
-        return matcher.ResolveFolderOrSkip(
+    }
+
+    private string? ResolveFolderOrSkip(YamlMapping manifest, YamlMapping? gitRepository) =>
+        matcher.ResolveFolderOrSkip(
             manifest,
             TreePath.Confine(manifest.GetText("spec", "path")),
-            url,
-            ReadRevision(source),
+            gitRepository?.GetText("spec", "url"),
+            ReadRevision(gitRepository),
             FindReasonToSkip(manifest),
-            isBootstrapSource
+            manifest.GetText("spec", "sourceRef", "name") == BootstrapSource
         );
-    }
 
     public static string ReadRevision(YamlMapping? gitRepository) =>
         RefFields.Select(field => gitRepository.GetText("spec", "ref", field)).FirstOrDefault(text => text.Length > 0) ?? "";

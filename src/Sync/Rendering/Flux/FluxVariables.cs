@@ -80,7 +80,7 @@ internal static class FluxVariables
 
         foreach (var (field, location) in uses.DefaultIfEmpty(("", manifest.Location)))
         {
-            findings.Add(explanation.Severity, location, field, explanation.Message, ManifestRules.UnresolvedVariable);
+            findings.Add(FindingSeverity.Error, location, field, explanation, ManifestRules.UnresolvedVariable);
         }
     }
 
@@ -92,8 +92,7 @@ internal static class FluxVariables
         return new(FindingSeverity.Warning, location, field, message, ManifestRules.UnresolvedVariable.Id) { Cause = problem.Name };
     }
 
-    public static bool IsError(VariableProblem problem, VariableSet variables) =>
-        ExplainProblem(problem, variables) is (FindingSeverity.Error, _);
+    public static bool IsError(VariableProblem problem, VariableSet variables) => ExplainProblem(problem, variables) is not null;
 
     private const int MaxReported = 50;
 
@@ -113,37 +112,22 @@ internal static class FluxVariables
     private static bool IsMentioned(VariableProblem problem, string text) =>
         problem.Expression.Length > 0 && text.Contains(problem.Expression, StringComparison.Ordinal);
 
-    private static (FindingSeverity Severity, string Message)? ExplainProblem(VariableProblem problem, VariableSet variables)
+    private static string? ExplainProblem(VariableProblem problem, VariableSet variables)
     {
         const string Fix = "Define the variable in postBuild.substitute or in a ConfigMap in this repository";
         var expression = DisplayText.EscapeAndShorten(problem.Expression);
         var missingSources = string.Join(", ", variables.MissingSources.Take(3));
         var isDefinedButUnreadable = variables.Values.ContainsKey(problem.Name) && !variables.HasUnknownValues;
-        var mayBeInMissingSource = problem.Kind == VariableProblemKind.Undefined && missingSources.Length > 0;
         return problem.Kind switch
         {
-            VariableProblemKind.InvalidSyntax => (
-                FindingSeverity.Error,
-                $"invalid variable expression {expression}. Correct the syntax, or escape the expression as $${{…}}"
-            ),
-            VariableProblemKind.TooLarge => (
-                FindingSeverity.Error,
-                "cannot substitute variables: the result is too large. Use smaller values"
-            ),
-            _ when isDefinedButUnreadable => (
-                FindingSeverity.Error,
-                $"unresolved variable {expression}: it is defined in a Secret, or its definitions conflict or cannot be resolved. {Fix}"
-            ),
-            _ when variables.HasUnknownValues || mayBeInMissingSource => (
-                FindingSeverity.Error,
-                $"unresolved variable {expression}: it may be defined in {missingSources}, which is not in this repository. {Fix}"
-            ),
-            VariableProblemKind.Undefined => (FindingSeverity.Error, $"unresolved variable {expression}. {Fix}, or escape it as $${{…}}"),
-            _ when missingSources.Length > 0 => (
-                FindingSeverity.Warning,
-                $"using the default value for {expression}. Flux might use a different value from {missingSources}, "
-                    + $"which is not in this repository. {Fix}"
-            ),
+            VariableProblemKind.InvalidSyntax =>
+                $"invalid variable expression {expression}. Correct the syntax, or escape the expression as $${{…}}",
+            VariableProblemKind.TooLarge => "cannot substitute variables: the result is too large. Use smaller values",
+            _ when isDefinedButUnreadable =>
+                $"unresolved variable {expression}: it is defined in a Secret, or its definitions conflict or cannot be resolved. {Fix}",
+            _ when missingSources.Length > 0 =>
+                $"unresolved variable {expression}: it may be defined in {missingSources}, which is not in this repository. {Fix}",
+            VariableProblemKind.Undefined => $"unresolved variable {expression}. {Fix}, or escape it as $${{…}}",
             _ => null,
         };
     }
@@ -153,7 +137,7 @@ internal static class FluxVariables
         source
             .Manifest.GetEntries("data")
             .Concat(source.Manifest.GetEntries("stringData"))
-            .Select(entry => (entry.Key.Text, source.Kind == "Secret" ? null : ReadValue(source, entry.Value)));
+            .Select(entry => (entry.Key.Text, source.Kind == "Secret" || source.Hold is not null ? null : ReadValue(source, entry.Value)));
 
     /// <summary>Flux removes line breaks from every value.</summary>
     private static string? ReadValue(DeliveryManifest owner, YamlNode node)

@@ -88,6 +88,8 @@ internal sealed record DeliveryManifest(YamlMapping Manifest, IReadOnlyList<stri
     /// <summary>The reason why the operator cannot determine whether Argo CD generates this Application, or null.</summary>
     public string? SkipReason { get; init; }
 
+    public ManifestHold? Hold { get; init; }
+
     public string Kind => Manifest.GetText("kind");
 
     public string Namespace => Manifest.GetText("metadata", "namespace");

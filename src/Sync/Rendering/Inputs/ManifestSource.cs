@@ -24,10 +24,13 @@ internal sealed record ManifestSource(string Folder, SourceLocation Location)
     /// <inheritdoc cref="IManifestRendering.ArgoSource"/>
     public (int Application, int Index)? ArgoSource { get; init; }
 
+    public ManifestHold? Hold { get; init; }
+
     public bool IsPlain => Overrides is not { Entries.Count: > 0 } && Variables is null;
 
     /// <summary>Two sources with the same key render the same manifests.</summary>
-    public string Key => string.Join('\0', Folder, FlowYaml.Write(Overrides), Variables?.Key, DefaultNamespace?.Text, Directory?.Key);
+    public string Key =>
+        string.Join('\0', Folder, FlowYaml.Write(Overrides), Variables?.Key, DefaultNamespace?.Text, Directory?.Key, Hold?.Reason);
 
     public static YamlMapping CreateOverrides(SourceLocation location, params IEnumerable<(string Key, YamlNode? Value)> fields) =>
         YamlTrees.ToMapping(location, fields.Where(field => HasContent(field.Value)));

@@ -7,7 +7,7 @@ public static class RenderRules
 
     public static readonly Rule BuildFailed = new("build-failed", "A Kustomize build failed, so no changes are applied.");
 
-    public static readonly Rule RemoteBase = new("remote-base", "A Kustomize build skipped a remote base or a Git submodule.");
+    public static readonly Rule RemoteBase = new("remote-base", "A Kustomize build skipped a remote base, remote component or submodule.");
 
     public static readonly Rule PluginSkipped = new("plugin-skipped", "A Kustomize build skipped a generator plugin.");
 
@@ -16,6 +16,8 @@ public static class RenderRules
     public static readonly Rule HelmMigration = new("helm-migration", "A Helm release can be migrated to the operator.");
 
     public static readonly Rule SourceSkipped = new("source-skipped", "A Flux Kustomization or an Argo CD Application was skipped.");
+
+    public static readonly Rule SourceSuspended = new("source-suspended", "A manifest is not applied while Flux suspends its source.");
 
     public static readonly Rule SourceDiffers = new(
         "source-differs",

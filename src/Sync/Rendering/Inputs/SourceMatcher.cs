@@ -163,7 +163,7 @@ internal sealed partial class SourceMatcher(SourceTree tree, RepositoryIdentity 
     /// <summary>Formats a URL for display. Removes the credentials and also the query string, which can contain a token.</summary>
     public static string RedactUrl(string url) => DisplayText.EscapeAndShorten(Redaction.WithoutSecret.Redact(url.Split('?')[0]), 250);
 
-    private static string Describe(YamlMapping manifest) =>
+    public static string Describe(YamlMapping manifest) =>
         $"{manifest.GetText("kind")} {DisplayText.EscapeAndShorten(manifest.GetText("metadata", "name"))}";
 
     [GeneratedRegex("\".*\"", RegexOptions.CultureInvariant)]

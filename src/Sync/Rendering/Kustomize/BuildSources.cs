@@ -11,7 +11,12 @@ namespace GitOpsOperator.Sync.Rendering.Kustomize;
 /// <param name="MapToSources">
 /// Maps the nodes of a parsed manifest to their source locations. The function can be called after the repository is closed.
 /// </param>
-internal sealed record ManifestSources(string File, IReadOnlyList<string> Inputs, Func<YamlNode, YamlNode> MapToSources);
+internal sealed record ManifestSources(
+    string File,
+    IReadOnlyList<string> Inputs,
+    Func<YamlNode, YamlNode> MapToSources,
+    ManifestHold? Hold
+);
 
 /// <summary>Traces the manifests of one build back to the files and patches that produced them.</summary>
 internal sealed class BuildSources(SourceTree tree, BuildInput input)
@@ -40,16 +45,17 @@ internal sealed class BuildSources(SourceTree tree, BuildInput input)
         var chain = FindKustomizationChain(file, manifest);
         var editingKustomizations = file is null ? input.Root.All : chain;
         var inputs = _allInputs ?? GetSettingsFiles(editingKustomizations);
+        var hold = editingKustomizations.Select(kustomization => kustomization.Hold).FirstOrDefault(candidate => candidate is not null);
         var displayFile = file ?? input.Root.Path;
         var start = file is null ? input.Root.Fields.Location : tree.GetStartLocation(file);
         if (manifest.Kind is "ConfigMap" or "Secret")
         {
-            return new(displayFile, inputs, builtNode => SourceMap.MapNodeToSources(builtNode, layers: [], start));
+            return new(displayFile, inputs, builtNode => SourceMap.MapNodeToSources(builtNode, layers: [], start), hold);
         }
 
         var manifestsByKind = file is null ? null : ParseLazily(file);
         var edits = chain.ConvertAll(kustomization => new KustomizationEdits(kustomization.Fields, GetPatches(kustomization)));
-        return new(displayFile, inputs, builtNode => MapToSources(builtNode, manifest, manifestsByKind?.Value, edits, start));
+        return new(displayFile, inputs, builtNode => MapToSources(builtNode, manifest, manifestsByKind?.Value, edits, start), hold);
     }
 
     private static YamlNode MapToSources(

@@ -39,6 +39,9 @@ internal sealed class Kustomization(string path, YamlMapping fields)
     /// <summary>The remote bases, Helm charts and generator plugins that the operator skipped.</summary>
     public List<SkippedSource> Skipped { get; } = [];
 
+    /// <summary>Set if a component was skipped. Unlike a base, a component can change the kustomization's other manifests.</summary>
+    public ManifestHold? Hold { get; set; }
+
     /// <summary>
     /// The error for an invalid patch, generator or plugin, or null if all are valid. If the operator needs to build the folder, the build
     /// fails with this error. Otherwise, the error is not reported.

@@ -101,6 +101,16 @@ internal sealed partial class ReferenceResolver(
             throw CreatePathError(entry, kind);
         }
 
+        if (children == kustomization.Components)
+        {
+            kustomization.Hold ??= new(
+                RenderRules.RemoteBase,
+                $"the component {SourceMatcher.RedactUrl(entry.GetText())} in {DisplayText.EscapeAndShorten(entry.Location.Path, 250)} "
+                    + "may change it, but the operator does not fetch external sources. Copy the component into this repository, "
+                    + "and list its path instead"
+            );
+        }
+
         var sourceKind = kind == PathKind.Submodule ? "Git submodule" : "remote base";
         RecordSkippedSource(
             RenderRules.RemoteBase,
