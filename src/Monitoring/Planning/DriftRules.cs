@@ -46,7 +46,7 @@ internal static class DriftRules
         {
             ServerStep.Confirm or ServerStep.Suspect or ServerStep.Reload or ServerStep.TakeApproval { Digest: null } => true,
             ServerStep.Publish publish => context.Files.HasPublishedOtherThan(publish.Files),
-            _ => false,
+            _ => step.CompletesRestart(),
         };
 
     public static Blocked DecideReportModeBlock(ServerComparison context, ServerStep step) =>

@@ -20,6 +20,9 @@ public abstract partial record ServerStep : IStep<ServersLive>
 
     public (bool Urgent, bool? HasStarted) ClassifyUrgency(ServersLive liveBefore) => ServerUrgency.Classify(liveBefore, this);
 
+    /// <summary>Returns true if a requested restart needs this step afterward, so that <c>report</c> mode must not withhold it.</summary>
+    public virtual bool CompletesRestart() => false;
+
     TimeSpan? IStep<ServersLive>.TimeLimit => Limit;
 
     /// <inheritdoc cref="IStep{TLive}.TimeLimit"/>

@@ -1,6 +1,8 @@
 using GitOpsOperator.Domains.Alertmanager.Configuration;
 using GitOpsOperator.Domains.Alertmanager.Live;
+using GitOpsOperator.Monitoring.Health;
 using GitOpsOperator.Reconcile.Decisions;
+using GitOpsOperator.Reconcile.Status;
 
 namespace GitOpsOperator.Domains.Alertmanager.Steps;
 
@@ -14,14 +16,19 @@ internal static class AlertmanagerLosses
         [.. context.Takeover.Losses, .. FindSilenceLosses(context)];
 
     /// <summary>
-    /// Returns true if the operator copies the silences of a single replica that prometheus-operator runs without gossip. An approval of
-    /// their loss takes precedence.
+    /// Returns true if the operator copies the silences of a single replica that cannot write to its PVC, or that prometheus-operator runs
+    /// without gossip. An approval of their loss takes precedence.
     /// </summary>
     public static bool WillCopySilences(AlertmanagerComparison context)
     {
         if (context.Live.Replicas is not [var onlyReplica])
         {
             return false;
+        }
+
+        if (HasUnsavedSilences(context))
+        {
+            return context.Desired is { Replicas: > 0, ListensLocally: false } && !IsLossApproved(context);
         }
 
         var isUpstreamPodWithoutVolume = onlyReplica is { TemplateHash: null, DataInPod: true };
@@ -33,6 +40,10 @@ internal static class AlertmanagerLosses
         var canBeQueried = onlyReplica is { Server.IsAssumed: false } or { Terminating: true };
         return canBeQueried && WantsOneReachableReplicaWithoutVolume(context) && !IsLossApproved(context);
     }
+
+    private static bool HasUnsavedSilences(AlertmanagerComparison context) =>
+        context.Live.FindShard(0) is { } shard
+        && shard.Replicas.Any(replica => !replica.DataInPod && UnsavedData.IsUnsaved(shard, replica, HealthCheck.Silences));
 
     private static bool WantsOneReachableReplicaWithoutVolume(AlertmanagerComparison context) =>
         context.Desired is { Replicas: 1, ListensLocally: false } && context.Pods.DesiredClaim is null;
@@ -70,6 +81,12 @@ internal static class AlertmanagerLosses
         if (set is null || WillCopySilences(context))
         {
             return [];
+        }
+
+        if (HasUnsavedSilences(context))
+        {
+            const string Loss = "the replicas cannot save their silences, and no peer keeps the silences during this change";
+            return [.. FindLossesWithoutVolumes(context).Select(effect => effect with { Loss = Loss })];
         }
 
         var lossesWithoutVolumes = set.Claim is null ? FindLossesWithoutVolumes(context) : [];

@@ -11,6 +11,8 @@ public static partial class AlertmanagerStep
     /// <summary>Creates the saved silences in a new replica, and then empties their Secret.</summary>
     public sealed record RestoreSilences(int Ordinal) : ServerStep
     {
+        public override bool CompletesRestart() => true;
+
         public override StepDescription Describe(ServersLive liveBefore) =>
             DescribeMinorStep(liveBefore, $"restore the silences in {liveBefore.GetPodName(0, Ordinal)}") with
             {

@@ -9,12 +9,10 @@ namespace GitOpsOperator.Domains.Prometheus.Steps;
 /// <summary>Detects whether a change would irreversibly affect the data that a Prometheus stores. This class has no side effects.</summary>
 internal static class PrometheusLosses
 {
-    /// <summary>
-    /// Returns the data losses that the change would cause. Agents store no queryable data, so they can only lose jobs in a takeover.
-    /// </summary>
+    /// <summary>Returns the data losses that the change would cause. Agents store no queryable data.</summary>
     public static ImmutableArray<DataEffect> FindDataLosses(PrometheusComparison context) =>
         context.Desired.IsAgent
-            ? context.Takeover.Losses
+            ? [.. context.Takeover.Losses, .. UnsentSamples.FindLosses(context)]
             :
             [
                 .. context.Takeover.Losses,
@@ -23,6 +21,7 @@ internal static class PrometheusLosses
                 .. FindStorageLosses(context),
                 .. FindDowngradeLosses(context),
                 .. FindMountLosses(context),
+                .. UnsentSamples.FindLosses(context),
             ];
 
     public static bool ShortensRetention(PrometheusComparison context) => !context.Desired.IsAgent && FindRetentionLosses(context).Any();

@@ -88,7 +88,7 @@ public sealed record HealthCheck(string Type, string Label, string Failure, stri
     )
     {
         RecoveryReason = "SilencesRecovered",
-        Remedy = "Export the silences with amtool before a restart. Then check spec.securityContext.fsGroup and the volume's free space",
+        Remedy = "Check spec.securityContext.fsGroup and the volume's free space",
         RecoveryHint = "The failure ends only when the replica saves its silences, which it does every 15 minutes",
         AttemptInterval = TimeSpan.FromMinutes(15),
     };
