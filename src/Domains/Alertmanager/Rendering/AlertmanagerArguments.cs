@@ -22,7 +22,7 @@ internal static class AlertmanagerArguments
 
     public static IEnumerable<string> Render(AlertmanagerDesired desired) =>
         RenderServingFlags(desired)
-            .Concat(RenderTuningFlags(desired.Spec, desired.Version))
+            .Concat(RenderTuningFlags(desired))
             .Concat(RenderGossipFlags(desired))
             .Concat(RenderFileAndAdditionalFlags(desired.Spec, desired.Version));
 
@@ -80,8 +80,9 @@ internal static class AlertmanagerArguments
         }
     }
 
-    private static IEnumerable<string> RenderTuningFlags(SpecNode spec, AlertmanagerVersion version)
+    private static IEnumerable<string> RenderTuningFlags(AlertmanagerDesired desired)
     {
+        var (spec, version) = (desired.Spec, desired.Version);
         if (version.Minor >= 28 && spec["limits"]["maxSilences"].WholeNumber is { } silences)
         {
             yield return string.Create(CultureInfo.InvariantCulture, $"--silences.max-silences={silences}");
@@ -94,8 +95,11 @@ internal static class AlertmanagerArguments
             yield return string.Create(CultureInfo.InvariantCulture, $"--silences.max-silence-size-bytes={bytes}");
         }
 
-        var overridesDelay = spec["additionalArgs"].Items.Any(argument => argument["name"].Text == "dispatch.start-delay");
-        if (version.Minor >= 30 && spec["minReadySeconds"].WholeNumber is { } seconds && !overridesDelay)
+        if (desired.DelaysNotifications)
+        {
+            yield return AlertmanagerDesired.StartDelayFlag;
+        }
+        else if (version.Minor >= 30 && spec["minReadySeconds"].WholeNumber is { } seconds && !desired.SetsStartDelayFlag)
         {
             yield return string.Create(CultureInfo.InvariantCulture, $"--dispatch.start-delay={seconds}s");
         }
