@@ -31,7 +31,7 @@ public sealed class InhibitedAlertRestartTests
         Assert.Equal(0, (await run.OperatorAsync(["diff"], Token)).ExitCode);
         Assert.Equal(oldUids, await UidsAsync(run));
 
-        await run.OperatorAsync(["restart", "alertmanager/default/main"], Token);
+        await run.CommitAsync("alertmanager.yaml", Alertmanager("  logLevel: debug", replicas: 2), Token);
         await run.UntilAsync("a new pod", async _ => (await UidsAsync(run)).Except(oldUids).Any(), Token);
         await run.UntilAsync("the new replica's API", async _ => await CountAsync(run, "status", "DiskFull") == 2, Token);
         await FireAsync(run, member: 1, "DiskFilling");
