@@ -1,6 +1,7 @@
 using System.Net;
 using GitOpsOperator.Operator.Configuration;
 using GitOpsOperator.Operator.Election;
+using GitOpsOperator.Operator.Outputs.Viewers;
 using GitOpsOperator.Reconcile.Commands;
 using GitOpsOperator.Reconcile.Connecting;
 using k8s.Models;
@@ -20,6 +21,7 @@ internal sealed class OperatorConnection(
     private const string TokenVariable = "GITOPS_OPERATOR_TOKEN";
 
     private HttpClient? _http;
+    private string? _accessKey;
 
     /// <summary>The viewer token, or null if the user has not set one.</summary>
     public static string? Token => EnvironmentSetting.Read(TokenVariable);
@@ -41,10 +43,22 @@ internal sealed class OperatorConnection(
             _http ??= CreateClient(new());
             using var request = new HttpRequestMessage(method, new Uri(Address, path));
             request.Headers.Authorization = Token is { } token ? new("Bearer", token) : null;
+            request.Headers.Add(ViewerFilter.KeyHeader, _accessKey);
             using var response = await _http.SendAsync(request, linkedSource.Token);
             if (response.StatusCode == HttpStatusCode.Unauthorized)
             {
                 throw new CommandException($"The operator at {Address} requires a token. Set {TokenVariable} to an http.viewers token");
+            }
+
+            if (response.StatusCode == HttpStatusCode.Forbidden)
+            {
+                // A restarted operator has a new access key, so a retry must read the Lease again.
+                throw server is null
+                    ? new HttpRequestException("the access key in its Lease is outdated")
+                    : new CommandException(
+                        $"The operator at {Address} denied access. Omit --server to connect through Kubernetes. "
+                            + $"Alternatively, add a token to the operator's http.viewers, and set {TokenVariable}"
+                    );
             }
 
             // An older operator lacks some routes, and rejects a request to poll in several ways. The caller handles these responses.
@@ -99,6 +113,7 @@ internal sealed class OperatorConnection(
             );
         }
 
+        _accessKey = LeaseCalls.FindAccessKey(lease);
         var address = new Uri(pageUrl);
         if (!address.IsLoopback)
         {

@@ -68,10 +68,11 @@ internal sealed class DisruptionLimiter(int limit, ChangeSignal changes, TimePro
                 return null;
             }
 
-            return DescribeWait(competingHolders, isUrgent);
+            return DescribeWait([.. competingHolders.Where(holder => holder.Namespace == cluster.Namespace)], isUrgent);
         }
     }
 
+    /// <param name="competingHolders">Only clusters of the same namespace, because a tenant can read the message.</param>
     private string DescribeWait(List<ClusterKey> competingHolders, bool isUrgent)
     {
         var verb = isUrgent ? "repaired" : "changed";

@@ -67,6 +67,8 @@ public sealed class AllowConfiguration
             ImportFrom = ImportFrom is { } servers ? [.. servers] : null,
         };
 
+    internal AllowConfiguration Copy() => (AllowConfiguration)MemberwiseClone();
+
     internal IEnumerable<string> Validate(string path, ImmutableArray<ManifestKind> kinds) =>
         ValidateRequiredLists(path).Concat(ValidateImportSources(path)).Concat(ValidateListEntries(path, kinds));
 

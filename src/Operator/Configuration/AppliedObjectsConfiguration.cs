@@ -51,6 +51,14 @@ public sealed class AppliedObjectsConfiguration
 
     internal IEnumerable<MaintenanceWindow> Windows => MaintenanceWindows.Select(window => window.Window);
 
+    internal AppliedObjectsConfiguration WithNamespaces(IList<string> namespaces)
+    {
+        var copy = (AppliedObjectsConfiguration)MemberwiseClone();
+        copy.Allow = Allow.Copy();
+        copy.Allow.Namespaces = namespaces;
+        return copy;
+    }
+
     internal bool Serves(ManifestKind kind) =>
         Enabled && kind.AppliedResource is not null && (Kinds.Count == 0 ? kind.ApiGroup == ManifestKind.Group : Kinds.Contains(kind.Name));
 

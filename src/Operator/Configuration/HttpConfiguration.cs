@@ -21,13 +21,13 @@ public sealed class HttpConfiguration
     public int HealthPort { get; set; }
 
     /// <summary>
-    /// Whether to serve the web UI, which shows clusters, repositories and the plans of pull requests. Unless you set <c>viewers</c>, any
-    /// client that can reach the port can read the web UI.
+    /// Whether to serve the web UI, which shows clusters, repositories and the plans of pull requests. Unless you set <c>viewers</c>,
+    /// users reach it only through port forwarding.
     /// </summary>
     public bool Page { get; set; } = true;
 
     /// <summary>
-    /// Viewers that may read the web UI. If empty, any client that can reach the port has full read access. Metrics never require a token.
+    /// Viewers that may read the web UI. If empty, users need port forwarding instead of a token. Metrics never require a token.
     /// </summary>
     public IList<ViewerConfiguration> Viewers { get; set; } = [];
 

@@ -44,15 +44,19 @@ internal static class PlanSettings
 
     /// <param name="isRepositoryVisible">Returns whether the viewer may see the repository with the given name.</param>
     /// <param name="viewerNamespaces">The namespaces in which the viewer sees clusters. Null if the viewer sees all repositories.</param>
+    /// <param name="viewerPatterns">The patterns of the namespaces to which the viewer is limited, or null.</param>
     public static string RenderVisibleSettings(
         OperatorConfiguration configuration,
         Predicate<string> isRepositoryVisible,
-        IReadOnlySet<string>? viewerNamespaces = null
+        IReadOnlySet<string>? viewerNamespaces = null,
+        IList<string>? viewerPatterns = null
     )
     {
         var visibleRepositories = configuration.Repositories.Where(repository => isRepositoryVisible(repository.Name)).ToList();
         var visibleNamespaces = configuration.Namespaces.Where(name =>
-            viewerNamespaces is null || viewerNamespaces.Contains(name) || IsExplicitlyAllowed(visibleRepositories, name)
+            viewerPatterns is null
+                ? viewerNamespaces is null || viewerNamespaces.Contains(name) || IsExplicitlyAllowed(visibleRepositories, name)
+                : MatchesAny(viewerPatterns, name)
         );
         var visibleSettings = new OperatorConfiguration(configuration.Modules)
         {
@@ -62,7 +66,7 @@ internal static class PlanSettings
             Limits = configuration.Limits,
             AlertPreview = configuration.AlertPreview,
             Repositories = visibleRepositories,
-            AppliedObjects = isRepositoryVisible(AppliedSource.Name) ? configuration.AppliedObjects : new(),
+            AppliedObjects = isRepositoryVisible(AppliedSource.Name) ? HideOtherTenants(configuration.AppliedObjects, viewerPatterns) : new(),
 
             // These options locate the ConfigMap in which the operator records its rollouts.
             LeaderElection = new() { Namespace = configuration.LeaseKey.Namespace, Name = configuration.LeaderElection.Name },
@@ -83,9 +87,24 @@ internal static class PlanSettings
     private static bool IsExplicitlyAllowed(List<RepositoryConfiguration> repositories, string @namespace)
     {
         var patterns = repositories.SelectMany(repository => repository.Allow.Namespaces);
-        var specificPatterns = patterns.Where(pattern => pattern.Trim('*').Length > 0);
-        return specificPatterns.Any(pattern => FileSystemName.MatchesSimpleExpression(pattern, @namespace, ignoreCase: false));
+        return MatchesAny(patterns.Where(pattern => pattern.Trim('*').Length > 0), @namespace);
     }
+
+    /// <summary>All applied tenants share one policy, whose <c>namespaces</c> would list the other tenants.</summary>
+    private static AppliedObjectsConfiguration HideOtherTenants(AppliedObjectsConfiguration applied, IList<string>? viewerPatterns)
+    {
+        var allowed = applied.Allow.Namespaces;
+        if (viewerPatterns is null || allowed is ["*"])
+        {
+            return applied;
+        }
+
+        var visible = allowed.Where(name => MatchesAny(viewerPatterns, name)).Union(viewerPatterns.Where(name => MatchesAny(allowed, name))).ToList();
+        return visible.Count == 0 ? new() : applied.WithNamespaces(visible);
+    }
+
+    private static bool MatchesAny(IEnumerable<string> patterns, string name) =>
+        patterns.Any(pattern => FileSystemName.MatchesSimpleExpression(pattern, name, ignoreCase: false));
 
     private static ConfigMapping ExportSection(object section)
     {

@@ -19,7 +19,14 @@ public sealed class ViewerConfiguration
     [PresentWhenEmpty]
     public Collection<string>? Repositories { get; set; }
 
-    internal Viewer Viewer => new(TokenFile, Repositories is null ? null : [.. Repositories]);
+    /// <summary>
+    /// Namespaces whose clusters the viewer can see, such as <c>team-a</c> or <c>team-a-*</c>. If omitted, the viewer can see all
+    /// namespaces. If set, the viewer sees no pull requests, rollouts or details of repository errors.
+    /// </summary>
+    [PresentWhenEmpty]
+    public Collection<string>? Namespaces { get; set; }
+
+    internal Viewer Viewer => new(TokenFile, Repositories?.ToImmutableArray(), Namespaces?.ToImmutableArray());
 
     internal IEnumerable<string> Validate(string path, IEnumerable<string> configuredRepositoryNames)
     {

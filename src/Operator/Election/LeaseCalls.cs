@@ -19,6 +19,15 @@ internal sealed class LeaseCalls(IKubernetes client, LeaseOptions options, TimeP
     /// </summary>
     private const string PodNamespaceAnnotation = "gitops-operator.dev/pod-namespace";
 
+    private const string AccessKeyAnnotation = "gitops-operator.dev/access-key";
+
+    /// <summary>The key that is published together with the URL of the web UI.</summary>
+    public string AccessKey { get; init; } = "";
+
+    /// <summary>Returns null unless the annotation is safe to send in an HTTP header.</summary>
+    public static string? FindAccessKey(V1Lease lease) =>
+        lease.GetAnnotation(AccessKeyAnnotation) is { } key && key.All(char.IsAsciiHexDigit) ? key : null;
+
     public static string GetPodNamespace(V1Lease lease) => lease.GetAnnotation(PodNamespaceAnnotation) ?? lease.Metadata.NamespaceProperty;
 
     /// <returns>The Lease, or null if it does not exist.</returns>
@@ -102,9 +111,11 @@ internal sealed class LeaseCalls(IKubernetes client, LeaseOptions options, TimeP
     {
         var annotations = new Dictionary<string, string>(currentAnnotations ?? new Dictionary<string, string>());
         annotations.Remove(PageAnnotation);
+        annotations.Remove(AccessKeyAnnotation);
         if (pageUrl is not null)
         {
             annotations[PageAnnotation] = pageUrl.ToString();
+            annotations[AccessKeyAnnotation] = AccessKey;
         }
 
         annotations.Remove(PodNamespaceAnnotation);

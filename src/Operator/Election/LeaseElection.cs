@@ -17,7 +17,7 @@ internal sealed partial class LeaseElection(
     ILogger<LeaseElection> logger
 )
 {
-    private readonly LeaseCalls _calls = new(client, options, time);
+    private readonly LeaseCalls _calls = new(client, options, time) { AccessKey = leadership.AccessKey };
     private V1Lease? _heldLease;
 
     /// <summary>
@@ -42,6 +42,7 @@ internal sealed partial class LeaseElection(
                     // cannot expire too early.
                     lastSeenLease = lease;
                     lastChangeSeenAt = time.GetTimestamp();
+                    leadership.HolderAccessKey = LeaseCalls.FindAccessKey(lease);
                     leadership.SetOtherHolderUrl(FindPageUrl(lease));
                 }
 

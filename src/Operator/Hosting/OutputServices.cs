@@ -177,7 +177,7 @@ internal static class OutputServices
                     configuration.Http.Page,
                     configuration.Http.FindAdvertisedPageUrl,
                     [.. configuration.Http.Viewers.Select(viewer => viewer.Viewer)],
-                    (isVisible, namespaces) => PlanSettings.RenderVisibleSettings(configuration, isVisible, namespaces),
+                    (viewer, namespaces) => PlanSettings.RenderVisibleSettings(configuration, viewer.CanViewSettings, namespaces, viewer.Namespaces),
                     [KubernetesCallMetrics.MeterName, .. configuration.Modules.SelectMany(module => module.Meters)]
                 )
                 {
@@ -186,6 +186,7 @@ internal static class OutputServices
                     PublicHost = Uri.TryCreate(configuration.Http.PageUrl, UriKind.Absolute, out var pageUrl) ? pageUrl.IdnHost : null,
                 }
             )
+            .AddSingleton(provider => provider.Create<ViewerFilter>(provider.GetRequiredService<HttpOptions>().Viewers, provider.GetRequiredService<OperatorState>().Leadership))
             .AddSingleton<HttpEndpoint>()
             .AddSingleton<StartReport>();
     }
@@ -204,7 +205,6 @@ internal static class OutputServices
             .AddSingleton(provider => provider.Create<PollHints>(monotonicClock))
             .AddSingleton<RolloutWaker>()
             .AddSingleton<OnDemandPolls>()
-            .AddSingleton(provider => provider.Create<ViewerFilter>(provider.GetRequiredService<HttpOptions>().Viewers))
             .AddSingleton<IAdditionalRoutes, PollRoutes>()
             .AddSingleton(provider => provider.Create<ReconcileRequests>(provider.GetRequiredService<StopSwitch>().OwnConfigMap))
             .AddSingleton<IAdditionalRoutes>(provider => provider.Create<WebhookRoutes>(ListWebhooks(configuration), wallClock));

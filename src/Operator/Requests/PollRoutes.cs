@@ -42,7 +42,7 @@ internal sealed class PollRoutes(OnDemandPolls polls, OperatorState state, Viewe
         using var linkedSource = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, context.RequestAborted);
         try
         {
-            var visibleRepositoryNames = state.Repositories.All.Select(repository => repository.Name).Where(viewer.CanView);
+            var visibleRepositoryNames = viewer.ListRepositories(state).Select(repository => repository.Name);
             await polls.PollAsync([.. visibleRepositoryNames], ReadElapsedTime(context.Request), linkedSource.Token);
             return CreateTextResult(StatusCodes.Status200OK, "polled");
         }

@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using GitOpsOperator.Reconcile.Objects;
 
 namespace GitOpsOperator.Operator.State;
@@ -59,6 +60,15 @@ internal sealed class LeadershipState(string? identity, TimeSpan renewDeadline, 
     /// The address of the active replica's web UI and webhooks. Null if this replica is active or the address is unknown.
     /// </summary>
     public Uri? HolderUrl => IsLeader ? null : _otherHolderUrl;
+
+    /// <summary>
+    /// Admits a request to this replica's web UI if no viewers are configured. The leader publishes its key in the Lease. Standby replicas
+    /// and commands in a pod already read the Lease, so they can connect directly without another permission.
+    /// </summary>
+    public string AccessKey { get; } = RandomNumberGenerator.GetHexString(64);
+
+    /// <summary>The <see cref="AccessKey"/> of the replica at <see cref="HolderUrl"/>, or null if it is unknown.</summary>
+    public string? HolderAccessKey { get; set; }
 
     /// <param name="sentAt">The monotonic timestamp from just before the successful renewal was sent.</param>
     public void RecordRenewal(long sentAt)

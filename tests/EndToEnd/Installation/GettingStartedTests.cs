@@ -39,9 +39,12 @@ public sealed partial class GettingStartedTests
             .ReadStep(5)
             .Replace(QuickStartPage.ExampleRepository, run.Sandbox.Environment.GitInside, StringComparison.Ordinal);
 
-        // A real API server cannot forward ports in the sandbox, so the CLI reaches a single replica through its Service.
+        // A real API server cannot forward ports in the sandbox, so the CLI reaches a single replica through its Service. The viewer
+        // token is a file that every pod has.
         var script = $$"""
-            helm() { command helm "$@" --set replicas=1; }
+            helm() { command helm "$@" --set replicas=1 \
+              --set 'config.http.viewers[0].tokenFile=/var/run/secrets/kubernetes.io/serviceaccount/namespace'; }
+            export GITOPS_OPERATOR_TOKEN=gitops-operator-system
             export GITOPS_OPERATOR_SERVER=http://gitops-operator.gitops-operator-system.svc:8080
             {{QuickStartPage.WriteScript(run.Sandbox.Folder, lastStep: 4)}}
             pods=$({{ListPods}})

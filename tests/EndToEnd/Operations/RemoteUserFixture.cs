@@ -24,7 +24,7 @@ internal sealed class RemoteUserFixture : IAsyncDisposable
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
-    public static async Task<RemoteUserFixture> StartAsync()
+    public static async Task<RemoteUserFixture> StartAsync(int replicas = 1)
     {
         await SandboxSupport.SkipUnlessAvailableAsync();
         var folder = Directory.CreateTempSubdirectory("outside-").FullName;
@@ -36,7 +36,7 @@ internal sealed class RemoteUserFixture : IAsyncDisposable
         try
         {
             var scene = new RemoteUserFixture(folder, environment, await EmptyRepository.CloneAsync(environment, folder, Token));
-            await scene.DeployAsync();
+            await scene.DeployAsync(replicas);
             return scene;
         }
         catch
@@ -47,6 +47,13 @@ internal sealed class RemoteUserFixture : IAsyncDisposable
     }
 
     public Task<string> KubectlAsync(params IReadOnlyList<string> arguments) => _environment.KubectlAsync(arguments, Token);
+
+    /// <summary>Runs the CLI in a pod of the operator.</summary>
+    public Task<ProgramRun.Result> RunInPodAsync(string pod, params string[] arguments)
+    {
+        string[] kubectl = [Binaries.Kubectl, "--kubeconfig", _environment.Kubeconfig, "-n", OperatorAccess.Namespace];
+        return ProgramRun.RunAsync([.. kubectl, "exec", pod, "--", "/app/gitops-operator", .. arguments], null, Token);
+    }
 
     /// <inheritdoc cref="SandboxEnvironment.InjectFaultAsync"/>
     public Task FaultAsync(string injectedFault, string pod) => _environment.InjectFaultAsync(injectedFault, pod, Token);
@@ -84,13 +91,13 @@ internal sealed class RemoteUserFixture : IAsyncDisposable
         Directory.Delete(_folder, recursive: true);
     }
 
-    private async Task DeployAsync()
+    private async Task DeployAsync(int replicas)
     {
         var overlay = await DeployOverlay.WriteAsync(
             _folder,
             Checkout.Deploy,
             _environment.GitInside,
-            new(Replicas: 1) { Settings = "prometheus: {enabled: true}" },
+            new(replicas) { Settings = "prometheus: {enabled: true}" },
             Token
         );
         await KubectlAsync("apply", "-k", overlay);

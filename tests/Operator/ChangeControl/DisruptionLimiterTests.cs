@@ -18,6 +18,7 @@ public sealed class DisruptionLimiterTests
         Assert.Null(limiter.AcquireOrExplainWait(Of("a"), false));
         Assert.Null(limiter.AcquireOrExplainWait(Of("b"), false));
         Assert.Matches(@"2 clusters .*changed.*: etcd/a, etcd/b\)$", limiter.AcquireOrExplainWait(Of("c"), false));
+        Assert.EndsWith("at a time", limiter.AcquireOrExplainWait(new("etcd", "tenant", "d"), false), StringComparison.Ordinal);
         Assert.Null(limiter.AcquireOrExplainWait(Of("a"), false));
     }
 

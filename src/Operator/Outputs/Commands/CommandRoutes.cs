@@ -17,14 +17,14 @@ namespace GitOpsOperator.Operator.Outputs.Commands;
 /// operator's settings, so that a command can plan local manifests with the same settings.
 /// </summary>
 /// <param name="renderSettings">
-/// Renders the settings as YAML. The first argument selects the repositories that the viewer may see. The second argument lists the
-/// namespaces of the clusters in those repositories, or is null for all namespaces.
+/// Renders the settings as YAML. The second argument lists the namespaces of the clusters in the viewer's repositories, or is null for
+/// all namespaces.
 /// </param>
 internal sealed class CommandRoutes(
     OperatorState state,
     IEnumerable<IClusterDomain> domains,
     TimeProvider time,
-    Func<Predicate<string>, IReadOnlySet<string>?, string> renderSettings
+    Func<Viewer, IReadOnlySet<string>?, string> renderSettings
 )
 {
     public const string Settings = "/api/settings";
@@ -141,7 +141,7 @@ internal sealed class CommandRoutes(
     }
 
     private string RenderSettings(Viewer viewer) =>
-        renderSettings(viewer.CanView, viewer.Repositories is { } repositoryNames ? ListNamespaces(repositoryNames) : null);
+        renderSettings(viewer, viewer.Repositories is { } repositoryNames ? ListNamespaces(repositoryNames) : null);
 
     private HashSet<string> ListNamespaces(IEnumerable<string> repositories)
     {
@@ -159,7 +159,7 @@ internal sealed class CommandRoutes(
         IsVisible(ViewerFilter.GetViewer(context), cluster) ? domains.FirstOrDefault(domain => domain.Domain == cluster.Domain) : null;
 
     /// <summary>
-    /// Returns true if the viewer may see the cluster. If the viewer is restricted to specific repositories, an unknown cluster is hidden.
+    /// Returns true if the viewer may see the cluster. If the viewer is restricted, an unknown cluster is hidden.
     /// </summary>
     private bool IsVisible(Viewer viewer, ClusterKey cluster)
     {
@@ -169,6 +169,6 @@ internal sealed class CommandRoutes(
         }
 
         var repositoryName = state.Clusters.Find(cluster)?.Repository;
-        return repositoryName is not null && viewer.CanView(repositoryName);
+        return repositoryName is not null && viewer.CanView(repositoryName, cluster);
     }
 }

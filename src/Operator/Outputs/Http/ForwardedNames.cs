@@ -1,4 +1,5 @@
 using System.Net;
+using GitOpsOperator.Operator.Outputs.Viewers;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 
@@ -17,7 +18,7 @@ internal static class ForwardedNames
         web.Use(
             async (context, next) =>
             {
-                var isLoopbackGet = HttpMethods.IsGet(context.Request.Method) && IsFromLoopback(context.Connection);
+                var isLoopbackGet = HttpMethods.IsGet(context.Request.Method) && ViewerFilter.IsFromLoopback(context.Connection);
                 if (isLoopbackGet && !IsKnownHost(context.Request.Host.Host, publicHost))
                 {
                     context.Response.StatusCode = StatusCodes.Status421MisdirectedRequest;
@@ -32,18 +33,6 @@ internal static class ForwardedNames
                 await next(context);
             }
         );
-
-    /// <summary>Returns whether the connection is from a loopback address, which is how port-forwarded traffic reaches the pod.</summary>
-    private static bool IsFromLoopback(ConnectionInfo connection)
-    {
-        if (connection.RemoteIpAddress is not { } address)
-        {
-            return false;
-        }
-
-        var caller = address.IsIPv4MappedToIPv6 ? address.MapToIPv4() : address;
-        return caller.Equals(IPAddress.Loopback) || caller.Equals(IPAddress.IPv6Loopback);
-    }
 
     private static bool IsKnownHost(string host, string? publicHost) =>
         host.Length == 0

@@ -22,7 +22,7 @@ internal sealed class HttpEndpoint(
     IEnumerable<IClusterDomain> domains,
     KubernetesCache cache,
     IEnumerable<IAdditionalRoutes> additionalRoutes,
-    ILogger<ViewerFilter> logger,
+    ViewerFilter viewers,
     TimeProvider time
 ) : IHostedService, IAsyncDisposable
 {
@@ -35,7 +35,7 @@ internal sealed class HttpEndpoint(
     private readonly OperatorMetrics _metrics = new(state, options.CommonId, options.Shard, [.. domains], cache, time);
     private readonly MetricsRoutes _metricsRoutes = new(options.Meters);
     private readonly PageRoutes? _page = options.HasPage
-        ? new(options.OperatorId, options.ConfigMap, state, domains, new(options.Viewers, logger), time, options.Settings)
+        ? new(options.OperatorId, options.ConfigMap, state, domains, viewers, time, options.Settings)
         : null;
     private HttpServer? _server;
     private HttpServer? _healthServer;

@@ -10,10 +10,10 @@ namespace GitOpsOperator.Operator.Outputs.Http;
 /// Maps the bound address to the address at which other replicas reach the web UI and webhooks. Returns null if other replicas cannot reach
 /// this replica.
 /// </param>
-/// <param name="Viewers">The viewers who may read the web UI. If the list is empty, no authentication is required.</param>
+/// <param name="Viewers">The viewers who may read the web UI. If the list is empty, port forwarding needs no token.</param>
 /// <param name="Settings">
-/// Returns the planning settings for CLI commands, as YAML. The first argument selects the repositories that the viewer may see. The second
-/// argument lists the namespaces of the clusters in those repositories, or is null for all namespaces.
+/// Returns the planning settings for CLI commands, as YAML. The second argument lists the namespaces of the clusters in the viewer's
+/// repositories, or is null for all namespaces.
 /// </param>
 /// <param name="Meters">The names of additional meters to export.</param>
 internal sealed record HttpOptions(
@@ -24,7 +24,7 @@ internal sealed record HttpOptions(
     bool HasPage,
     Func<Uri, Uri?> GetPageUrl,
     ImmutableArray<Viewer> Viewers,
-    Func<Predicate<string>, IReadOnlySet<string>?, string> Settings,
+    Func<Viewer, IReadOnlySet<string>?, string> Settings,
     ImmutableArray<string> Meters
 )
 {

@@ -25,7 +25,7 @@ internal sealed class PageRoutes(
     IEnumerable<IClusterDomain> domains,
     ViewerFilter viewers,
     TimeProvider time,
-    Func<Predicate<string>, IReadOnlySet<string>?, string> settings
+    Func<Viewer, IReadOnlySet<string>?, string> settings
 ) : IDisposable
 {
     /// <summary>
@@ -66,6 +66,7 @@ internal sealed class PageRoutes(
         pages.MapGet(PageLinks.Style, () => Results.Bytes(Style.Value, "text/css; charset=utf-8"));
         pages.MapGet(PageLinks.Script, () => Results.Bytes(Script.Value, "text/javascript; charset=utf-8"));
 
+        // The viewer filter runs first, because a forwarded request carries the leader's access key.
         var viewerRoutes = pages.MapGroup("").AddEndpointFilter(viewers).AddEndpointFilter(ForwardToLeaderAsync);
         _reports.Map(viewerRoutes);
         _commands.Map(viewerRoutes);
@@ -106,16 +107,16 @@ internal sealed class PageRoutes(
 
     private static Task<IResult> NotFound => Task.FromResult(Results.Text("not found\n", statusCode: StatusCodes.Status404NotFound));
 
-    private static bool CanView(HttpContext context, string repository) => ViewerFilter.GetViewer(context).CanView(repository);
+    private static bool CanView(HttpContext context, ReportedCluster cluster) => ViewerFilter.GetViewer(context).CanView(cluster.Repository, cluster.Report.Cluster);
 
     private Task<IResult> RenderOverviewAsync(HttpContext context, HtmlRenderer renderer, OverviewFilter filter)
     {
-        var visibleClusters = ReportedCluster.ListAll(state).Where(cluster => CanView(context, cluster.Repository));
+        var visibleClusters = ReportedCluster.ListAll(state).Where(cluster => CanView(context, cluster));
         var parameters = new Dictionary<string, object?>
         {
             [nameof(Overview.Clusters)] = ClusterList.Create([.. visibleClusters], filter),
             [nameof(Overview.Pulls)] = ListPulls(context).ToImmutableArray(),
-            [nameof(Overview.Repositories)] = Repositories.Where(repository => CanView(context, repository.Name)).ToImmutableArray(),
+            [nameof(Overview.Repositories)] = ListRepositories(ViewerFilter.GetViewer(context)).ToImmutableArray(),
         };
         return RenderAsync<Overview>(renderer, parameters);
     }
@@ -123,7 +124,7 @@ internal sealed class PageRoutes(
     private Task<IResult> RenderClusterPageAsync(HttpContext context, HtmlRenderer renderer, ClusterKey clusterKey)
     {
         var cluster = ReportedCluster.Find(state, clusterKey);
-        if (cluster is null || !CanView(context, cluster.Repository))
+        if (cluster is null || !CanView(context, cluster))
         {
             return NotFound;
         }
@@ -142,21 +143,21 @@ internal sealed class PageRoutes(
 
     private IEnumerable<PullView> ListPulls(HttpContext context) =>
         state
-            .PullRequests.All.Where(pull => CanView(context, pull.Repository))
+            .PullRequests.All.Where(pull => ViewerFilter.GetViewer(context).CanViewPulls(pull.Repository))
             .Select(pull => new PullView(pull, state.Repositories[pull.Repository].Links));
 
-    private IEnumerable<RepositoryView> Repositories =>
-        state.Repositories.All.Select(repository => new RepositoryView(
+    private IEnumerable<RepositoryView> ListRepositories(Viewer viewer) =>
+        viewer.ListRepositories(state).Select(repository => new RepositoryView(
             repository.Name,
             repository.Links,
             repository.Report.Revision,
             repository.Report.Error,
-            state.StatusWriteErrors.GetValueOrDefault(repository.Name),
+            viewer.Redact(state.StatusWriteErrors.GetValueOrDefault(repository.Name)),
             repository.LastPolled is { } polledAt ? time.GetElapsedTime(polledAt) : null,
             [.. repository.Report.ListedFindings]
         )
         {
-            PullRequestError = state.PullRequests.FindError(repository.Name),
+            PullRequestError = viewer.Redact(state.PullRequests.FindError(repository.Name)),
             Rollout = repository.Report.Rollout,
         });
 
@@ -180,10 +181,11 @@ internal sealed class PageRoutes(
         };
     }
 
-    private static HttpRequestMessage CreateLeaderRequest(Uri leaderUrl, HttpRequest originalRequest)
+    private HttpRequestMessage CreateLeaderRequest(Uri leaderUrl, HttpRequest originalRequest)
     {
         var pathAndQuery = originalRequest.Path.ToUriComponent() + originalRequest.QueryString.ToUriComponent();
         var request = new HttpRequestMessage(HttpMethod.Get, new Uri(leaderUrl, pathAndQuery));
+        request.Headers.TryAddWithoutValidation(ViewerFilter.KeyHeader, state.Leadership.HolderAccessKey);
         if (originalRequest.Headers.Authorization is [{ } authorizationHeader])
         {
             request.Headers.TryAddWithoutValidation("Authorization", authorizationHeader);

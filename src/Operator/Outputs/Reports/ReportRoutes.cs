@@ -48,12 +48,10 @@ internal sealed class ReportRoutes(string operatorId, string version, string con
             },
             Repositories =
             [
-                .. state
-                    .Repositories.All.Where(repository => viewer.CanView(repository.Name))
-                    .Select(repository => ToRepositoryDto(repository, requestedCommit, now)),
+                .. viewer.ListRepositories(state).Select(repository => ToRepositoryDto(viewer, repository, requestedCommit, now)),
             ],
             // Read the clusters after the repositories. A revision is published only after its clusters have been marked as pending.
-            Clusters = [.. ReportedCluster.ListAll(state).Where(cluster => viewer.CanView(cluster.Repository)).Select(ToDto)],
+            Clusters = [.. ReportedCluster.ListAll(state).Where(cluster => viewer.CanView(cluster.Repository, cluster.Report.Cluster)).Select(ToDto)],
         };
     }
 
@@ -64,8 +62,9 @@ internal sealed class ReportRoutes(string operatorId, string version, string con
             return null;
         }
 
-        var visibleRepositories = request.Repositories.Where(viewer.CanView).ToList();
-        if (!viewer.CanViewAll && visibleRepositories.Count == 0)
+        var visibleRepositories = request.Repositories.Intersect(viewer.ListRepositories(state).Select(repository => repository.Name)).ToList();
+        var namesHiddenCluster = ClusterKey.TryParse(request.Value.Trim().Split(' ')[^1], out var target) && !viewer.CanViewNamespace(target.Namespace);
+        if (namesHiddenCluster || (!viewer.CanViewAll && visibleRepositories.Count == 0))
         {
             return null;
         }
@@ -79,7 +78,7 @@ internal sealed class ReportRoutes(string operatorId, string version, string con
         };
     }
 
-    private RepositoryStatusDto ToRepositoryDto(RepositorySnapshot repository, string? requestedCommit, DateTimeOffset now) =>
+    private RepositoryStatusDto ToRepositoryDto(Viewer viewer, RepositorySnapshot repository, string? requestedCommit, DateTimeOffset now) =>
         new()
         {
             Name = repository.Name,
@@ -93,8 +92,8 @@ internal sealed class ReportRoutes(string operatorId, string version, string con
             ErrorKind = repository.Report.ErrorKind?.ToString(),
             ReadPlain = repository.Report.IsReadPlain ? true : null,
             ReadAsKustomizeV1 = repository.Report.IsReadAsKustomizeV1,
-            PullRequestError = state.PullRequests.FindError(repository.Name),
-            StatusError = state.StatusWriteErrors.GetValueOrDefault(repository.Name),
+            PullRequestError = viewer.Redact(state.PullRequests.FindError(repository.Name)),
+            StatusError = viewer.Redact(state.StatusWriteErrors.GetValueOrDefault(repository.Name)),
             Rollout = RolloutReportDto.FromReport(repository.Report.Rollout),
             Findings = [.. repository.Report.ListedFindings.Select(finding => finding.ToString())],
             FindingDetails = [.. repository.Report.ListedFindings.Select(RepositoryFindingDto.FromFinding)],

@@ -1,16 +1,27 @@
+using System.Net;
 using System.Net.Http.Headers;
 using System.Security.Cryptography;
 using System.Text;
+using GitOpsOperator.Operator.State;
 using Microsoft.AspNetCore.Http;
 
 namespace GitOpsOperator.Operator.Outputs.Viewers;
 
 /// <summary>
 /// Authenticates a request by its token and attaches the matching viewer to the request. Browsers send the token as a basic authentication
-/// password, with any user name. If no viewers are configured, every request has full read access.
+/// password, with any user name. If no viewers are configured, a request needs port forwarding or the key in the Lease,
+/// so that Kubernetes RBAC controls the access.
 /// </summary>
-internal sealed partial class ViewerFilter(ImmutableArray<Viewer> viewers, ILogger<ViewerFilter> logger) : IEndpointFilter
+internal sealed partial class ViewerFilter(ImmutableArray<Viewer> viewers, LeadershipState leadership, ILogger<ViewerFilter> logger) : IEndpointFilter
 {
+    /// <summary>The header in which standby replicas and commands send <see cref="LeadershipState.AccessKey"/>.</summary>
+    public const string KeyHeader = "X-GitOps-Operator-Key";
+
+    private const string HowToGetAccess =
+        "Access denied. Without tokens, the web UI and the API are available only through port forwarding:\n"
+        + "  kubectl -n gitops-operator-system port-forward deployment/gitops-operator 8080\n"
+        + "To connect through a Service or an Ingress, add a token to http.viewers in the operator's configuration.\n";
+
     private readonly ILogger _logger = logger;
 
     /// <summary>Returns the authenticated viewer. Only routes that use this filter may call this method.</summary>
@@ -20,6 +31,11 @@ internal sealed partial class ViewerFilter(ImmutableArray<Viewer> viewers, ILogg
     public async ValueTask<object?> InvokeAsync(EndpointFilterInvocationContext context, EndpointFilterDelegate next)
     {
         var http = context.HttpContext;
+        if (viewers.IsEmpty && !IsFromLoopback(http.Connection) && !HasAccessKey(http.Request))
+        {
+            return Results.Text(HowToGetAccess, statusCode: StatusCodes.Status403Forbidden);
+        }
+
         var viewer = viewers.IsEmpty ? Viewer.Unrestricted : await FindViewerAsync(ReadToken(http.Request), http.RequestAborted);
         if (viewer is null)
         {
@@ -34,6 +50,19 @@ internal sealed partial class ViewerFilter(ImmutableArray<Viewer> viewers, ILogg
         http.Features.Set(viewer);
         return await next(context);
     }
+
+    /// <summary>
+    /// Returns whether the connection is from localhost, which is how port-forwarded traffic reaches the pod. Other loopback addresses do
+    /// not count, because Istio's sidecar delivers the requests of other pods from 127.0.0.6.
+    /// </summary>
+    public static bool IsFromLoopback(ConnectionInfo connection)
+    {
+        var caller = connection.RemoteIpAddress is { IsIPv4MappedToIPv6: true } mapped ? mapped.MapToIPv4() : connection.RemoteIpAddress;
+        return IPAddress.Loopback.Equals(caller) || IPAddress.IPv6Loopback.Equals(caller);
+    }
+
+    private bool HasAccessKey(HttpRequest request) =>
+        CryptographicOperations.FixedTimeEquals(ComputeDigest($"{request.Headers[KeyHeader]}"), ComputeDigest(leadership.AccessKey));
 
     private static string? ReadToken(HttpRequest request)
     {

@@ -53,7 +53,7 @@ internal sealed class ServedPage : IAsyncDisposable
             "gitops-operator-system/gitops-operator-production",
             sample.State,
             [domain],
-            new(viewers, NullLogger<ViewerFilter>.Instance),
+            new(viewers, sample.State.Leadership, NullLogger<ViewerFilter>.Instance),
             sample.Time,
             (_, namespaces) => $"operatorId: production\nnamespaces: [{string.Join(", ", namespaces ?? new HashSet<string> { "all" })}]\n"
         );

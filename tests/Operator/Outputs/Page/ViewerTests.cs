@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Http.Headers;
 using System.Text;
+using GitOpsOperator.Operator.Outputs.Viewers;
 
 namespace GitOpsOperator.Operator.Tests.Outputs.Page;
 
@@ -52,6 +53,24 @@ public sealed class ViewerTests : IDisposable
         Assert.Contains("namespaces: [team-a]", own, StringComparison.Ordinal);
         var (_, all) = await QueryAsync(page, "/api/settings", new("Bearer", "of-all"));
         Assert.Contains("namespaces: [all]", all, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Namespace_token_hides_the_other_namespaces_of_its_repository_but_not_that_the_repository_fails()
+    {
+        var sample = new PageSample(healthy: 0).WithTroubles();
+        sample.Add("platform", PageSample.Converged("own", 0) with { Cluster = new("etcd", "shop-eu", "own") });
+        await using var page = await ServedPage.StartAsync(sample, new Viewer(Write("of-shop"), null, ["shop-*"]));
+
+        foreach (var path in (string[])["/", "/api/status"])
+        {
+            var (_, text) = await QueryAsync(page, path, new("Bearer", "of-shop"));
+            Assert.Contains("shop-eu", text, StringComparison.Ordinal);
+            Assert.Contains("cannot read the error", text, StringComparison.Ordinal);
+            Assert.DoesNotMatch("orders|ledger|billing|teams|gitops-status", text);
+        }
+
+        Assert.Equal(HttpStatusCode.NotFound, (await QueryAsync(page, "/pulls/platform/128", new("Bearer", "of-shop"))).Code);
     }
 
     [Fact]
