@@ -58,7 +58,7 @@ stateSize: ""
 
 networkPolicy:
   enabled: true
-  # Additional egress rules. For example, Git over SSH needs [{ports: [{protocol: TCP, port: 22}]}].
+  # Additional egress rules, such as [{ports: [{protocol: TCP, port: 3128}]}]. If empty, the ports in the repositories' URLs are allowed.
   egress: []
 
 # Installs the CRDs, which helm uninstall keeps. Disable this for a second release in the same Kubernetes cluster.

@@ -34,9 +34,25 @@ spec:
     {{- with $.Values.networkPolicy.egress }}
     {{- toYaml . | nindent 4 }}
     {{- else }}
+    {{- $gitPorts := list }}
+    {{- range (include "gitops-operator.config" $ | fromYaml).repositories }}
+    {{- $url := toString .url }}
+    {{- $port := regexFind "^[a-z+]+://[^/]*:[0-9]+(/|$)" $url | trimSuffix "/" | regexFind "[0-9]+$" }}
+    {{- if and (not $port) (regexMatch "^(ssh://|[^/:]+:([^/]|/[^/]))" $url) }}{{ $port = "22" }}{{ end }}
+    {{- if and (not $port) (hasPrefix "http://" $url) }}{{ $port = "80" }}{{ end }}
+    {{- $gitPorts = append $gitPorts $port }}
+    {{- end }}
+    {{- with without (uniq $gitPorts) "" "443" }}
+    # The ports in the URLs of the repositories.
+    - ports:
+        {{- range . }}
+        - {protocol: TCP, port: {{ . }}}
+        {{- end }}
+    {{- else }}
     # For Git over SSH:
     # - ports:
     #     - {protocol: TCP, port: 22}
+    {{- end }}
     {{- end }}
     # etcd members in all namespaces. If etcd rejects a new member, the operator checks peer connections on the metrics port, 2381.
     - to:

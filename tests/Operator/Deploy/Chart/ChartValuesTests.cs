@@ -121,6 +121,22 @@ public sealed class ChartValuesTests : IDisposable
         Assert.Contains(expected, text, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("git@git.example.com:a/b.git", "", "22")]
+    [InlineData("ssh://git@git.example.com:2222/a/b.git", "", "2222")]
+    [InlineData("https://git.example.com/a/b.git", "", "")]
+    [InlineData("git@git.example.com:a/b.git", "{ports: [{port: 3128}]}", "3128")]
+    public async Task Network_policy_allows_the_port_of_a_repository_unless_the_user_has_own_rules(string url, string rules, string port)
+    {
+        var values = $"config: {{repositories: [{{name: a, url: '{url}'}}]}}\nnetworkPolicy: {{egress: [{rules}]}}";
+
+        var policy = Manifests.Read(await RenderAsync(values))[$"NetworkPolicy {Release}/gitops-operator"];
+
+        var openRules = policy["spec"]!["egress"]!.AsArray().Where(rule => rule!["to"] is null);
+        var ports = openRules.SelectMany(rule => rule!["ports"]!.AsArray()).Select(entry => $"{entry!["port"]}");
+        Assert.Equal(port, string.Join(' ', ports.Except(["53", "5353", "443", "6443", "8443"])));
+    }
+
     [Fact]
     public async Task Single_replica_without_leader_election_uses_the_Recreate_strategy()
     {
