@@ -28,6 +28,7 @@ jobs:
       # The kubeconfig of the service account in deploy/plan. It is not passed to pull requests from forks.
       KUBECONFIG_TEXT: ${{ github.event.pull_request.head.repo.full_name == github.repository && secrets.PLAN_KUBECONFIG || '' }}
       GH_TOKEN: ${{ github.token }}
+      AUTHOR: ${{ github.event.pull_request.user.login }}
       NUMBER: ${{ github.event.pull_request.number }}
     steps:
       - name: Plan
@@ -46,7 +47,7 @@ jobs:
           [ -n "$KUBECONFIG_TEXT" ] || live="--documents-only"
           code=0
           docker run --rm --user "$(id -u):$(id -g)" --tmpfs /tmp --volume "$PWD:/plan:ro" "$IMAGE" plan --config /plan/config.yaml $live \
-            --revision "refs/pull/$NUMBER/head" --output markdown > "$RUNNER_TEMP/comment.md" || code=$?
+            --revision "refs/pull/$NUMBER/head" --author "$AUTHOR" --output markdown > "$RUNNER_TEMP/comment.md" || code=$?
           rm token kubeconfig
           echo "code=$code" >> "$GITHUB_OUTPUT"
         id: plan

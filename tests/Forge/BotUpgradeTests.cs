@@ -27,6 +27,49 @@ public sealed class BotUpgradeTests
         Assert.Equal(state == "success", repository.Comment(7).Contains("To apply the change, merge", StringComparison.Ordinal));
     }
 
+    [GitHubTheory]
+    [InlineData("Bot", "upgrade", 1, false, "failure")]
+    [InlineData("User", "renovate/etcd-3.x", 1, false, "failure")]
+    [InlineData("Bot", "upgrade", 3, false, "success")]
+    [InlineData("Bot", "upgrade", 3, true, "success")]
+    [InlineData("User", "renovate-settings", 1, false, "success")]
+    public async Task Harmful_upgrade_fails_by_default_only_for_a_bot(string type, string branch, int size, bool skipsCheck, string state)
+    {
+        await using var repository = await ProposeUpgradeAsync("updater", size);
+        repository.Forge.Pulls[7]["user"]!["type"] = type;
+        repository.Forge.Pulls[7]["head"]!["ref"] = branch;
+        repository.Clusters.Amend = (_, plan) => plan with { NotChecked = skipsCheck ? ["quotas"] : [] };
+
+        await repository.PassAsync();
+
+        Assert.Equal(state, Assert.Single(repository.Forge.Statuses).State);
+    }
+
+    [GitHubFact]
+    public async Task Unrelated_change_of_a_bot_passes_by_default()
+    {
+        await using var repository = await ReviewedRepository.StartAsync();
+        repository.Propose(7, "dependabot[bot]", files: ("README.md", "Not a manifest"));
+
+        await repository.PassAsync();
+
+        Assert.Equal("success", Assert.Single(repository.Forge.Statuses).State);
+    }
+
+    [GitHubTheory]
+    [InlineData("renovate[bot]", "success")]
+    [InlineData(null, "failure")]
+    public async Task Harmful_upgrade_of_a_bot_passes_only_if_the_rule_names_the_bot(string? listedAuthor, string state)
+    {
+        await using var repository = await ProposeUpgradeAsync("renovate[bot]", size: 1);
+        repository.VerdictRules.Add(new(listedAuthor is null ? [] : [listedAuthor], ["safe", "outage", "atRisk", "cannotBeUndone"]));
+        repository.Forget();
+
+        await repository.PassAsync();
+
+        Assert.Equal(state, Assert.Single(repository.Forge.Statuses).State);
+    }
+
     [GitHubFact]
     public async Task Upgrade_is_an_improvement_although_an_old_advisory_remains()
     {

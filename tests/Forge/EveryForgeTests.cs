@@ -36,6 +36,23 @@ public sealed class EveryForgeTests
     }
 
     [Theory]
+    [InlineData("gitea", "gitea-actions", "failure")]
+    [InlineData("gitlab", "project_12_bot_4f2a", "failed")]
+    [InlineData("gitlab", "abbot", "success")]
+    public async Task Outage_fails_the_check_of_a_bot(string kind, string author, string state)
+    {
+        await using var repository = await StartAsync(kind);
+        repository.Git.Commit("One member", (File, ReviewedRepository.Document(1)));
+        await repository.FollowAsync();
+        repository.Clusters.Live[EtcdTestStates.Orders] = EtcdTestStates.Running(1);
+        repository.Propose(7, author, files: (File, ReviewedRepository.Document(1).Replace("3.5.16", "3.5.30", StringComparison.Ordinal)));
+
+        await repository.PassAsync();
+
+        Assert.Equal(state, repository.StandIn.CreatedStatuses[^1].State);
+    }
+
+    [Theory]
     [MemberData(nameof(Forges))]
     public async Task Closed_pull_request_is_skipped_and_reviewed_when_reopened(string kind)
     {

@@ -13,6 +13,7 @@ using GitOpsOperator.Reconcile.Engine;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Status;
 using GitOpsOperator.Sync.Files;
+using GitOpsOperator.Sync.Forges;
 using GitOpsOperator.Sync.Git.Mirror;
 using GitOpsOperator.Sync.Git.Network;
 
@@ -36,6 +37,7 @@ internal sealed class RevisionPlan(OperatorConfiguration configuration, string? 
     /// <param name="isLive">False to validate the manifests without reading the live state.</param>
     public async Task AddReviewToResultAsync(string revision, bool isLive, Terminal terminal, CancellationToken cancellationToken)
     {
+        var isBot = Bots.IsBot(author, revision.Replace("refs/heads/", "", StringComparison.Ordinal));
         using var scratch = new ScratchFolder();
         var time = TimeProvider.System;
         using var network = new GitNetwork(time);
@@ -56,7 +58,7 @@ internal sealed class RevisionPlan(OperatorConfiguration configuration, string? 
             await using var session = isLive
                 ? await LiveClusterSession.BeginAsync(configuration, terminal, cancellationToken, whileLoadingAsync: ReadStatusesAsync)
                 : null;
-            await ReviewCommitAndAddToResultAsync(mirror, proposals, await fetch, session, cancellationToken);
+            await ReviewCommitAndAddToResultAsync(mirror, proposals, await fetch, isBot, session, cancellationToken);
         }
         finally
         {
@@ -88,6 +90,7 @@ internal sealed class RevisionPlan(OperatorConfiguration configuration, string? 
         GitMirror mirror,
         Proposals proposals,
         string proposedCommit,
+        bool isBot,
         LiveClusterSession? session,
         CancellationToken cancellationToken
     )
@@ -122,7 +125,7 @@ internal sealed class RevisionPlan(OperatorConfiguration configuration, string? 
         var options = new ReviewOptions(
             $"{configuration.GetStatusId(_repository)}/{_repository.Name}",
             session is null ? OfflineReason : null,
-            VerdictRule.FindPassingVerdicts(_repository.VerdictRules, author ?? "")
+            VerdictRule.FindPassingVerdicts(_repository.VerdictRules, author ?? "", isBot)
         );
         result.Add((await reviewer.ReviewAsync(proposal, options, cancellationToken)).Review);
         result.Findings.AddRange(ListIgnoredManifestWarnings(mirror, proposal));

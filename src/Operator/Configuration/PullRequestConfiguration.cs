@@ -41,7 +41,8 @@ public sealed class PullRequestConfiguration
 
     /// <summary>
     /// Rules that limit which verdicts pass the check. The first rule that matches the pull request's author applies. If no rule matches,
-    /// the check passes for every change that can be completed.
+    /// the check passes for every change that can be completed. For a bot, <c>outage</c>, <c>atRisk</c> and <c>cannotBeUndone</c> pass only
+    /// if a rule names the bot.
     /// </summary>
     public IList<VerdictRuleConfiguration> PassingVerdicts { get; set; } = [];
 

@@ -81,8 +81,8 @@ internal sealed class MergeQueue(
         }
 
         // The entry does not name its author. Only a user with write access can queue a pull request, so every entry is trusted.
-        var pull = settings.VerdictRules.IsEmpty ? null : await forge.FindPullAsync(merge.Pull.Number, cancellationToken);
-        var options = settings.CreateReviewOptions(pull?.Author ?? "", offlineReason: null);
+        var pull = await forge.FindPullAsync(merge.Pull.Number, cancellationToken);
+        var options = settings.CreateReviewOptions(pull ?? merge.Pull, offlineReason: null);
         var (fullProposal, review) = await reviewer.ReviewAsync(proposal, options, cancellationToken);
         var plans = PullOutcome.ListReviewedPlans(merge.Pull.Number, fullProposal, review, reviewedPlans.Find);
         reviewedPlans.SetPlans(merge.Pull.Number, plans, isQueued: true);

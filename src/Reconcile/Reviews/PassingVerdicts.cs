@@ -20,6 +20,10 @@ public static class PassingVerdicts
 
     public static ImmutableArray<string> Names { get; } = [.. NamesByVerdict.Values, PartlyChecked];
 
+    /// <summary>The verdicts that need a person's consent.</summary>
+    public static ImmutableArray<string> Harmful { get; } =
+    [NamesByVerdict[ReviewVerdict.Outage], NamesByVerdict[ReviewVerdict.AtRisk], NamesByVerdict[ReviewVerdict.Irreversible]];
+
     /// <summary>Lists every name that a review needs in order to pass. A more severe verdict must not hide another risk.</summary>
     public static IEnumerable<string> ListRequired(Review review)
     {

@@ -103,6 +103,9 @@ public sealed record PullRequest(
     /// <summary>The author's text. It can be empty if the caller does not need the title.</summary>
     public string Title { get; init; } = "";
 
+    /// <summary>True if the account or the source branch belongs to a bot. See <see cref="Bots"/>.</summary>
+    public bool IsFromBot { get; init; }
+
     /// <summary>A commit of the target branch from before the merge, or null if the provider reports none.</summary>
     public string? Base { get; init; }
 

@@ -65,7 +65,7 @@ public static class ReviewMarkdown
         {
             var names = string.Join(" or ", review.DisallowedVerdicts.Select(name => $"`{name}`"));
             text.Append($"\nThe check fails, because `pullRequests.passingVerdicts` does not list {names} for this author. ");
-            text.Append("Remove the cause, or let a permitted author open the same pull request.\n");
+            text.Append("Remove the cause, or let a permitted author propose the change from their own branch.\n");
         }
     }
 

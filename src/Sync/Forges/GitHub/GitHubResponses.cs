@@ -34,6 +34,7 @@ internal sealed record GitHubPull(
         return new(Number, state, headCommit, Base.Ref, User?.Login ?? "", isFromFork, mergeCommit, Locked ?? false)
         {
             Title = Title ?? "",
+            IsFromBot = User?.Type == "Bot" || Bots.IsBot(User?.Login, Head?.Ref),
             Base = Base.Sha,
         };
     }
@@ -43,7 +44,7 @@ internal sealed record GitHubBranch(string? Sha, string? Ref, GitHubRepository? 
 
 internal sealed record GitHubRepository(long? Id);
 
-internal sealed record GitHubUser(string? Login) : IIdentified
+internal sealed record GitHubUser(string? Login, string? Type) : IIdentified
 {
     public bool HasIdentifier => Login is { Length: > 0 };
 }

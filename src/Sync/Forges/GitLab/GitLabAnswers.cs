@@ -45,6 +45,7 @@ internal sealed record GitLabMergeRequest(
         return new(Iid, state, Sha, TargetBranch, Author?.Username ?? "", isFromFork, mergeCommit, DiscussionLocked ?? false)
         {
             Title = Title ?? "",
+            IsFromBot = Bots.IsBot(Author?.Username, SourceBranch),
             Base = DiffRefs?.BaseSha,
             MayBeRebased = mergeCommit is not null && MergeCommitSha is null,
         };

@@ -30,6 +30,7 @@ internal sealed record GiteaPull(
         return new(Number, GetState(), headCommit, Base.Ref, User?.Login ?? "", IsFromOutside, mergeCommit, IsLocked)
         {
             Title = Title ?? "",
+            IsFromBot = Bots.IsBot(User?.Login, Head?.Ref),
             Base = MergeBase,
         };
     }

@@ -93,6 +93,7 @@ internal sealed class CiRunner(OperatorWorld world, TestRepository git)
             ["IMAGE"] = "image",
             ["KUBECONFIG_TEXT"] = await File.ReadAllTextAsync(world.Kubeconfig, Token),
             ["GH_TOKEN"] = "token",
+            ["AUTHOR"] = "alice",
             ["NUMBER"] = $"{number}",
             ["RUNNER_TEMP"] = temporary,
             ["GITHUB_OUTPUT"] = outputs,
