@@ -44,19 +44,19 @@ internal static class PlanSettings
 
     /// <param name="isRepositoryVisible">Returns whether the viewer may see the repository with the given name.</param>
     /// <param name="viewerNamespaces">The namespaces in which the viewer sees clusters. Null if the viewer sees all repositories.</param>
-    /// <param name="viewerPatterns">The patterns of the namespaces to which the viewer is limited, or null.</param>
+    /// <param name="patterns">The patterns of the namespaces to which the viewer is limited, or null.</param>
     public static string RenderVisibleSettings(
         OperatorConfiguration configuration,
         Predicate<string> isRepositoryVisible,
         IReadOnlySet<string>? viewerNamespaces = null,
-        IList<string>? viewerPatterns = null
+        IList<string>? patterns = null
     )
     {
         var visibleRepositories = configuration.Repositories.Where(repository => isRepositoryVisible(repository.Name)).ToList();
         var visibleNamespaces = configuration.Namespaces.Where(name =>
-            viewerPatterns is null
+            patterns is null
                 ? viewerNamespaces is null || viewerNamespaces.Contains(name) || IsExplicitlyAllowed(visibleRepositories, name)
-                : MatchesAny(viewerPatterns, name)
+                : MatchesAny(patterns, name)
         );
         var visibleSettings = new OperatorConfiguration(configuration.Modules)
         {
@@ -66,7 +66,7 @@ internal static class PlanSettings
             Limits = configuration.Limits,
             AlertPreview = configuration.AlertPreview,
             Repositories = visibleRepositories,
-            AppliedObjects = isRepositoryVisible(AppliedSource.Name) ? HideOtherTenants(configuration.AppliedObjects, viewerPatterns) : new(),
+            AppliedObjects = isRepositoryVisible(AppliedSource.Name) ? HideOtherTenants(configuration.AppliedObjects, patterns) : new(),
 
             // These options locate the ConfigMap in which the operator records its rollouts.
             LeaderElection = new() { Namespace = configuration.LeaseKey.Namespace, Name = configuration.LeaderElection.Name },
@@ -91,15 +91,15 @@ internal static class PlanSettings
     }
 
     /// <summary>All applied tenants share one policy, whose <c>namespaces</c> would list the other tenants.</summary>
-    private static AppliedObjectsConfiguration HideOtherTenants(AppliedObjectsConfiguration applied, IList<string>? viewerPatterns)
+    private static AppliedObjectsConfiguration HideOtherTenants(AppliedObjectsConfiguration applied, IList<string>? patterns)
     {
         var allowed = applied.Allow.Namespaces;
-        if (viewerPatterns is null || allowed is ["*"])
+        if (patterns is null || allowed is ["*"])
         {
             return applied;
         }
 
-        var visible = allowed.Where(name => MatchesAny(viewerPatterns, name)).Union(viewerPatterns.Where(name => MatchesAny(allowed, name))).ToList();
+        var visible = allowed.Where(name => MatchesAny(patterns, name)).Union(patterns.Where(name => MatchesAny(allowed, name))).ToList();
         return visible.Count == 0 ? new() : applied.WithNamespaces(visible);
     }
 

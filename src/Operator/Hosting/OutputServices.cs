@@ -177,7 +177,8 @@ internal static class OutputServices
                     configuration.Http.Page,
                     configuration.Http.FindAdvertisedPageUrl,
                     [.. configuration.Http.Viewers.Select(viewer => viewer.Viewer)],
-                    (viewer, namespaces) => PlanSettings.RenderVisibleSettings(configuration, viewer.CanViewSettings, namespaces, viewer.Namespaces),
+                    (viewer, namespaces) =>
+                        PlanSettings.RenderVisibleSettings(configuration, viewer.CanViewSettings, namespaces, viewer.Namespaces),
                     [KubernetesCallMetrics.MeterName, .. configuration.Modules.SelectMany(module => module.Meters)]
                 )
                 {
@@ -186,7 +187,12 @@ internal static class OutputServices
                     PublicHost = Uri.TryCreate(configuration.Http.PageUrl, UriKind.Absolute, out var pageUrl) ? pageUrl.IdnHost : null,
                 }
             )
-            .AddSingleton(provider => provider.Create<ViewerFilter>(provider.GetRequiredService<HttpOptions>().Viewers, provider.GetRequiredService<OperatorState>().Leadership))
+            .AddSingleton(provider =>
+                provider.Create<ViewerFilter>(
+                    provider.GetRequiredService<HttpOptions>().Viewers,
+                    provider.GetRequiredService<OperatorState>().Leadership
+                )
+            )
             .AddSingleton<HttpEndpoint>()
             .AddSingleton<StartReport>();
     }

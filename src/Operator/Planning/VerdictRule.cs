@@ -11,7 +11,9 @@ internal sealed record VerdictRule(IList<string> Authors, IList<string> Verdicts
     /// </summary>
     public static IList<string>? FindPassingVerdicts(IEnumerable<VerdictRule> rules, string author, bool isBot)
     {
-        var match = rules.FirstOrDefault(rule => rule.Authors.Count == 0 || rule.Authors.Contains(author, StringComparer.OrdinalIgnoreCase));
+        var match = rules.FirstOrDefault(rule =>
+            rule.Authors.Count == 0 || rule.Authors.Contains(author, StringComparer.OrdinalIgnoreCase)
+        );
         var namesAuthor = match is { Authors.Count: > 0 };
         return isBot && !namesAuthor ? [.. (match?.Verdicts ?? PassingVerdicts.Names).Except(PassingVerdicts.Harmful)] : match?.Verdicts;
     }

@@ -10,7 +10,11 @@ public sealed class WebAccessTests
     public async Task Other_pod_is_refused_while_the_standby_and_the_commands_reach_the_leader()
     {
         await using var user = await RemoteUserFixture.StartAsync(replicas: 2);
-        var remote = await user.Commands.RunAsync(user.Commands.Administrator, ["status", "-o", "json"], TestContext.Current.CancellationToken);
+        var remote = await user.Commands.RunAsync(
+            user.Commands.Administrator,
+            ["status", "-o", "json"],
+            TestContext.Current.CancellationToken
+        );
         AssertLeaderAnswered(remote);
         var holder = await ReadAsync("lease/gitops-operator-default", "{.spec.holderIdentity}");
         var pods = (await ReadAsync("pods", "{.items[*].metadata.name}")).Split(' ');

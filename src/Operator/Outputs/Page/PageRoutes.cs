@@ -107,7 +107,8 @@ internal sealed class PageRoutes(
 
     private static Task<IResult> NotFound => Task.FromResult(Results.Text("not found\n", statusCode: StatusCodes.Status404NotFound));
 
-    private static bool CanView(HttpContext context, ReportedCluster cluster) => ViewerFilter.GetViewer(context).CanView(cluster.Repository, cluster.Report.Cluster);
+    private static bool CanView(HttpContext context, ReportedCluster cluster) =>
+        ViewerFilter.GetViewer(context).CanView(cluster.Repository, cluster.Report.Cluster);
 
     private Task<IResult> RenderOverviewAsync(HttpContext context, HtmlRenderer renderer, OverviewFilter filter)
     {
@@ -147,19 +148,21 @@ internal sealed class PageRoutes(
             .Select(pull => new PullView(pull, state.Repositories[pull.Repository].Links));
 
     private IEnumerable<RepositoryView> ListRepositories(Viewer viewer) =>
-        viewer.ListRepositories(state).Select(repository => new RepositoryView(
-            repository.Name,
-            repository.Links,
-            repository.Report.Revision,
-            repository.Report.Error,
-            viewer.Redact(state.StatusWriteErrors.GetValueOrDefault(repository.Name)),
-            repository.LastPolled is { } polledAt ? time.GetElapsedTime(polledAt) : null,
-            [.. repository.Report.ListedFindings]
-        )
-        {
-            PullRequestError = viewer.Redact(state.PullRequests.FindError(repository.Name)),
-            Rollout = repository.Report.Rollout,
-        });
+        viewer
+            .ListRepositories(state)
+            .Select(repository => new RepositoryView(
+                repository.Name,
+                repository.Links,
+                repository.Report.Revision,
+                repository.Report.Error,
+                viewer.Redact(state.StatusWriteErrors.GetValueOrDefault(repository.Name)),
+                repository.LastPolled is { } polledAt ? time.GetElapsedTime(polledAt) : null,
+                [.. repository.Report.ListedFindings]
+            )
+            {
+                PullRequestError = viewer.Redact(state.PullRequests.FindError(repository.Name)),
+                Rollout = repository.Report.Rollout,
+            });
 
     /// <summary>Forwards the request if this replica is a standby, because only the active replica has the current state.</summary>
     private async ValueTask<object?> ForwardToLeaderAsync(EndpointFilterInvocationContext invocation, EndpointFilterDelegate next)

@@ -29,7 +29,7 @@ internal sealed class ReportRoutes(string operatorId, string version, string con
         );
     }
 
-    private OperatorStatusDto CreateStatus(Viewer viewer, string? requestedCommit)
+    private OperatorStatusDto CreateStatus(Viewer viewer, string? revision)
     {
         var now = time.GetUtcNow();
         return new()
@@ -46,12 +46,15 @@ internal sealed class ReportRoutes(string operatorId, string version, string con
                 ConfigMap = configMap,
                 Request = FindVisibleReconcileRequest(viewer),
             },
-            Repositories =
-            [
-                .. viewer.ListRepositories(state).Select(repository => ToRepositoryDto(viewer, repository, requestedCommit, now)),
-            ],
+            Repositories = [.. viewer.ListRepositories(state).Select(repository => ToRepositoryDto(viewer, repository, revision, now))],
             // Read the clusters after the repositories. A revision is published only after its clusters have been marked as pending.
-            Clusters = [.. ReportedCluster.ListAll(state).Where(cluster => viewer.CanView(cluster.Repository, cluster.Report.Cluster)).Select(ToDto)],
+            Clusters =
+            [
+                .. ReportedCluster
+                    .ListAll(state)
+                    .Where(cluster => viewer.CanView(cluster.Repository, cluster.Report.Cluster))
+                    .Select(ToDto),
+            ],
         };
     }
 
@@ -62,8 +65,9 @@ internal sealed class ReportRoutes(string operatorId, string version, string con
             return null;
         }
 
-        var visibleRepositories = request.Repositories.Intersect(viewer.ListRepositories(state).Select(repository => repository.Name)).ToList();
-        var namesHiddenCluster = ClusterKey.TryParse(request.Value.Trim().Split(' ')[^1], out var target) && !viewer.CanViewNamespace(target.Namespace);
+        var visibleRepositories = viewer.ListRepositories(state).Select(source => source.Name).Intersect(request.Repositories).ToList();
+        var namesHiddenCluster =
+            ClusterKey.TryParse(request.Value.Trim().Split(' ')[^1], out var target) && !viewer.CanViewNamespace(target.Namespace);
         if (namesHiddenCluster || (!viewer.CanViewAll && visibleRepositories.Count == 0))
         {
             return null;
@@ -78,15 +82,15 @@ internal sealed class ReportRoutes(string operatorId, string version, string con
         };
     }
 
-    private RepositoryStatusDto ToRepositoryDto(Viewer viewer, RepositorySnapshot repository, string? requestedCommit, DateTimeOffset now) =>
+    private RepositoryStatusDto ToRepositoryDto(Viewer viewer, RepositorySnapshot repository, string? revision, DateTimeOffset now) =>
         new()
         {
             Name = repository.Name,
             Url = repository.Url,
             Revision = repository.Report.Revision,
-            HasRevision = requestedCommit is null
+            HasRevision = revision is null
                 ? null
-                : repository.Commits.Any(commit => commit.StartsWith(requestedCommit, StringComparison.OrdinalIgnoreCase)),
+                : repository.Commits.Any(commit => commit.StartsWith(revision, StringComparison.OrdinalIgnoreCase)),
             Polled = repository.LastPolled is { } polledAt ? DriftTime.ToText(now - time.GetElapsedTime(polledAt)) : null,
             Error = repository.Report.Error,
             ErrorKind = repository.Report.ErrorKind?.ToString(),

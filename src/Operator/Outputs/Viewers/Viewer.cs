@@ -13,7 +13,8 @@ namespace GitOpsOperator.Operator.Outputs.Viewers;
 /// <param name="Namespaces">The patterns of the namespaces whose clusters the viewer may see, or null for all namespaces.</param>
 internal sealed record Viewer(string TokenFile, ImmutableArray<string>? Repositories, ImmutableArray<string>? Namespaces = null)
 {
-    private const string HiddenError = "this token is limited to namespaces, so it cannot read the error. Contact the operator's administrator";
+    private const string HiddenError =
+        "this token is limited to namespaces, so it cannot read the error. Contact the operator's administrator";
 
     /// <summary>The viewer of every accepted request if no viewers are configured.</summary>
     public static Viewer Unrestricted { get; } = new("", null);

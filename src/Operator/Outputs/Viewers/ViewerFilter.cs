@@ -12,7 +12,8 @@ namespace GitOpsOperator.Operator.Outputs.Viewers;
 /// password, with any user name. If no viewers are configured, a request needs port forwarding or the key in the Lease,
 /// so that Kubernetes RBAC controls the access.
 /// </summary>
-internal sealed partial class ViewerFilter(ImmutableArray<Viewer> viewers, LeadershipState leadership, ILogger<ViewerFilter> logger) : IEndpointFilter
+internal sealed partial class ViewerFilter(ImmutableArray<Viewer> viewers, LeadershipState leadership, ILogger<ViewerFilter> logger)
+    : IEndpointFilter
 {
     /// <summary>The header in which standby replicas and commands send <see cref="LeadershipState.AccessKey"/>.</summary>
     public const string KeyHeader = "X-GitOps-Operator-Key";

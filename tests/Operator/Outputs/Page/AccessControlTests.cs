@@ -69,12 +69,26 @@ public sealed class AccessControlTests
             "operator",
             configure: configuration =>
             {
-                configuration.AppliedObjects = new() { Enabled = true, Allow = new() { Namespaces = tenants } };
-                configuration.Http.Viewers = [.. tenants.Select(tenant => new ViewerConfiguration { TokenFile = applied.Git.Write(tenant, tenant), Namespaces = [tenant] })];
+                configuration.AppliedObjects = new()
+                {
+                    Enabled = true,
+                    Allow = new() { Namespaces = tenants },
+                };
+                configuration.Http.Viewers =
+                [
+                    .. tenants.Select(tenant => new ViewerConfiguration
+                    {
+                        TokenFile = applied.Git.Write(tenant, tenant),
+                        Namespaces = [tenant],
+                    }),
+                ];
             }
         );
         var state = OperatorWorld.State(host);
-        await OperatorWorld.UntilAsync(() => Task.FromResult(state.Clusters.All.Length == 3 && state.Repositories.All.All(source => source.IsPolled)), "all clusters are reported");
+        await OperatorWorld.UntilAsync(
+            () => Task.FromResult(state.Clusters.All.Length == 3 && state.Repositories.All.All(source => source.IsPolled)),
+            "all clusters are reported"
+        );
         state.HandledRequest = new("1 etcd/team-b/store", [AppliedSource.Name], null);
 
         using var client = CreateSidecarClient(host);
@@ -104,7 +118,10 @@ public sealed class AccessControlTests
     }
 
     private static string[] ListPaths(string cluster) =>
-        [$"/clusters/etcd/{cluster}", .. ((string[])["plan", "drift", "explanation"]).Select(query => $"/api/clusters/etcd/{cluster}/{query}")];
+        [
+            $"/clusters/etcd/{cluster}",
+            .. ((string[])["plan", "drift", "explanation"]).Select(query => $"/api/clusters/etcd/{cluster}/{query}"),
+        ];
 
     /// <summary>Connects from the address that Istio's sidecar uses for the requests of other pods.</summary>
     private static HttpClient CreateSidecarClient(IHost host)
