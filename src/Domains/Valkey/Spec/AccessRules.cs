@@ -26,6 +26,12 @@ internal static partial class AccessRules
         "latency|doctor",
     ];
 
+    /// <summary>Commands that overwrite the data of all users, regardless of key patterns.</summary>
+    private static readonly string[] GlobalWrites = ["flushall", "flushdb", "swapdb", "function|flush", "function|restore"];
+
+    /// <summary>Commands that reveal the values of all users. The others, such as <c>MONITOR</c>, are never permitted.</summary>
+    private static readonly string[] GlobalReads = ["slowlog|get", "commandlog|get"];
+
     private static readonly string[] Paragraphs = CommentRegex()
         .Replace(ManifestTemplate.ReadResource(typeof(AccessRules), "valkey-commands.txt"), "")
         .Split("\n\n");
@@ -68,12 +74,28 @@ internal static partial class AccessRules
     {
         var words = ListWords(rules);
         var commandRules = words.FindAll(word => word[0] is '+' or '-');
+        commandRules.AddRange(ListPatternBypasses(words).Select(name => $"-{name}"));
         var diagnosticRules = Diagnostics
             .Where(name => FindDecidingRule(commandRules, name, ["@admin", "@dangerous"])[0] == '+')
             .Select(name => $"+{name}");
         List<string> keyRules = words.Contains("~*") ? ["~*"] : words.FindAll(IsKeyRule);
         List<string> channelRules = words.Contains("&*") ? ["&*"] : ["resetchannels", .. words.Where(word => word[0] == '&').Distinct()];
         return string.Join(' ', [.. keyRules, .. channelRules, .. RemoveOverriddenRules([.. commandRules, "-@admin", .. diagnosticRules])]);
+    }
+
+    /// <summary>Lists the commands that only a category permits, and that reach beyond the user's key patterns.</summary>
+    private static IEnumerable<string> ListPatternBypasses(List<string> words)
+    {
+        var namedRules = words.FindAll(word => word is not [_, '@', ..]);
+        IEnumerable<string> ListUnnamed(string[] commands, string fullAccess) =>
+            commands.Where(name =>
+                !words.Contains("~*")
+                && !words.Contains(fullAccess)
+                && FindDecidingRule(words, name, CategoriesByCommand[name])[0] == '+'
+                && FindDecidingRule(namedRules, name, categories: [])[0] == '-'
+            );
+
+        return ListUnnamed(GlobalWrites, "%W~*").Concat(ListUnnamed(GlobalReads, "%R~*"));
     }
 
     /// <summary>Returns the patterns and commands that only the old rules permit. Both rules must be normalized.</summary>
@@ -86,7 +108,10 @@ internal static partial class AccessRules
         var (oldWords, newWords) = (ListWords(oldRules), ListWords(newRules));
         var (oldGrants, newGrants) = (MapCommandsToGrants(oldWords), MapCommandsToGrants(newWords));
         var patterns = oldWords.Where(word => word[0] is not ('+' or '-') && !newWords.Exists(newWord => IsWider(newWord, word)));
-        string[] names = [.. patterns, .. oldGrants.Keys.Except(newGrants.Keys).Order(StringComparer.Ordinal)];
+
+        // A record from an earlier release still permits the bypasses. Reporting their loss would hold an unchanged, reviewed manifest.
+        var bypasses = ListPatternBypasses(oldWords.FindAll(word => word != "-@admin" && !GlobalReads.Contains(word.TrimStart('+'))));
+        string[] names = [.. patterns, .. oldGrants.Keys.Except(newGrants.Keys).Except(bypasses).Order(StringComparer.Ordinal)];
         bool IsIncidental(string name) =>
             CategoriesByCommand[name].Contains("@dangerous") && oldGrants[name] is ['+', '@', ..] and not ("+@all" or "+@dangerous");
 

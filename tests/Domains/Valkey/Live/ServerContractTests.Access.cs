@@ -1,3 +1,6 @@
+using System.Net;
+using System.Net.Sockets;
+using System.Text;
 using GitOpsOperator.Domains.Valkey.Live;
 using GitOpsOperator.Domains.Valkey.Spec;
 using GitOpsOperator.TestKit;
@@ -30,6 +33,38 @@ public sealed partial class ServerContractTests
     }
 
     [Fact]
+    public async Task Restricted_user_stays_connected_but_cannot_erase_or_read_the_data_of_others()
+    {
+        var port = LoopbackPorts.Free();
+        using var server = await StartAsync(port, setting: "");
+        Task SetRulesAsync(string rules) => server.SendAsync(ServerUsers.CreateSetCommand(new("app", rules, "", ""), ["secret"]), Token);
+        await SetRulesAsync("~app:* resetchannels +@all -@admin +slowlog|get");
+        await server.SendAsync(["MSET", "other", "value"], Token);
+        using var client = new TcpClient();
+        await client.ConnectAsync(IPAddress.Loopback, port, Token);
+        using var replies = new StreamReader(client.GetStream());
+        async Task<string?> SendAsync(string command)
+        {
+            await client.GetStream().WriteAsync(Encoding.ASCII.GetBytes($"{command}\r\n"), Token);
+            return await replies.ReadLineAsync(Token);
+        }
+
+        Assert.Equal("+OK", await SendAsync("AUTH app secret"));
+        await SetRulesAsync(AccessRules.Normalize("~app:* +@all"));
+
+        string[] commands = ["FLUSHDB", "FLUSHALL", "SWAPDB 0 1", "FUNCTION FLUSH", "SLOWLOG GET", "COMMANDLOG GET 1 slow", "MONITOR"];
+        foreach (var command in commands.Concat(["CONFIG GET dir", "ACL LIST", "ACL LOG", "DEBUG SLEEP 0", "SORT app:a BY o*"]))
+        {
+            Assert.StartsWith("-", await SendAsync(command), StringComparison.Ordinal);
+        }
+
+        Assert.Equal("+OK", await SendAsync("SET app:key value"));
+        Assert.Equal("value", $"{await server.SendAsync(["GET", "other"], Token)}");
+        await SetRulesAsync(AccessRules.Normalize("~app:* +flushdb +@all"));
+        Assert.Equal("+OK", await SendAsync("FLUSHDB"));
+    }
+
+    [Fact]
     public async Task Accepted_rules_are_no_drift_and_permit_no_administration()
     {
         string[] words =
@@ -53,6 +88,10 @@ public sealed partial class ServerContractTests
             "+@dangerous",
             "-@dangerous",
             "-@admin",
+            "+@write",
+            "+flushdb",
+            "+function",
+            "+slowlog|get",
             "+GET",
             "-get",
             "+client",

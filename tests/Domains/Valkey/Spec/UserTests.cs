@@ -50,6 +50,8 @@ public sealed class UserTests
     [InlineData("~shop:*:cart +get", "~*:cart +get", false)]
     [InlineData("~[ab] +get", "~*a* +get", true)]
     [InlineData("~* +@read", "~* +@all -@hash", true)]
+    [InlineData("~a:* +@all +flushdb", "~a:* +@all", true)]
+    [InlineData("~a:* +get +slowlog|get", "~a:* +get", true)]
     public void Wider_rules_withdraw_no_permission(string oldRules, string newRules, bool mayWithdraw) =>
         Assert.Equal(mayWithdraw, AccessRules.FindLoss(AccessRules.Normalize(oldRules), AccessRules.Normalize(newRules)).Names.Length > 0);
 
@@ -60,6 +62,43 @@ public sealed class UserTests
     [InlineData("+@all -@dangerous", false)]
     public void Diagnostic_command_is_permitted_if_the_rules_include_it(string rules, bool isPermitted) =>
         Assert.Equal(isPermitted, AccessRules.Normalize(rules).Contains("+client|list", StringComparison.Ordinal));
+
+    [Theory]
+    [InlineData("~app:* +@all", "")]
+    [InlineData("~app:* +@keyspace", "")]
+    [InlineData("&news +@all", "")]
+    [InlineData("~app:* +flushdb -flushdb +@write", "")]
+    [InlineData("~app:* +flushdb +slowlog|get +@all", "flushdb slowlog|get")]
+    [InlineData("~app:* %R~* +@all", "slowlog|get")]
+    [InlineData("%W~* +@all", "flushdb")]
+    [InlineData("allkeys +@all", "flushdb slowlog|get")]
+    public void Command_that_ignores_key_patterns_needs_its_name_or_all_keys(string rules, string permitted)
+    {
+        var names = AccessRules.FindLoss("~* +flushdb +slowlog|get", AccessRules.Normalize(rules)).Names;
+
+        Assert.Equal(permitted, string.Join(' ', "flushdb slowlog|get".Split(' ').Except(names)));
+    }
+
+    [Fact]
+    public void Users_from_an_earlier_release_are_restricted_without_a_restart_or_an_outage()
+    {
+        const string ReleasedRules = "~a:* resetchannels +@all -@admin +role +client|list +slowlog|get +commandlog|get";
+        var desired = Desire(
+            "auth: {defaultUser: {rules: '~a:* +@all'}, users: [{name: app, password: {secret: app}, rules: '~a:* +@all'}]}"
+        );
+        var releasedSpec = desired.Spec with
+        {
+            Users = [new("app", ReleasedRules, "app", "password")],
+            DefaultUser = new(LoginMode.Password, ReleasedRules),
+        };
+        var live = Converge(desired with { Manifest = desired.Manifest with { Spec = releasedSpec } });
+
+        var forecast = ValkeyForecast.Simulate(desired, live);
+
+        Assert.Equal(3, forecast.Actions.OfType<ApplyAccess>().Count());
+        Assert.Empty(forecast.Actions.OfType<RestartMember>());
+        Assert.Empty(ClientEffects.ListLostPermissions(releasedSpec, desired.Spec, areIncidental: false));
+    }
 
     [Theory]
     [InlineData(false, 0)]
