@@ -88,7 +88,7 @@ spec:
                     quotaBackendBytes: {x-kubernetes-int-or-string: true, description: "Maximum size of the database, in bytes or as a quantity such as 4Gi. etcd rejects writes when the database reaches this quota. If omitted, the quota is 2Gi, or less if the volume cannot hold two copies of the database and the write-ahead log."}
                     autoCompaction:
                       type: object
-                      description: "Automatic compaction, which discards old revisions of keys. Set both mode and retention. If omitted, old revisions accumulate until the database reaches its quota."
+                      description: "Automatic compaction, which discards old revisions of keys. Set both mode and retention. If omitted, the operator compacts when the database approaches its quota."
                       nullable: true
                       x-kubernetes-preserve-unknown-fields: true
                       properties:
@@ -215,6 +215,7 @@ spec:
                                 key: {type: string, description: "Single key that the permission applies to. If rangeEnd is set, this is the first key of the range."}
                                 rangeEnd: {type: string, description: "End of the key range that starts at key. The end itself is not part of the range."}
                                 type: {type: string, enum: [ReadWrite, Read, Write], description: "Type of access that the permission grants. Default: ReadWrite."}
+                    prune: {type: boolean, description: "If true, the operator also deletes the users and roles that no manifest has declared, such as those that an application created. Default: false."}
                 backup:
                   type: object
                   description: "Scheduled snapshots. The operator verifies each snapshot and stores it on the PVC NAME-snapshots. If omitted, the operator takes snapshots only on request, before a version change and before hibernation."
@@ -253,6 +254,7 @@ spec:
                   properties:
                     schedule: {type: string, description: "Defragmentation schedule in the five-field format of a CronJob (minute, hour, day of month, month, day of week). Required if maintenance is set."}
                     timeZone: {type: string, description: "IANA time zone of the schedule, such as Europe/Berlin. Default: UTC."}
+                keepHistory: {type: boolean, description: "If true, the operator never compacts old revisions, so etcd rejects writes when they fill the quota. Does not affect options.autoCompaction. Default: false."}
                 restore:
                   type: object
                   description: "Source of the cluster's initial data: a snapshot, or a running etcd cluster to copy. On an existing cluster, a restore replaces all data and requires an approval."

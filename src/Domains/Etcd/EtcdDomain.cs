@@ -213,6 +213,8 @@ public sealed partial class EtcdDomain : ClusterDomain<EtcdDesired, EtcdLive, Et
 
     protected override TimeSpan? GetNextTimeout(EtcdLive live) => live.SettlesIn;
 
+    protected override bool NeedsPolling(EtcdLive live) => live.IsHalfFull;
+
     protected override ClusterReport Report(EtcdDesired desired, EtcdLive live, Decision<EtcdStep> decision, string? note) =>
         EtcdReport.Create(desired, live, decision, note);
 

@@ -21,11 +21,11 @@ internal abstract class FakeMember : IEtcdEndpoint, IEtcdUsers
 
     public Task<DataHash> GetHashAsync(CancellationToken cancellationToken) => throw new NotSupportedException();
 
-    public Task<bool> HasHistoryAsync(CancellationToken cancellationToken) => throw new NotSupportedException();
+    public Task<bool> HasHistoryAsync(long? revision, CancellationToken cancellationToken) => throw new NotSupportedException();
 
     public Task<string?> DescribeTopPrefixesAsync(CancellationToken cancellationToken) => throw new NotSupportedException();
 
-    public Task CompactAsync(CancellationToken cancellationToken) => throw new NotSupportedException();
+    public Task CompactAsync(long? revision, CancellationToken cancellationToken) => throw new NotSupportedException();
 
     public Task DefragmentAsync(CancellationToken cancellationToken) => throw new NotSupportedException();
 

@@ -52,6 +52,26 @@ public sealed class WritesRefusedTests
         await run.KeptItsPlansAsync(Token);
     }
 
+    /// <summary>The client writes 42 MB. It slows down to about 1.5% of the quota per second when half of the quota is used.</summary>
+    [Fact]
+    public async Task Client_that_overwrites_a_key_never_reaches_the_quota()
+    {
+        const string Write = """
+            for i in $(seq 420); do
+              head -c 100000 /dev/zero | tr '\0' x | "$1" --endpoints "$2" put key || exit 1
+              [ "$i" -lt 160 ] || sleep 0.17
+            done
+            """;
+        var version = Binaries.Etcd(Binaries.Newer);
+        await using var run = await EtcdRun.StartAsync(version, Token);
+        await run.ConvergedAsync(await run.CommitAsync(1, version, Token, "  options: {quotaBackendBytes: 32Mi}"), 1, Token);
+        await run.Client.UntilServedAsync(Token);
+
+        await run.InsideAsync(["bash", "-c", Write, "write", run.Client.Program, run.Environment.ClientService], Token);
+
+        Assert.Equal("key", (await run.EtcdctlAsync(["get", "key", "--keys-only", "--rev=415"], Token)).Trim());
+    }
+
     /// <summary>
     /// Up to version 3.5, etcd's corruption check detects a mismatch but does not identify the corrupted member. The operator compares the
     /// members to find it.

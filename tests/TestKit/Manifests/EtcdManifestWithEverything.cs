@@ -62,6 +62,7 @@ public static class EtcdManifestWithEverything
             roles:
               - {name: orders, permissions: [{prefix: /orders/}, {key: a, rangeEnd: "c\\d", type: Read}]}
               - {name: shared, permissions: [{prefix: "", type: Read}, {key: /ä, type: Write}]}
+            prune: true
           backup:
             schedule: "0 3 * * *"
             timeZone: Europe/Berlin
@@ -86,6 +87,7 @@ public static class EtcdManifestWithEverything
                 -----END CERTIFICATE-----
           maintenance: {schedule: "0 4 * * 0", timeZone: Asia/Kolkata}
           restore: {claim: payments-snapshots, file: snapshot-3.db}
+          keepHistory: true
           grace: 5m
           suspend: true
           hibernate: true

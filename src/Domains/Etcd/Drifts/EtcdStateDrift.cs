@@ -139,9 +139,10 @@ internal static class EtcdStateDrift
             facts.Add(CreateAuthFact(path: "", git: "on", etcd: "off", action: "re-enabled"));
         }
 
+        var managedAuth = liveAuth.SelectManaged(desiredAuth, live.Record, live.Certificates);
         var desiredUsers = liveAuth.ListApplicableUsers(desiredAuth).ToArray();
-        facts.AddRange(ListDifferencesByName("user", desiredUsers, liveAuth.UsersAndRoles.Users, user => user.Name, DescribeUser));
-        facts.AddRange(ListDifferencesByName("role", desiredAuth.Roles, liveAuth.UsersAndRoles.Roles, role => role.Name, DescribeRole));
+        facts.AddRange(ListDifferencesByName("user", desiredUsers, managedAuth.Users, user => user.Name, DescribeUser));
+        facts.AddRange(ListDifferencesByName("role", desiredAuth.Roles, managedAuth.Roles, role => role.Name, DescribeRole));
         return facts;
     }
 

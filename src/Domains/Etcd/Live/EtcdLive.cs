@@ -172,6 +172,12 @@ public sealed record EtcdLive : LiveState
     /// </summary>
     public bool HasHistory { get; init; }
 
+    /// <summary>The oldest revision to keep in a database that approaches its quota. Null if no compaction is due.</summary>
+    public long? CompactionRevision { get; init; }
+
+    /// <summary>True if the data uses half of the quota. The operator then observes the cluster more often.</summary>
+    public bool IsHalfFull { get; init; }
+
     /// <summary>
     /// A description of the key prefixes that contain the most keys, or null if the description is unavailable. The operator queries the
     /// prefixes only during a <c>NOSPACE</c> alarm that compaction cannot resolve.

@@ -111,6 +111,7 @@ internal static class CommonDecisions
             record = record with { HasStarted = false };
         }
 
+        record = record.WithRemovedAuthNames(context.Live.Record);
         return new Act(new EtcdStep.WriteRecord(WaitingRules.WithWaitingMembers(context, record), reason) { Purpose = purpose });
     }
 

@@ -153,7 +153,7 @@ internal static class PlannerRules
         new("voters-answer", RepairRules.DecideHealthyVoterWait),
         new(EtcdBlockers.AuthorityUnusable.Id, AuthorityRules.DecideUnissuableCertificateBlocker),
         new("release-volume", RetentionRules.DecideRetainedVolumeDeletion, Routine | NeedsAllMembers),
-        new("maintain", MaintenanceRules.DecideScheduledMaintenance, Routine),
+        new("maintain", MaintenanceRules.DecideMaintenance, Routine),
         new("certificate-of-nobody", CertificateRules.DecideOrphanedCertificateDeletion, Routine),
         new("certificate-not-shown", CertificateRules.DecideCertificateReloadWait),
         new("retire-authority", AuthorityRules.DecidePreviousAuthorityRetirement, Routine),

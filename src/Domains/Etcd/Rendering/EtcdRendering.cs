@@ -33,6 +33,7 @@ public static partial class EtcdRendering
         "restore",
         "importFrom",
         "maintenance",
+        "keepHistory",
         "hibernate",
     ];
 

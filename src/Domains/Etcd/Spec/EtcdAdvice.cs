@@ -57,7 +57,7 @@ internal static class EtcdAdvice
         {
             spec.Warn(
                 "options",
-                "automatic compaction is not configured, so etcd keeps every old revision until the database reaches its "
+                "automatic compaction is not configured, so etcd keeps every old revision until the database approaches its "
                     + "quota. Set autoCompaction: {mode: periodic, retention: 1h}. If your application runs compaction itself, use "
                     + "retention: 0",
                 EtcdValidationRules.NeverCompacted

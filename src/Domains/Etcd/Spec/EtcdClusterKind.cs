@@ -57,6 +57,7 @@ public sealed class EtcdClusterKind : ManifestKind
         var auth = EtcdAuthReader.Read(spec, metadata, tls, version);
         var backup = ReadBackup(spec, storage);
         var maintenance = ReadMaintenanceSchedule(spec);
+        var keepHistory = spec["keepHistory"].Boolean;
         var restore = EtcdRestoreReader.Read(spec, storage);
         var import = EtcdImportReader.Read(spec);
         var grace = spec.GetDuration("grace");
@@ -88,6 +89,7 @@ public sealed class EtcdClusterKind : ManifestKind
             Auth = auth,
             Backup = backup,
             Maintenance = maintenance,
+            KeepHistory = keepHistory ?? false,
             Restore = restore,
             ImportFrom = import,
             Grace = grace,

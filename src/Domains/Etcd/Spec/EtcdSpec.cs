@@ -71,9 +71,13 @@ public sealed record EtcdSpec
     [JsonPropertyName("Backup")]
     public BackupSettings? Backup { get; init; }
 
-    /// <summary>The defragmentation schedule. If null, members are defragmented only when they reach the storage quota.</summary>
+    /// <summary>The defragmentation schedule. If null, members are defragmented only near the storage quota.</summary>
     [JsonPropertyName("Maintenance")]
     public CronSchedule? Maintenance { get; init; }
+
+    /// <summary>Whether the operator must never compact the key history, even if etcd rejects writes.</summary>
+    [JsonPropertyName("KeepHistory")]
+    public bool KeepHistory { get; init; }
 
     /// <summary>The source of the cluster's initial data. Null if the cluster starts empty.</summary>
     [JsonPropertyName("Restore")]

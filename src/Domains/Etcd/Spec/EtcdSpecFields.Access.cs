@@ -50,6 +50,7 @@ public static partial class EtcdSpecFields
         {
             ["users"] = new JsonArray([.. auth.Users.Select(WriteUser)]),
             ["roles"] = new JsonArray([.. auth.Roles.Select(WriteRole)]),
+            ["prune"] = auth.Prune,
         };
 
     private static JsonObject WriteUser(EtcdUser user)

@@ -81,6 +81,11 @@ public static partial class EtcdSpecFields
             node["grace"] = Duration.Format(grace);
         }
 
+        if (spec.KeepHistory)
+        {
+            node["keepHistory"] = true;
+        }
+
         if (spec.Hibernate)
         {
             node["hibernate"] = true;

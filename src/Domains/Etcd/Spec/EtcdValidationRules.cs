@@ -29,7 +29,7 @@ public static class EtcdValidationRules
     );
     public static readonly Rule NeverCompacted = new(
         "never-compacted",
-        "Automatic compaction should be enabled. Otherwise, etcd keeps every old revision until the database reaches its quota."
+        "Automatic compaction should be enabled. Otherwise, etcd keeps every old revision until the database approaches its quota."
     );
     public static readonly Rule MemoryRequest = new(
         "memory-request",

@@ -27,7 +27,9 @@ internal static class EtcdUrgency
             // A restart or removal passed the maintenance window when it was recorded.
             default:
                 bool? hasStarted = HasRecordedDisruption(live) ? true : null;
-                return (Urgent: IsDegraded(live), HasStarted: hasStarted);
+
+                // Outside its schedule, a defragmentation runs only if the database has almost reached its quota.
+                return (Urgent: IsDegraded(live) || step is EtcdStep.Defragment, HasStarted: hasStarted);
         }
     }
 

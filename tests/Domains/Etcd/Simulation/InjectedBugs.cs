@@ -129,12 +129,13 @@ internal static class InjectedBugs
 
         public Task<DataHash> GetHashAsync(CancellationToken cancellationToken) => real.GetHashAsync(cancellationToken);
 
-        public Task<bool> HasHistoryAsync(CancellationToken cancellationToken) => real.HasHistoryAsync(cancellationToken);
+        public Task<bool> HasHistoryAsync(long? revision, CancellationToken cancellationToken) =>
+            real.HasHistoryAsync(revision, cancellationToken);
 
         public Task<string?> DescribeTopPrefixesAsync(CancellationToken cancellationToken) =>
             real.DescribeTopPrefixesAsync(cancellationToken);
 
-        public Task CompactAsync(CancellationToken cancellationToken) => real.CompactAsync(cancellationToken);
+        public Task CompactAsync(long? revision, CancellationToken cancellationToken) => real.CompactAsync(revision, cancellationToken);
 
         public Task DefragmentAsync(CancellationToken cancellationToken) => real.DefragmentAsync(cancellationToken);
 

@@ -37,11 +37,11 @@ internal sealed class SimulatedEndpoint(SimulatedWorld run, int? index, EtcdIden
         throw new UnreachableException("No member of a simulated run raises the alarm CORRUPT");
 
     /// <summary>Always returns false, because simulated members store no old revisions to compact.</summary>
-    public Task<bool> HasHistoryAsync(CancellationToken cancellationToken) => Respond(_ => false);
+    public Task<bool> HasHistoryAsync(long? revision, CancellationToken cancellationToken) => Respond(_ => false);
 
     public Task<string?> DescribeTopPrefixesAsync(CancellationToken cancellationToken) => Respond(_ => (string?)null);
 
-    public Task CompactAsync(CancellationToken cancellationToken) => Change("a compaction", _ => { });
+    public Task CompactAsync(long? revision, CancellationToken cancellationToken) => Change("a compaction", _ => { });
 
     public Task DefragmentAsync(CancellationToken cancellationToken) =>
         Change("a defragmentation", reached => run.Etcd.Status(Index, reached));

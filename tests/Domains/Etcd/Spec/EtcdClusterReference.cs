@@ -241,7 +241,7 @@ internal static partial class EtcdClusterReference
         {
             changed["tls"] = Yaml("{certificates: {memberSecret: orders-members, clientSecret: orders-operator}}");
         }
-        else if (path is "auth.users" or "auth.roles")
+        else if (path is "auth.users" or "auth.roles" or "auth.prune")
         {
             changed["auth"] = Everything["auth"]!.DeepClone();
         }

@@ -66,16 +66,19 @@ public sealed class AuthTests
         var account = await run.AccountAsync(Token);
         Assert.Empty(account.History.Lost(account.Stored));
 
-        // The operator reverts manual changes to users and roles.
-        await run.EtcdctlAsync(["user", "add", "mallory", "--no-password"], Token);
+        // The operator reverts manual changes to declared roles, and keeps the users and roles that an application creates.
+        await run.EtcdctlAsync(["user", "add", "tenant:secret"], Token);
+        await run.EtcdctlAsync(["role", "add", "tenant"], Token);
+        await run.EtcdctlAsync(["role", "grant-permission", "tenant", "readwrite", "/tenant/", "--prefix=true"], Token);
+        await run.EtcdctlAsync(["user", "grant-role", "tenant", "tenant"], Token);
         await run.EtcdctlAsync(["role", "grant-permission", "billing", "readwrite", "/", "--prefix=true"], Token);
-        await UntilAsync(run, ["user", "list"], users => !users.Contains("mallory", StringComparison.Ordinal));
         await UntilAsync(run, ["role", "get", "billing"], role => !role.Contains("[/, 0)", StringComparison.Ordinal));
 
         // Remove the user "client", which all applications without their own user share.
         await run.ConvergedAsync(await run.CommitAsync(3, version, Token, BillingAlone), 3, Token);
         Assert.NotEqual(0, await CodeAsync(run, "orders-client-tls", ["get", "/history/"]));
         Assert.Equal(0, await CodeAsync(run, "orders-user.billing", ["put", "/billing/a", "1"]));
+        Assert.Equal(0, await CodeAsync(run, "orders-client-tls", ["--user=tenant:secret", "put", "/tenant/a", "1"]));
 
         await run.ConvergedAsync(await run.CommitAsync(3, version, Token, Tls), 3, Token);
         Assert.Equal(0, await CodeAsync(run, "orders-client-tls", ["get", "/history/"]));

@@ -16,13 +16,13 @@ public sealed partial class EtcdEndpoint
         return new(response.Header.Revision, response.CompactRevision, response.Hash);
     }
 
-    public async Task<bool> HasHistoryAsync(CancellationToken cancellationToken)
+    public async Task<bool> HasHistoryAsync(long? revision, CancellationToken cancellationToken)
     {
-        var revision = (await GetStatusAsync(cancellationToken)).Revision;
+        var firstKept = revision ?? (await GetStatusAsync(cancellationToken)).Revision;
         try
         {
-            await ReadHealthKeyAsync(serializable: true, revision - 1, cancellationToken);
-            return revision > 1;
+            await ReadHealthKeyAsync(serializable: true, firstKept - 1, cancellationToken);
+            return firstKept > 1;
         }
         catch (EtcdCallException exception) when (exception.Failure == EtcdFailure.Compacted)
         {
@@ -30,14 +30,14 @@ public sealed partial class EtcdEndpoint
         }
     }
 
-    public async Task CompactAsync(CancellationToken cancellationToken)
+    public async Task CompactAsync(long? revision, CancellationToken cancellationToken)
     {
-        var revision = (await GetStatusAsync(cancellationToken)).Revision;
+        var firstKept = revision ?? (await GetStatusAsync(cancellationToken)).Revision;
         try
         {
             await CallAsync(
                 "Compact",
-                token => new KV.KVClient(_channel).CompactAsync(new() { Revision = revision, Physical = true }, CreateOptions(token)),
+                token => new KV.KVClient(_channel).CompactAsync(new() { Revision = firstKept, Physical = true }, CreateOptions(token)),
                 cancellationToken,
                 LongDeadline
             );

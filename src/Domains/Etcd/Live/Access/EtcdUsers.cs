@@ -9,12 +9,6 @@ namespace GitOpsOperator.Domains.Etcd.Live.Access;
 /// <inheritdoc cref="IEtcdUsers"/>
 internal sealed class EtcdUsers(EtcdEndpoint member, Auth.AuthClient client) : IEtcdUsers
 {
-    /// <summary>
-    /// A role without permissions that marks the users whose password the operator has set. etcd does not report whether a user has a
-    /// password. Unlike an entry in the cluster record, the role is part of every snapshot. Manifests cannot use a name with a dot.
-    /// </summary>
-    private const string PasswordMarkerRole = "gitops-operator.password";
-
     /// <summary>The timeout for calls that hash a password. bcrypt is slow by design, especially on a member with a CPU limit.</summary>
     private static readonly TimeSpan HashDeadline = TimeSpan.FromSeconds(15);
 
@@ -89,7 +83,7 @@ internal sealed class EtcdUsers(EtcdEndpoint member, Auth.AuthClient client) : I
             await AddUserAsync(user.Name, password: null, cancellationToken);
         }
 
-        var liveRoles = (await ListUserRolesAsync(user.Name, cancellationToken)).Remove(PasswordMarkerRole);
+        var liveRoles = (await ListUserRolesAsync(user.Name, cancellationToken)).Remove(EtcdAuth.PasswordMarkerRole);
         foreach (var role in user.Roles.Except(liveRoles))
         {
             await GrantRoleAsync(user.Name, role, cancellationToken);
@@ -117,8 +111,8 @@ internal sealed class EtcdUsers(EtcdEndpoint member, Auth.AuthClient client) : I
         await AddUserAsync(name, password, cancellationToken);
         if (password is not null)
         {
-            await EnsureRoleExistsAsync(PasswordMarkerRole, cancellationToken);
-            await GrantRoleAsync(name, PasswordMarkerRole, cancellationToken);
+            await EnsureRoleExistsAsync(EtcdAuth.PasswordMarkerRole, cancellationToken);
+            await GrantRoleAsync(name, EtcdAuth.PasswordMarkerRole, cancellationToken);
         }
     }
 
@@ -152,7 +146,7 @@ internal sealed class EtcdUsers(EtcdEndpoint member, Auth.AuthClient client) : I
     private async Task<bool> TryRotatePasswordAsync(string name, string password, CancellationToken cancellationToken)
     {
         var userExists = (await ListUserNamesAsync(cancellationToken)).Contains(name);
-        var hasManagedPassword = userExists && (await ListUserRolesAsync(name, cancellationToken)).Contains(PasswordMarkerRole);
+        var hasManagedPassword = userExists && (await ListUserRolesAsync(name, cancellationToken)).Contains(EtcdAuth.PasswordMarkerRole);
 
         // While authentication is disabled, no login can confirm the change, and recreating the user affects no client.
         if (!hasManagedPassword || !await IsEnabledAsync(cancellationToken))
@@ -195,12 +189,12 @@ internal sealed class EtcdUsers(EtcdEndpoint member, Auth.AuthClient client) : I
         foreach (var userName in userNames.Where(name => name != EtcdAuth.Root))
         {
             var liveRoles = await ListUserRolesAsync(userName, cancellationToken);
-            var password = liveRoles.Contains(PasswordMarkerRole) ? EtcdPassword.Unverified : null;
-            users.Add(new(userName, [.. liveRoles.Remove(PasswordMarkerRole)]) { Password = password });
+            var password = liveRoles.Contains(EtcdAuth.PasswordMarkerRole) ? EtcdPassword.Unverified : null;
+            users.Add(new(userName, [.. liveRoles.Remove(EtcdAuth.PasswordMarkerRole)]) { Password = password });
         }
 
         // If the marker role was granted a permission manually, report the role, so that the operator deletes and recreates it.
-        return EtcdAuth.Create(users, roles.Where(role => role is not { Name: PasswordMarkerRole, Permissions: [] }));
+        return EtcdAuth.Create(users, roles.Where(role => role is not { Name: EtcdAuth.PasswordMarkerRole, Permissions: [] }));
     }
 
     private async Task<IEnumerable<string>> ListRoleNamesAsync(CancellationToken cancellationToken) =>

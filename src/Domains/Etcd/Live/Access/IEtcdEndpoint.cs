@@ -26,8 +26,8 @@ public interface IEtcdEndpoint : IDisposable
 
     Task<DataHash> GetHashAsync(CancellationToken cancellationToken);
 
-    /// <summary>Returns whether the member stores old revisions that compaction would discard.</summary>
-    Task<bool> HasHistoryAsync(CancellationToken cancellationToken);
+    /// <summary>Returns whether the member stores revisions before the given one, which defaults to the current revision.</summary>
+    Task<bool> HasHistoryAsync(long? revision, CancellationToken cancellationToken);
 
     /// <summary>
     /// Describes the key prefixes that contain the most keys, as in <c>70% match /registry/events/*</c>. Returns null if the prefixes
@@ -35,8 +35,8 @@ public interface IEtcdEndpoint : IDisposable
     /// </summary>
     Task<string?> DescribeTopPrefixesAsync(CancellationToken cancellationToken);
 
-    /// <summary>Discards all old revisions and waits until their space can be reused.</summary>
-    Task CompactAsync(CancellationToken cancellationToken);
+    /// <summary>Discards the revisions before the given or current one, and waits until their space can be reused.</summary>
+    Task CompactAsync(long? revision, CancellationToken cancellationToken);
 
     /// <summary>
     /// Releases the unused space in the member's database. The member does not serve requests during defragmentation. Defragmentation

@@ -18,6 +18,20 @@ public sealed record AuthLive(ulong Revision, bool IsEnabled, EtcdAuth UsersAndR
 
     public EtcdUser? FindUser(string name) => UsersAndRoles.Users.FirstOrDefault(user => user.Name == name);
 
+    /// <summary>
+    /// Omits the users and roles that no manifest has declared, unless the manifest prunes them. A certificate or password from the
+    /// operator identifies a declared user even after the record was lost.
+    /// </summary>
+    public EtcdAuth SelectManaged(EtcdAuth desired, EtcdRecord? record, CertificatesLive? certificates)
+    {
+        HashSet<string> names = [.. desired.ListNames(), .. record?.RemovedAuthNames ?? [], $"role {EtcdAuth.PasswordMarkerRole}"];
+        bool HasCredentials(EtcdUser user) => user.Password is not null || certificates?.Users.ContainsKey(user.Name) == true;
+        return EtcdAuth.Create(
+            UsersAndRoles.Users.Where(user => desired.Prune || names.Contains($"user {user.Name}") || HasCredentials(user)),
+            UsersAndRoles.Roles.Where(role => desired.Prune || names.Contains($"role {role.Name}"))
+        );
+    }
+
     public PasswordError? FindPasswordError(EtcdUser user) => PasswordErrors.FirstOrDefault(error => error.Source == user.Password);
 
     /// <summary>

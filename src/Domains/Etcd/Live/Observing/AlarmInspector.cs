@@ -53,7 +53,7 @@ internal sealed class AlarmInspector
             return live;
         }
 
-        if (await queries.HasCompactableHistoryAsync(live, cancellationToken))
+        if (await queries.HasHistoryAsync(live, revision: null, cancellationToken) == true)
         {
             return live with { HasHistory = true };
         }

@@ -13,6 +13,7 @@ public sealed partial class EtcdObserver
     {
         live = await AddAuthStateAsync(live, queries, history, cancellationToken);
         live = await history.Alarms.AddAlarmDetailsAsync(live, queries, time, cancellationToken);
+        live = await history.Quota.AddGrowthAsync(live, revision => queries.HasHistoryAsync(live, revision, cancellationToken));
         return await AddMissingConnectionsAsync(live, queries, history, cancellationToken);
     }
 

@@ -45,9 +45,9 @@ internal sealed class MemberQueries(EtcdEndpoints endpoints, EtcdNames names)
     public Task<AuthLive?> QueryAuthOnVoterAsync(EtcdLive live, Func<IEtcdUsers, Task<AuthLive>> query) =>
         QueryHealthyVoterAsync<AuthLive?>(live, async voter => await query(voter.Users), fallback: null);
 
-    /// <inheritdoc cref="EtcdLive.HasHistory"/>
-    public Task<bool> HasCompactableHistoryAsync(EtcdLive live, CancellationToken cancellationToken) =>
-        QueryHealthyVoterAsync(live, voter => voter.HasHistoryAsync(cancellationToken), fallback: false);
+    /// <inheritdoc cref="IEtcdEndpoint.HasHistoryAsync"/>
+    public Task<bool?> HasHistoryAsync(EtcdLive live, long? revision, CancellationToken cancellationToken) =>
+        QueryHealthyVoterAsync<bool?>(live, async voter => await voter.HasHistoryAsync(revision, cancellationToken), fallback: null);
 
     /// <inheritdoc cref="EtcdLive.LargestKeyPrefixes"/>
     public Task<string?> DescribeTopPrefixesAsync(EtcdLive live, CancellationToken cancellationToken) =>

@@ -86,6 +86,13 @@ public sealed record EtcdRecord
     public bool HasAuth { get; init; }
 
     /// <summary>
+    /// The users and roles that only earlier manifests declared, in the format of <see cref="EtcdAuth.ListNames"/>. They stay listed after
+    /// their deletion, because a restore can bring them back.
+    /// </summary>
+    [JsonPropertyName("RemovedAuthNames")]
+    public ValueList<string>? RemovedAuthNames { get; init; }
+
+    /// <summary>
     /// A reviewed change from Git that is on hold, because the current plan is riskier than the plan that reviewers saw. Null if no change
     /// is on hold.
     /// </summary>
@@ -226,6 +233,14 @@ public sealed record EtcdRecord
     /// </summary>
     [JsonPropertyName("Reconnects")]
     public int Reconnects { get; init; }
+
+    internal EtcdRecord WithRemovedAuthNames(EtcdRecord? previous)
+    {
+        const int MaxNames = 1024;
+        var previousNames = (previous?.RemovedAuthNames ?? []).Concat(previous?.Accepted?.Spec.Auth?.ListNames() ?? []);
+        ValueList<string> names = [.. previousNames.Except(Accepted?.Spec.Auth?.ListNames() ?? []).TakeLast(MaxNames)];
+        return this with { RemovedAuthNames = names.Count == 0 ? null : names };
+    }
 
     internal bool IsAlreadyApplied(EtcdClusterManifest manifest)
     {

@@ -53,6 +53,8 @@ internal sealed class EtcdHistory
 
     public AlarmInspector Alarms { get; } = new();
 
+    public QuotaMonitor Quota { get; } = new();
+
     /// <summary>The user-provided Secrets from the last observation, or null if the manifest references no Secrets.</summary>
     public ExternalSecrets? ExternalSecrets { get; set; }
 

@@ -56,7 +56,12 @@ internal static class ClientEffects
         }
 
         var changesPermissions =
-            action is EtcdStep.ApplyRole or EtcdStep.ApplyUser or EtcdStep.RemoveUser or EtcdStep.SwitchAuthentication { IsEnabled: true };
+            action
+            is EtcdStep.ApplyRole
+                or EtcdStep.ApplyUser
+                or EtcdStep.RemoveUser
+                or EtcdStep.RemoveRole
+                or EtcdStep.SwitchAuthentication { IsEnabled: true };
         return changesPermissions && step.ClientImpact.Length > 0 ? step with { Risk = RiskClass.Outage } : step;
     }
 

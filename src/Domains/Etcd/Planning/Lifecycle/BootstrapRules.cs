@@ -61,7 +61,7 @@ internal static class BootstrapRules
         var isNewestSnapshotAvailable = hasSnapshotClaim || oldRecord?.Snapshot?.Object is not null;
         var reservedIndexCount = bootstrap.IsRestored ? context.Record.NextIndex : 0;
         var fitsQuota = bootstrap.From is { } restore ? QuotaCheck.HasFittedQuota(context, restore) : accepted.Spec.ImportFrom is null;
-        return new()
+        return new EtcdRecord
         {
             OwnerId = context.Desired.Owner.Value,
             Incarnation = incarnation,
@@ -75,7 +75,7 @@ internal static class BootstrapRules
             Catalog = oldRecord?.Catalog,
             Scheduled = oldRecord?.Scheduled,
             Former = formerVolumes,
-        };
+        }.WithRemovedAuthNames(oldRecord);
     }
 
     public static Decision<EtcdStep>? DecideBootstrapProgress(EtcdPlanningContext context)

@@ -20,16 +20,17 @@ internal static class MaintenanceRules
 
     /// <summary>
     /// Frees space during a NOSPACE alarm by compacting and then defragmenting. Both actions run immediately, because etcd is already
-    /// rejecting writes. Returns null if neither action would help.
+    /// rejecting writes. Before the alarm, compacts only the older history. Returns null if no action would help.
     /// </summary>
     public static Decision<EtcdStep>? DecideSpaceReclamation(EtcdPlanningContext context)
     {
+        var mayCompact = !context.Accepted.Spec.KeepHistory;
         if (!context.Voters.Any(QuotaRules.HasNoSpaceAlarm))
         {
-            return null;
+            return mayCompact && context.Live.CompactionRevision is { } revision ? new Act(new EtcdStep.Compact(revision)) : null;
         }
 
-        if (context.Live.HasHistory)
+        if (mayCompact && context.Live.HasHistory)
         {
             return new Act(new EtcdStep.Compact());
         }
@@ -80,10 +81,10 @@ internal static class MaintenanceRules
     }
 
     /// <summary>
-    /// Defragments members one at a time, according to the maintenance schedule in the manifest. Before the leader is defragmented,
-    /// leadership moves to another voter if a healthy one exists.
+    /// Defragments members one at a time, according to the maintenance schedule in the manifest or shortly before the quota is reached.
+    /// Before the leader is defragmented, leadership moves to another voter if a healthy one exists.
     /// </summary>
-    public static Decision<EtcdStep>? DecideScheduledMaintenance(EtcdPlanningContext context)
+    public static Decision<EtcdStep>? DecideMaintenance(EtcdPlanningContext context)
     {
         if (context.Record.Defragmenting is { } index && !IsMemberUnresponsive(context, index))
         {
@@ -91,10 +92,15 @@ internal static class MaintenanceRules
             return DecideRecordWrite(context, context.Record with { Defragmenting = null }, reason);
         }
 
-        var dueAt = context.Live.MaintenanceDueAt;
-        if (dueAt is null || context.Intent is not null || IsSnapshotRunning(context))
+        if (context.Intent is not null || IsSnapshotRunning(context))
         {
             return null;
+        }
+
+        if (context.Live.MaintenanceDueAt is not { } dueAt)
+        {
+            var fullVoter = ChooseVoterToDefragment(context, member => NeedsDefragmentation(context, member) && CanPause(context, member));
+            return fullVoter is null ? null : DecideLeaderMoveOrDefragmentation(context, fullVoter);
         }
 
         var nextVoter = ChooseVoterToDefragment(context, member => IsFragmented(member) && !WasDefragmentationAttempted(context, member));
@@ -106,6 +112,16 @@ internal static class MaintenanceRules
 
         return DecideLeaderMoveOrDefragmentation(context, nextVoter);
     }
+
+    /// <summary>
+    /// Returns whether defragmentation is harmless while etcd still accepts writes. The other voters must form a quorum, and the volume
+    /// must hold a second copy of the data, because a full volume stops the member.
+    /// </summary>
+    private static bool CanPause(EtcdPlanningContext context, MemberLive member) =>
+        context.Voters.Length > Quorum.GetMajority(context.Voters.Length)
+        && MemberHealth.GetStatus(member) is { } status
+        && EtcdVolumeSizing.GetVolumeForQuota((status.DbSizeBytes + status.DbSizeInUseBytes) / 2)
+            <= (EtcdVolumeSizing.GetVolumeSize(context.Accepted.Spec) ?? long.MaxValue);
 
     private static bool IsMemberUnresponsive(EtcdPlanningContext context, int memberIndex) =>
         context.FindMember(memberIndex) is { } member && MemberHealth.IsUnresponsive(member);

@@ -49,15 +49,17 @@ internal static class QuotaRules
             return null;
         }
 
+        var (cause, alternative) = context.Live.HasHistory
+            ? ("spec.keepHistory forbids compaction", "remove spec.keepHistory")
+            : ("Compaction and defragmentation cannot free enough space", "delete keys (etcd still accepts deletes)");
         var keyNote = context.Live.LargestKeyPrefixes is { } keySummary ? $". Of the stored keys, {keySummary}" : "";
         return new(
             EtcdBlockers.NoSpace,
             $"etcd is rejecting writes because the database on {context.JoinNames(fullVoters)} has reached the "
                 + $"{ToMebibytes(GetEffectiveQuota(context))}Mi quota. "
-                + "Compaction and defragmentation cannot free enough space"
-                + keyNote,
+                + $"{cause}{keyNote}",
             "If the volume has enough space, increase options.quotaBackendBytes. This restarts the members one at a time. "
-                + "Alternatively, delete keys (etcd still accepts deletes). The operator then reclaims the space and disarms the alarm. "
+                + $"Alternatively, {alternative}. The operator then reclaims the space and disarms the alarm. "
                 + "If you have run etcdctl compaction yourself, also run etcdctl defrag --cluster"
         );
     }

@@ -70,7 +70,7 @@ internal static class AuthenticationRules
             return canQuery ? new Progress(WaitKind.Response, AwaitedAuthState) : null;
         }
 
-        return FindNextChange(desiredAuth, liveAuth) is { } step ? new Act(step) : DecideAuthenticationEnabling(context, liveAuth);
+        return FindNextChange(context, desiredAuth, liveAuth) is { } step ? new Act(step) : DecideAuthenticationEnabling(context, liveAuth);
     }
 
     private static Decision<EtcdStep>? DecideAuthenticationEnabling(EtcdPlanningContext context, AuthLive liveAuth)
@@ -107,12 +107,12 @@ internal static class AuthenticationRules
             return null;
         }
 
-        return FindNextChange(desiredAuth, liveAuth) is { } step ? new Act(step) : null;
+        return FindNextChange(context, desiredAuth, liveAuth) is { } step ? new Act(step) : null;
     }
 
-    private static EtcdStep? FindNextChange(EtcdAuth desiredAuth, AuthLive liveAuth)
+    private static EtcdStep? FindNextChange(EtcdPlanningContext context, EtcdAuth desiredAuth, AuthLive liveAuth)
     {
-        var grantedAuth = liveAuth.UsersAndRoles;
+        var grantedAuth = liveAuth.SelectManaged(desiredAuth, context.Record, context.Live.Certificates);
         if (desiredAuth.Roles.Except(grantedAuth.Roles).FirstOrDefault() is { } role)
         {
             return new EtcdStep.ApplyRole(role);

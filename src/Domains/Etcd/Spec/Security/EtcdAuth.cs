@@ -21,6 +21,19 @@ public sealed record EtcdAuth(
     /// </summary>
     public const string Client = "client";
 
+    /// <summary>
+    /// A role without permissions that marks the users whose password the operator has set. etcd does not report whether a user has a
+    /// password. Unlike an entry in the cluster record, the role is part of every snapshot. Manifests cannot use a name with a dot.
+    /// </summary>
+    internal const string PasswordMarkerRole = "gitops-operator.password";
+
+    /// <summary>Whether the operator also deletes the users and roles that no manifest has declared.</summary>
+    [JsonPropertyName("Prune")]
+    public bool Prune { get; init; }
+
+    /// <summary>Lists the users as <c>user NAME</c> and the roles as <c>role NAME</c>.</summary>
+    internal IEnumerable<string> ListNames() => Users.Select(user => $"user {user.Name}").Concat(Roles.Select(role => $"role {role.Name}"));
+
     /// <summary>Sorts users and roles by name, so that their order in the manifest does not affect equality.</summary>
     public static EtcdAuth Create(IEnumerable<EtcdUser> users, IEnumerable<EtcdRole> roles) =>
         new([.. users.OrderBy(user => user.Name, StringComparer.Ordinal)], [.. roles.OrderBy(role => role.Name, StringComparer.Ordinal)]);

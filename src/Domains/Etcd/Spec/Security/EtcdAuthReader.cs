@@ -26,7 +26,7 @@ internal static class EtcdAuthReader
         ValidateUniqueNames(auth, "roles", roles.Select(role => role.Name));
         ValidateUniqueNames(auth, "users", users.Select(user => user.Name));
         ValidatePasswordCount(auth, users);
-        return EtcdAuth.Create(users, roles);
+        return EtcdAuth.Create(users, roles) with { Prune = auth["prune"].Boolean ?? false };
     }
 
     private static void ValidatePasswordCount(SpecSection auth, EtcdUser[] users)

@@ -6,8 +6,9 @@ namespace GitOpsOperator.Domains.Etcd.Steps;
 
 public abstract partial record EtcdStep
 {
-    /// <summary>Compacts the key history to discard superseded revisions when etcd has run out of space.</summary>
-    public sealed record Compact : EtcdStep, IStep<EtcdLive>
+    /// <summary>Compacts the key history to discard superseded revisions.</summary>
+    /// <param name="Revision">The oldest revision to keep, or null to discard the whole history when etcd has run out of space.</param>
+    public sealed record Compact(long? Revision = null) : EtcdStep, IStep<EtcdLive>
     {
         TimeSpan? IStep<EtcdLive>.TimeLimit => EtcdEndpoint.LongStepLimit;
 
@@ -16,18 +17,21 @@ public abstract partial record EtcdStep
             {
                 Symbol = StepSymbol.Change,
                 Subject = liveBefore.Cluster.Name,
-                Sentence = "compact the key history, keeping only the current value of each key",
+                Sentence = Revision is null
+                    ? "compact the key history, keeping only the current value of each key"
+                    : "compact the older key history, because the database is approaching its quota",
                 ClientImpact = "clients that watch from a compacted revision must read their keys again",
-                Risk = RiskClass.Data,
-                PermanentLoss = "clients can no longer read or watch earlier revisions of their keys",
-                Undo = null,
+                // Like etcd's automatic compaction, a partial one is routine. It must not affect the verdict on an unrelated change.
+                Risk = Revision is null ? RiskClass.Data : RiskClass.None,
+                PermanentLoss = Revision is null ? "clients can no longer read or watch earlier revisions of their keys" : null,
+                Undo = Revision is null ? null : "not needed, because the current values and recent revisions are kept",
                 IsMinor = false,
                 IsDisruptive = false,
             };
 
         internal override Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken) =>
-            CallVoterAsync(execution, voter => voter.CompactAsync(cancellationToken));
+            CallVoterAsync(execution, voter => voter.CompactAsync(Revision, cancellationToken));
 
-        internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model) => live with { HasHistory = false };
+        internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model) => live with { HasHistory = false, CompactionRevision = null };
     }
 }

@@ -1,4 +1,5 @@
 using GitOpsOperator.Domains.Etcd.Live;
+using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Reconcile.Decisions;
 
 namespace GitOpsOperator.Domains.Etcd.Steps;
@@ -14,12 +15,15 @@ public abstract partial record EtcdStep
                 Symbol = StepSymbol.Remove,
                 Subject = liveBefore.Cluster.Name,
                 Sentence = $"delete etcd role {Role}",
-                ClientImpact = "",
+                ClientImpact = string.Join("; ", ListHolders(liveBefore).Select(user => $"user {user.Name} loses role {Role}")),
                 Risk = RiskClass.None,
                 Undo = "add the role to the manifest",
                 IsMinor = false,
                 IsDisruptive = false,
             };
+
+        private IEnumerable<EtcdUser> ListHolders(EtcdLive live) =>
+            live.Auth?.UsersAndRoles.Users.Where(user => user.Roles.Contains(Role)) ?? [];
 
         internal override Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken) =>
             CallVoterAsync(execution, voter => voter.Users.RemoveRoleAsync(Role, cancellationToken));

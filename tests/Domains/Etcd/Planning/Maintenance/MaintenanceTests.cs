@@ -1,4 +1,6 @@
 using GitOpsOperator.Domains.Etcd.Live;
+using GitOpsOperator.Domains.Etcd.Planning;
+using GitOpsOperator.Domains.Etcd.Rendering;
 using GitOpsOperator.Domains.Etcd.Steps;
 using GitOpsOperator.Reconcile.Decisions;
 
@@ -21,6 +23,96 @@ public sealed class MaintenanceTests
 
         Assert.Equal(["Compact", "Defragment 1", "Defragment 2", "Defragment 0", "DisarmAlarm", "DisarmAlarm", "DisarmAlarm"], Steps(full));
     }
+
+    /// <summary>Each revision takes 1 MiB of the quota of 268 MiB.</summary>
+    [Theory]
+    [InlineData(0, 1)]
+    [InlineData(0, 40)]
+    [InlineData(150, 10)]
+    [InlineData(230, 1)]
+    public async Task Overwritten_keys_never_fill_the_quota_and_keep_recent_revisions(int liveSize, int writesPerObservation)
+    {
+        var (monitor, running, compacted) = (new QuotaMonitor(), EtcdTestStates.Running(1), 0L);
+        for (var revision = 1; revision < 1000; revision += writesPerObservation)
+        {
+            var size = liveSize + revision - (int)compacted;
+            Assert.InRange(size, 0, 260);
+
+            var live = await ObserveAsync(monitor, running, revision, size, compacted);
+            compacted = live.CompactionRevision ?? compacted;
+            Assert.True(compacted < revision);
+
+            // The operator observes again immediately after a step.
+            Assert.Null(
+                (await ObserveAsync(monitor, running, revision, liveSize + revision - (int)compacted, compacted)).CompactionRevision
+            );
+        }
+    }
+
+    [Theory]
+    [InlineData(10, 180, 0)]
+    [InlineData(240, 240, 0)]
+    [InlineData(10, 267, 15)]
+    public async Task Live_data_causes_few_compactions(int firstSize, int lastSize, int maxCompactions)
+    {
+        var (monitor, running) = (new QuotaMonitor(), EtcdTestStates.Running(1));
+        List<long> compactions = [0];
+        for (var revision = 0; revision < 1000; revision++)
+        {
+            var live = await ObserveAsync(monitor, running, revision, Math.Min(firstSize + revision, lastSize), compactions[^1]);
+            if (live.CompactionRevision is { } compacted)
+            {
+                compactions.Add(compacted);
+            }
+        }
+
+        Assert.InRange(compactions.Count - 1, Math.Min(1, maxCompactions), maxCompactions);
+    }
+
+    [Fact]
+    public void Compaction_before_the_quota_does_not_make_a_plan_risky()
+    {
+        var live = EtcdTestStates.Running(3) with { CompactionRevision = 7 };
+
+        var plan = EtcdForecast.ComputePlan(EtcdTestStates.Desired(3), live, EtcdTestStates.Hashes);
+
+        Assert.Equal(new Decision<EtcdStep>.Act(new EtcdStep.Compact(7)), EtcdTestStates.Next(EtcdTestStates.Desired(3), live));
+        Assert.Equal(RiskClass.None, Assert.Single(plan.Steps).Risk);
+        Assert.Empty(plan.Effects);
+    }
+
+    [Fact]
+    public void Kept_history_is_compacted_neither_before_nor_after_the_alarm()
+    {
+        var desired = EtcdTestStates.Desired(3);
+        desired = desired with { Source = desired.Source with { Spec = desired.Spec with { KeepHistory = true } } };
+        var live = EtcdTestStates.AtRest(desired, EtcdTestStates.Nothing) with { CompactionRevision = 7 };
+        var full = Holding(live, size: 268, inUse: 267, MemberAlarm.NoSpace) with { HasHistory = true };
+
+        Assert.Equal(
+            EtcdHashes.Rendered.MemberSettings(EtcdTestStates.Desired(3).ToTarget(), 0),
+            EtcdHashes.Rendered.MemberSettings(desired.ToTarget(), 0)
+        );
+        Assert.IsType<Decision<EtcdStep>.Converged>(EtcdTestStates.Next(desired, live));
+        var blocked = Assert.IsType<Decision<EtcdStep>.Blocked>(EtcdTestStates.Next(desired, full));
+        Assert.Contains("spec.keepHistory", blocked.Cause.Reason, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(250, 100, new[] { "Defragment 1", "Defragment 2", "MoveLeader", "Defragment 0" })]
+    [InlineData(220, 100, new string[0])] // The quota is not near.
+    [InlineData(250, 230, new string[0])] // The data needs the space.
+    [InlineData(500, 100, new string[0])] // The volume cannot hold the copy.
+    public void Nearly_full_database_is_defragmented_before_the_alarm(int size, int inUse, string[] steps) =>
+        Assert.Equal(steps, Steps(Holding(EtcdTestStates.Running(3), size, inUse)));
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    public void Defragmentation_before_the_alarm_never_costs_quorum(int members) =>
+        Assert.IsType<Decision<EtcdStep>.Converged>(
+            EtcdTestStates.Next(EtcdTestStates.Desired(members), Holding(EtcdTestStates.Running(members), size: 250, inUse: 100))
+        );
 
     /// <summary>The learner can remain unschedulable for weeks, and clients cannot write until space is reclaimed.</summary>
     [Fact]
@@ -66,7 +158,7 @@ public sealed class MaintenanceTests
     [Fact]
     public void Scheduled_defragmentation_does_not_wait_for_a_maintenance_window()
     {
-        var live = Holding(EtcdTestStates.AtRest(Maintained, EtcdTestStates.Nothing), size: 400, inUse: 10) with
+        var live = Holding(EtcdTestStates.AtRest(Maintained, EtcdTestStates.Nothing), size: 200, inUse: 10) with
         {
             MaintenanceDueAt = Night,
         };
@@ -93,7 +185,7 @@ public sealed class MaintenanceTests
     }
 
     [Theory]
-    [InlineData(400, 10, new[] { "Defragment 1", "Defragment 2", "MoveLeader", "Defragment 0", "WriteRecord" })]
+    [InlineData(200, 10, new[] { "Defragment 1", "Defragment 2", "MoveLeader", "Defragment 0", "WriteRecord" })]
     [InlineData(400, 390, new[] { "WriteRecord" })]
     [InlineData(15, 1, new[] { "WriteRecord" })]
     public void Scheduled_maintenance_defragments_only_heavily_fragmented_members(int size, int inUse, string[] steps)
@@ -108,7 +200,7 @@ public sealed class MaintenanceTests
     [Fact]
     public void Member_that_was_already_attempted_does_not_block_defragmenting_the_others()
     {
-        var live = Holding(EtcdTestStates.AtRest(Maintained, EtcdTestStates.Nothing), size: 400, inUse: 10) with
+        var live = Holding(EtcdTestStates.AtRest(Maintained, EtcdTestStates.Nothing), size: 200, inUse: 10) with
         {
             MaintenanceDueAt = Night,
         };
@@ -121,7 +213,7 @@ public sealed class MaintenanceTests
     [Fact]
     public void Defragmentation_waits_while_a_member_is_down()
     {
-        var live = Holding(EtcdTestStates.AtRest(Maintained, EtcdTestStates.Nothing), size: 400, inUse: 10)
+        var live = Holding(EtcdTestStates.AtRest(Maintained, EtcdTestStates.Nothing), size: 200, inUse: 10)
             .With(2, member => member.AsUnresponsive()) with
         {
             MaintenanceDueAt = Night,
@@ -134,7 +226,7 @@ public sealed class MaintenanceTests
     [Fact]
     public void Defragmentation_waits_while_a_snapshot_is_being_saved()
     {
-        var live = Holding(EtcdTestStates.AtRest(Maintained, EtcdTestStates.Nothing), size: 400, inUse: 10) with
+        var live = Holding(EtcdTestStates.AtRest(Maintained, EtcdTestStates.Nothing), size: 200, inUse: 10) with
         {
             MaintenanceDueAt = Night,
             RequestedSnapshot = "asked.db",
@@ -194,6 +286,13 @@ public sealed class MaintenanceTests
             var desired = EtcdTestStates.Desired(3);
             return desired with { Source = desired.Source with { Spec = desired.Spec with { Maintenance = new("0 4 * * 0") } } };
         }
+    }
+
+    private static Task<EtcdLive> ObserveAsync(QuotaMonitor monitor, EtcdLive running, long revision, int size, long compacted)
+    {
+        var status = MemberHealth.GetStatus(running.Members[0])! with { Revision = revision, DbSizeInUseBytes = size * Mebibyte };
+        var live = running.With(0, member => member with { Endpoint = new EndpointLive.Reachable(status) });
+        return monitor.AddGrowthAsync(live, firstKept => Task.FromResult<bool?>(firstKept > compacted));
     }
 
     private static EtcdLive Holding(EtcdLive live, int size, int inUse, params string[] alarms) =>

@@ -80,7 +80,13 @@ public sealed class VolumeTests
             member =>
                 member with
                 {
-                    Endpoint = new EndpointLive.Reachable(MemberHealth.GetStatus(member)! with { DbSizeBytes = 300 << 20 }),
+                    Endpoint = new EndpointLive.Reachable(
+                        MemberHealth.GetStatus(member)! with
+                        {
+                            DbSizeBytes = 300 << 20,
+                            DbSizeInUseBytes = 300 << 20,
+                        }
+                    ),
                 }
         );
 

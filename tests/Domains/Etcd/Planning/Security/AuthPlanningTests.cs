@@ -274,18 +274,69 @@ public sealed class AuthPlanningTests
     }
 
     [Fact]
-    public void Manually_granted_permissions_are_revoked()
+    public void Manually_granted_permissions_are_revoked_but_undeclared_users_and_roles_are_kept()
     {
         var live = AtRest(Alone, Nothing);
         var role = Billing with { Permissions = [new(PermissionType.ReadWrite, KeyRange.All)] };
-        var changed = live with
-        {
-            Auth = live.Auth! with { UsersAndRoles = new([.. Alone.Users, new("mallory", ["root"])], [role, new("other", [])]) },
-        };
+        var changed = WithTenant(live with { Auth = live.Auth! with { UsersAndRoles = new(Alone.Users, [role]) } });
 
         var steps = new List<EtcdStep>();
-        Assert.Equal(Alone, AtRest(Alone, changed, steps).Auth!.UsersAndRoles);
-        Assert.Equal([new EtcdStep.ApplyRole(Billing), new EtcdStep.RemoveUser("mallory"), new EtcdStep.RemoveRole("other")], steps);
+        var corrected = AtRest(Alone, changed, steps);
+
+        Assert.Equal([new EtcdStep.ApplyRole(Billing)], steps);
+        Assert.Empty(EtcdStateDrift.CompareAuthentication(Desired(Alone).ToTarget(), corrected));
+        Assert.Equal(2, EtcdStateDrift.CompareAuthentication(Desired(Alone with { Prune = true }).ToTarget(), corrected).Count());
+    }
+
+    [Fact]
+    public void Plan_names_the_undeclared_users_and_roles_that_pruning_deletes()
+    {
+        var live = WithTenant(AtRest(Alone, Nothing));
+
+        var plan = EtcdForecast.ComputePlan(Desired(Alone with { Prune = true }), live, EtcdHashes.Rendered);
+
+        var steps = plan.Steps.Where(step => !step.Minor).ToArray();
+        Assert.Equal(["delete etcd user tenant", "delete etcd role tenant"], steps.Select(step => step.Sentence));
+        Assert.Equal(RiskClass.Outage, steps[0].Risk);
+    }
+
+    /// <summary>The first record has no list of removed names, like the record of an earlier release.</summary>
+    [Fact]
+    public void Removed_users_and_roles_are_deleted_even_if_a_snapshot_brings_them_back()
+    {
+        var live = WithTenant(AtRest(Everybody, Nothing));
+        Assert.Null(live.Record!.RemovedAuthNames);
+        var empty = new EtcdAuth([], []);
+
+        var reduced = AtRest(empty, AtRest(Alone, live));
+        var context = EtcdPlanner.CreateContext(Desired(empty), reduced);
+        var restoredRecord = BootstrapRules.CreateInitialRecord(context, Desired(empty).Source, "restored", new(3), formerVolumes: null);
+        var restored = AtRest(empty, reduced with { Auth = live.Auth });
+
+        Assert.Equal(["user tenant", "role tenant"], reduced.Auth!.UsersAndRoles.ListNames());
+        Assert.Equal(["user tenant", "role tenant"], restored.Auth!.UsersAndRoles.ListNames());
+        Assert.Equal(["user client", "user billing", "role billing"], restoredRecord.RemovedAuthNames!);
+    }
+
+    [Fact]
+    public void User_that_is_removed_while_the_record_is_lost_is_deleted()
+    {
+        var more = Alone with { Users = [.. Alone.Users, new("former", ["billing"])] };
+        var live = AtRest(more, Nothing);
+        var lost = LossTests.WithDeletedObjects(LossTests.Tokens(live)) with { Auth = live.Auth };
+
+        Assert.Equal(Alone, AtRest(Alone, lost).Auth!.UsersAndRoles);
+    }
+
+    [Fact]
+    public void Deleting_the_role_of_an_undeclared_user_is_an_outage()
+    {
+        var live = WithTenant(AtRest(Alone, Nothing), role: Billing.Name);
+
+        var plan = EtcdForecast.ComputePlan(Desired(new([], [])), live, EtcdHashes.Rendered);
+
+        var deletion = Assert.Single(plan.Steps, step => step.Kind == nameof(EtcdStep.RemoveRole));
+        Assert.Equal((RiskClass.Outage, "user tenant loses role billing"), (deletion.Risk, deletion.ClientImpact));
     }
 
     [Theory]
@@ -310,6 +361,10 @@ public sealed class AuthPlanningTests
         Assert.Equal("authentication", rule);
         Assert.IsType<Decision<EtcdStep>.Progress>(decision);
     }
+
+    /// <summary>Adds a user and a role, as an application such as Kamaji does.</summary>
+    private static EtcdLive WithTenant(EtcdLive live, string role = "tenant") =>
+        EtcdModel.ChangeAuth(live, auth => EtcdAuth.Create([.. auth.Users, new("tenant", [role])], [.. auth.Roles, new("tenant", [])]));
 
     private static (Decision<EtcdStep> Decision, string Rule) Decide(EtcdAuth? auth, EtcdLive live) =>
         EtcdPlanner.Decide(Desired(auth), live, EtcdHashes.Rendered);

@@ -54,6 +54,7 @@ public sealed class EtcdFieldPairTests
                     $$$"""
                     tls: {}
                     auth:
+                      prune: true
                       users: [{{{RootUser}}}, {name: shop, roles: [shop], password: {secret: shop, key: etcd} }]
                       roles: [{name: shop, permissions: [{prefix: /shop/}, {key: a, rangeEnd: c, type: Read}]}]
                     """
@@ -69,7 +70,7 @@ public sealed class EtcdFieldPairTests
                 Parse("{options: {snapshotCount: 5000, heartbeatInterval: 200, electionTimeout: 2000}}"),
                 Parse("{options: {extraFlags: {metrics: extensive}}}"),
                 Parse("{maintenance: {schedule: '0 4 * * 0', timeZone: Asia/Kolkata}}"),
-                Parse("{grace: 30s}"),
+                Parse("{grace: 30s, keepHistory: true}"),
                 Parse("{rolloutPolicy: Always}"),
                 Parse($"{{tls: {{{AllowedTls}, duration: 720h, subjectAltNames: [etcd.example.com], clusterDomain: example.internal}}}}"),
                 Parse("{tls: {rotate: now, overlap: 0s}}"),

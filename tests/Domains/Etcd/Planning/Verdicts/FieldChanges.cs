@@ -77,6 +77,7 @@ internal static class FieldChanges
             tls: {}
             importFrom: null
             auth:
+              prune: true
               users: [{name: client, roles: [root]}, {name: shop, roles: [shop]}]
               roles: [{name: shop, permissions: [{prefix: /shop/}, {key: a, rangeEnd: c, type: Read}]}]
             """
@@ -96,6 +97,7 @@ internal static class FieldChanges
             backup: {schedule: "0 5 * * *", timeZone: Europe/Berlin, keep: 3}
             maintenance: {schedule: "0 4 * * 0", timeZone: Asia/Kolkata}
             clientService: {type: NodePort, annotations: {example.com/team: orders}}
+            keepHistory: true
             grace: 30s
             mode: report
             rolloutPolicy: Always

@@ -96,7 +96,7 @@ public sealed class AlarmObservationProcessTests
     private static async Task CompactAsync(OneMemberWorld world)
     {
         using var endpoint = world.Seed.Connect();
-        await endpoint.CompactAsync(Token);
+        await endpoint.CompactAsync(revision: null, Token);
     }
 
     private static async Task SetAlarmAsync(OneMemberWorld world, AlarmType alarm, AlarmRequest.Types.AlarmAction action)
