@@ -127,7 +127,7 @@ spec:
                   nullable: true
                   x-kubernetes-preserve-unknown-fields: true
                   properties:
-                    clients: {type: array, items: {type: object, x-kubernetes-preserve-unknown-fields: true}, nullable: true, description: "Sources that may connect to the client port, as a list of NetworkPolicy peers. The operator and the members can always connect. If omitted, all sources can connect."}
+                    clients: {type: array, items: {type: object, x-kubernetes-preserve-unknown-fields: true}, nullable: true, description: "Sources that may connect to the client port, as a list of NetworkPolicy peers. The operator and the members can always connect. If omitted, the other NetworkPolicies of the namespace decide."}
                 tls:
                   type: object
                   description: "TLS settings. An empty mapping ({}) requires mutual TLS for peers and clients, with certificates that the operator issues and renews. If omitted, connections are not encrypted. Requires etcd.tls in the operator's configuration."

@@ -236,7 +236,7 @@ spec:
                   nullable: true
                   x-kubernetes-preserve-unknown-fields: true
                   properties:
-                    clients: {type: array, nullable: true, description: "Sources that may connect, besides the operator and the members. If omitted, all sources may connect.", items: {type: object, x-kubernetes-preserve-unknown-fields: true}}
+                    clients: {type: array, nullable: true, description: "Sources that may connect, besides the operator and the members. If omitted, the other NetworkPolicies decide.", items: {type: object, x-kubernetes-preserve-unknown-fields: true}}
                 nodeSelector: {type: object, additionalProperties: {type: string, nullable: true}, nullable: true, description: "Labels of the nodes that may run members."}
                 affinity: {type: object, x-kubernetes-preserve-unknown-fields: true, nullable: true, description: "Affinity rules, as in a PodSpec. By default, members prefer different nodes and zones."}
                 tolerations: {type: array, nullable: true, description: "Tolerations, as in a PodSpec.", items: {type: object, x-kubernetes-preserve-unknown-fields: true}}

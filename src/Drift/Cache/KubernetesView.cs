@@ -48,8 +48,9 @@ public sealed class KubernetesView
         );
         Secrets = secrets ? cache.RegisterWatch<V1Secret>(ApiResources.Secrets, CacheContent.Owned, OnChanged) : null;
         NetworkPolicies = networkPolicies
-            ? cache.RegisterWatch<V1NetworkPolicy>(ApiResources.NetworkPolicies, CacheContent.OwnedAndNames, OnChanged)
+            ? cache.RegisterOnDemandWatch<V1NetworkPolicy>(ApiResources.NetworkPolicies, PrunePolicy, OnChanged)
             : null;
+        NetworkPolicies?.AcquireWatchHandle();
         DaemonSets = daemonSets ? cache.RegisterWatch<V1DaemonSet>(ApiResources.DaemonSets, CacheContent.OwnedAndNames, OnChanged) : null;
         ICachedKind?[] kinds = [StatefulSets, Pods, Claims, ConfigMaps, Services, DisruptionBudgets, Secrets, NetworkPolicies, DaemonSets];
         _kinds = cache.GroupKinds([.. kinds.OfType<ICachedKind>()]);
@@ -176,6 +177,14 @@ public sealed class KubernetesView
         {
             signal.Notify();
         }
+    }
+
+    /// <summary>A cluster's NetworkPolicy depends on which pods the other policies select.</summary>
+    private V1NetworkPolicy PrunePolicy(V1NetworkPolicy policy)
+    {
+        var pruned = Pruning.PruneUnlessOwned(policy, _owner);
+        pruned.Spec ??= new() { PodSelector = policy.Spec?.PodSelector, PolicyTypes = policy.Spec?.PolicyTypes };
+        return pruned;
     }
 
     private void OnChanged(IKubernetesObject<V1ObjectMeta> cachedObject)

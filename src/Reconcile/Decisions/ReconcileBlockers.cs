@@ -3,7 +3,7 @@ namespace GitOpsOperator.Reconcile.Decisions;
 /// <summary>Rules that block changes to any kind of cluster.</summary>
 public static class ReconcileBlockers
 {
-    /// <summary>The change would lose data, and the manifest does not contain an approval for this exact change.</summary>
+    /// <summary>The change would lose or expose data, and the manifest does not contain an approval for this exact change.</summary>
     /// <remarks>
     /// Add the annotation shown in the message (see <see href="../git/approvals.md">approvals</see>), or revert the change.
     /// </remarks>

@@ -33,7 +33,7 @@ public enum EffectKind
     /// <summary>Some or all clients lose a service, temporarily or permanently.</summary>
     Outage,
 
-    /// <summary>The change probably cannot complete, or a pod could not return after it.</summary>
+    /// <summary>The change probably cannot complete, a pod could not return after it, or it removes a protection.</summary>
     AtRisk,
 
     /// <summary>A step has no inverse, or the revert would be refused or need an approval.</summary>

@@ -75,7 +75,7 @@ internal sealed record ClusterShape(string Kind, int Size, int Memory, int Volum
         return $$"""
             apiVersion: {{group}}
             kind: {{kind}}
-            metadata: {name: {{Name}}, namespace: {{namespaceName}}, annotations: { {{WriteAnnotation()}} } }
+            metadata: {name: {{Name}}, namespace: {{namespaceName}}, annotations: { {{WriteAnnotation(namespaceName)}} } }
             spec:
               resources:
                 requests: {memory: {{Memory / 2}}Mi{{(Cpu is null ? "" : $", cpu: {Cpu / 2}m")}} }
@@ -86,11 +86,13 @@ internal sealed record ClusterShape(string Kind, int Size, int Memory, int Volum
             """;
     }
 
-    private string WriteAnnotation() =>
+    private string WriteAnnotation(string namespaceName) =>
         (Approval, Tombstone) switch
         {
             (not null, _) => $"gitops-operator.dev/approve: '{Approval}'",
             (_, not null) => $"gitops-operator.dev/tombstone: '{Tombstone}'",
+            _ when HasNodePort =>
+                $"gitops-operator.dev/approve: '{PublicationApproval.Compute(new(Kind, namespaceName, Name), "NodePort")}'",
             _ => "",
         };
 

@@ -97,7 +97,7 @@ internal sealed class VerdictCases(int seed)
         yield return new("class-exact", initial, (moved with { Size = 4 }).ComputeUsage(), new ProposedShape(moved, Converges));
         yield return new("class-short", initial, moved.ComputeUsage(), new ProposedShape(moved, Rejected, VerdictCase.QuotaName));
         yield return WithAmpleQuota("class-missing", initial, new(initial with { StorageClass = "absent" }, Waits, "absent"));
-        yield return FitExactly("service", initial, initial with { HasNodePort = true });
+        yield return FitExactly("service", initial, initial with { HasNodePort = true }, "At risk");
         yield return FallShort("service", initial, initial with { HasNodePort = true }, Blocked);
     }
 

@@ -5,6 +5,7 @@ using GitOpsOperator.Monitoring.References;
 using GitOpsOperator.Operator.Configuration;
 using GitOpsOperator.Operator.Tests.Running;
 using GitOpsOperator.Specs;
+using GitOpsOperator.TestKit;
 using k8s;
 using k8s.Models;
 using static GitOpsOperator.Operator.Tests.Tenants.TenantPrometheus;
@@ -57,7 +58,10 @@ public sealed class StricterPolicyRestartTests
     public async Task Newly_disallowed_Service_is_not_recreated_but_members_are_still_repaired()
     {
         await using var world = await StartAsync(allow => _allow(allow));
-        world.Commit(TeamA, ("open.yaml", Cluster("open", TeamA, "clientService: {type: NodePort}")));
+        var approval = PublicationApproval.Compute(new("etcd", TeamA, "open"), "NodePort");
+        var manifest = Cluster("open", TeamA, "clientService: {type: NodePort}")
+            .Replace("metadata: {", $"metadata: {{annotations: {{gitops-operator.dev/approve: '{approval}'}}, ", StringComparison.Ordinal);
+        world.Commit(TeamA, ("open.yaml", manifest));
         await world.BeginsAsync(TeamA, "open");
 
         _allow = allow => allow.OpenServices = [];

@@ -1,5 +1,6 @@
 using System.Text.Json.Serialization;
 using GitOpsOperator.Reconcile.Decisions;
+using GitOpsOperator.Reconcile.Members;
 using GitOpsOperator.Reconcile.Plans;
 
 namespace GitOpsOperator.Domains.Etcd.Live;
@@ -51,6 +52,8 @@ public sealed record EtcdLive : LiveState
 
     /// <summary>The state of the members' NetworkPolicy, or null if the operator does not manage NetworkPolicies.</summary>
     public NetworkPolicyLive? NetworkPolicy { get; init; }
+
+    public NamespaceIsolation Isolation { get; init; } = NamespaceIsolation.None;
 
     /// <summary>etcd's member list from a linearizable read, or null if no such read succeeded.</summary>
     public MembershipLive? Membership { get; init; }

@@ -111,11 +111,20 @@ public sealed record EtcdHashes(
         EtcdSpec Spec,
         EtcdDefaults Defaults,
         string? OperatorNamespace,
+        NamespaceIsolation Isolation,
         bool HasForeignPeers
     )
     {
         public static PolicyInputs Create(EtcdTarget desired) =>
-            new(desired.Cluster, desired.Owner, desired.Spec, desired.Defaults, desired.OperatorNamespace, desired.HasForeignPeers);
+            new(
+                desired.Cluster,
+                desired.Owner,
+                desired.Spec,
+                desired.Defaults,
+                desired.OperatorNamespace,
+                desired.Isolation,
+                desired.HasForeignPeers
+            );
 
         /// <summary>The cache rarely has more than one entry, so hashing the spec would only add cost.</summary>
         public override int GetHashCode() => 0;

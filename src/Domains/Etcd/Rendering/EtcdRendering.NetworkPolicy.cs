@@ -9,11 +9,11 @@ namespace GitOpsOperator.Domains.Etcd.Rendering;
 public static partial class EtcdRendering
 {
     /// <summary>
-    /// Renders the NetworkPolicy. The peer port normally accepts connections only from members. During an import, the peer port is open to
-    /// all, because the imported members lack the cluster's labels. The client port accepts the clients that the manifest lists, or all
-    /// clients by default. The metrics port is always open for kubelets and Prometheus.
+    /// Renders the NetworkPolicy. The peer port accepts only members, except during an import, because the imported members lack the
+    /// cluster's labels. No port is open to all sources if other policies restrict the members.
     /// </summary>
-    public static V1NetworkPolicy RenderNetworkPolicy(EtcdTarget desired) => AddHashAnnotation(RenderUnhashedNetworkPolicy(desired));
+    public static V1NetworkPolicy RenderNetworkPolicy(EtcdTarget desired) =>
+        desired.Isolation.Annotate(AddHashAnnotation(RenderUnhashedNetworkPolicy(desired)));
 
     public static string HashNetworkPolicy(EtcdTarget desired) => ComputeHash(RenderUnhashedNetworkPolicy(desired));
 
@@ -22,10 +22,14 @@ public static partial class EtcdRendering
         // The cluster label selects both the members and the snapshot pod.
         var clusterPods = SelectPods(new() { [ObjectLabels.Cluster] = desired.Cluster.Name });
 
-        V1NetworkPolicyPeer[]? peerSources = desired.HasForeignPeers ? null : [clusterPods];
-        V1NetworkPolicyPeer[]? clientSources = desired.Spec.Clients is { } clientsJson
-            ? [clusterPods, CreateOperatorPeer(desired.OperatorNamespace), .. ListSnapshotPeers(desired), .. ParsePeers(clientsJson)]
-            : null;
+        V1NetworkPolicyPeer[] knownSources =
+        [
+            clusterPods,
+            CreateOperatorPeer(desired.OperatorNamespace),
+            .. ListSnapshotPeers(desired),
+            .. ParsePeers(desired.Spec.Clients ?? "[]"),
+        ];
+        V1NetworkPolicyPeer[]? ChooseSources(int port) => desired.Isolation.Restricts(port, desired.Spec.Pods) ? knownSources : null;
 
         return new()
         {
@@ -38,9 +42,9 @@ public static partial class EtcdRendering
                 PolicyTypes = ["Ingress"],
                 Ingress =
                 [
-                    AllowPort(EtcdNames.PeerPort, peerSources),
-                    AllowPort(EtcdNames.ClientPort, clientSources),
-                    AllowPort(EtcdNames.MetricsPort, sources: null),
+                    AllowPort(EtcdNames.PeerPort, desired.HasForeignPeers ? ChooseSources(EtcdNames.PeerPort) : [clusterPods]),
+                    AllowPort(EtcdNames.ClientPort, desired.AdmittedClients is null ? null : knownSources),
+                    AllowPort(EtcdNames.MetricsPort, ChooseSources(EtcdNames.MetricsPort)),
                 ],
             },
         };

@@ -55,7 +55,7 @@ public static partial class EtcdRendering
     private static Dictionary<string, string> GetSchedulableLabels(EtcdTarget desired, string podName, ToolPodContext context)
     {
         var selectors = context.Pods.SelectMany(pod => EtcdLabels.ListAntiAffinitySelectors(pod.Spec, desired.Cluster.Namespace));
-        var needsClusterLabel = desired.Spec.Clients is not null && !AntiAffinityRemovesClusterLabel(desired);
+        var needsClusterLabel = desired.AdmittedClients is not null && !AntiAffinityRemovesClusterLabel(desired);
         var requiredKey = needsClusterLabel ? ObjectLabels.Cluster : null;
         return EtcdLabels.OmitLabelsToAvoidSelectors(GetToolPodLabels(desired, podName), selectors, requiredKey);
     }

@@ -24,6 +24,7 @@ internal static class EtcdConditions
             .. dataRiskConditions,
             .. PlacementConditions.ReportSpread(context),
             .. ReportMissingDisruptionBudget(context.Live),
+            .. context.Live.Isolation.ReportKeptPorts(context.Names.NetworkPolicy, context.Accepted.Spec.Pods),
             .. EtcdBackupStatus.ListConditions(context),
             .. ReportCaOverlap(context),
             .. ReportImport(context),

@@ -55,7 +55,7 @@ public sealed record EtcdSpec
     [JsonPropertyName("ClientService")]
     public ClientServiceSettings? ClientService { get; init; }
 
-    /// <summary>The allowed clients, as a JSON list of NetworkPolicy peers. Null allows all clients.</summary>
+    /// <summary>The allowed clients, as a JSON list of NetworkPolicy peers. Null leaves the decision to the namespace.</summary>
     [JsonPropertyName("Clients")]
     public string? Clients { get; init; }
 

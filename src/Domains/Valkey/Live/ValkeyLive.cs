@@ -25,6 +25,18 @@ internal sealed record ValkeyLive(ClusterKey Cluster) : LiveState
 
     public ImmutableArray<ObjectId> Terminating { get; init; } = [];
 
+    public NamespaceIsolation Isolation { get; init; } = NamespaceIsolation.None;
+
+    public Protections? AcceptedProtections => Record is null ? null : GetProtections(Record.Spec);
+
+    public Protections GetProtections(ValkeySpec spec) =>
+        new(
+            spec.ClientService ?? ClientServiceSettings.Default,
+            Isolation.ResolveClients(spec.Clients, ValkeyNames.Port, spec.Pods),
+            spec.TlsMode,
+            RequiresCredential: spec.DefaultUser?.Mode != LoginMode.NoPassword
+        );
+
     /// <summary>One entry for each possible index, including those that are not members.</summary>
     public ImmutableArray<MemberLive> Slots { get; init; } =
     [.. Enumerable.Range(0, ValkeyNames.MaxMembers).Select(index => new MemberLive(index))];

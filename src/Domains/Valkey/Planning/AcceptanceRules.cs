@@ -63,9 +63,18 @@ internal static class AcceptanceRules
             ?? RestoreRules.DecideAcceptanceBlock(context)
             ?? DecideImportSourceChangeApproval(context)
             ?? (affectsData ? DataChecks.DecideDataSafetyBlock(context, desired.Spec) : null)
+            ?? DecideExposureApproval(context)
             ?? DecideBackupLossApproval(context)
             ?? DecideReviewHold(context)
             ?? new Act(new WriteRecord(acceptedRecord, "the manifest is accepted"));
+    }
+
+    public static Decision<ValkeyStep>? DecideExposureApproval(PlanningContext context)
+    {
+        var (manifest, live) = (context.Desired.Manifest, context.Live);
+        var blocker = live.GetProtections(manifest.Spec)
+            .FindApprovalBlocker(live.AcceptedProtections, live.Cluster, manifest.Approvals, manifest.Entry.Path);
+        return blocker is null ? null : new Blocked(blocker);
     }
 
     /// <summary>Stores the facts on which the checks of a later manifest depend.</summary>

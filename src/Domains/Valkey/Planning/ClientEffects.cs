@@ -11,15 +11,18 @@ internal static class ClientEffects
 {
     public static IEnumerable<PlanEffect> List(ValkeyDesired desired, ValkeyLive live, ImmutableArray<ValkeyStep> steps)
     {
+        var exposures = desired.RequestsDeletion(live.Record)
+            ? []
+            : live.GetProtections(desired.Spec).ListExposures(live.AcceptedProtections).Select(PlanEffect.AtRisk);
         if (live.Record is not { IsDeleted: false } record)
         {
-            return [];
+            return exposures;
         }
 
         var outages = ListClosedConnections(record.Spec, desired.Spec, live)
             .Concat(ListLostLogins(record.Spec, desired.Spec))
             .Concat(ListLostPermissions(record.Spec, desired.Spec, areIncidental: false));
-        return [.. outages.Select(PlanEffect.Outage), .. ListMemoryEffects(desired.Spec.Settings, live, steps)];
+        return [.. exposures, .. outages.Select(PlanEffect.Outage), .. ListMemoryEffects(desired.Spec.Settings, live, steps)];
     }
 
     /// <param name="areIncidental">Selects the losses for which <see cref="AccessRules.FindLoss"/> returns this value.</param>
@@ -59,7 +62,10 @@ internal static class ClientEffects
             yield return lostAccess;
         }
 
-        if (AllowedClients.ListRefusedClients(accepted.Clients, desired.Clients) is [_, ..] refusedClients)
+        if (
+            AllowedClients.ListRefusedClients(live.GetProtections(accepted).Clients, live.GetProtections(desired).Clients)
+            is [_, ..] refusedClients
+        )
         {
             yield return $"these clients lose access: {string.Join("; ", refusedClients)}";
         }

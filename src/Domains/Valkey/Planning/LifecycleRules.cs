@@ -68,7 +68,8 @@ internal static class LifecycleRules
         {
             var backups = context.Record.ReadCatalog().Backups;
             var newRecord = context.Desired.CreateRecord() with { Catalog = backups.Count > 0 ? backups : null };
-            return new Act(new WriteRecord(newRecord, "the deleted cluster has no volumes, so a new one is being created"));
+            return AcceptanceRules.DecideExposureApproval(context)
+                ?? new Act(new WriteRecord(newRecord, "the deleted cluster has no volumes, so a new one is being created"));
         }
 
         return DecideWaitForClaimDeletion(context);
@@ -168,6 +169,7 @@ internal static class LifecycleRules
         var mayReplaceLostData = desired.Spec is { Import: null, Storage: MemberStorage.Persistent };
         var approvalBlock = mayReplaceLostData ? DecideLostClusterApproval(context) : null;
         return approvalBlock
+            ?? AcceptanceRules.DecideExposureApproval(context)
             ?? DecideFirstPodBlock(context)
             ?? new Act(new WriteRecord(desired.CreateRecord(), "the cluster is being created"));
     }

@@ -65,10 +65,14 @@ internal static class ValkeyForecast
             return null;
         }
 
+        // Protecting published data loses nothing, so it must not count as irreversible.
+        var approvals = desired.Manifest.Approvals.Add(end.GetProtections(accepted).ComputeApprovalDigest(desired.Cluster));
         var manifest = desired.Manifest with
         {
             Spec = accepted with { Restore = accepted.Restore == desired.Spec.Restore ? accepted.Restore : null },
-            Annotations = desired.Manifest.Annotations.Remove(ClusterManifest.TombstoneAnnotation),
+            Annotations = desired
+                .Manifest.Annotations.Remove(ClusterManifest.TombstoneAnnotation)
+                .SetItem(ClusterManifest.ApprovalAnnotation, string.Join(',', approvals)),
             Suspend = false,
         };
         var revert = ComputePlan(desired with { Manifest = manifest }, end);
@@ -76,7 +80,10 @@ internal static class ValkeyForecast
         // A full cache that stops evicting has an outage, but loses no key. The plan mentions the approval to resume evictions in a note.
         if (observed.WouldOnlyStopEvicting(desired.Spec.Settings) && revert.Stop?.Approval is { } approval)
         {
-            manifest = manifest with { Annotations = manifest.Annotations.SetItem(ClusterManifest.ApprovalAnnotation, approval) };
+            manifest = manifest with
+            {
+                Annotations = manifest.Annotations.SetItem(ClusterManifest.ApprovalAnnotation, string.Join(',', approvals.Add(approval))),
+            };
             return ComputePlan(desired with { Manifest = manifest }, end);
         }
 

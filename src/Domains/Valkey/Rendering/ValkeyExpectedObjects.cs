@@ -39,13 +39,17 @@ internal sealed class ValkeyExpectedObjects(ValkeyDesired desired, ValkeyLive li
         );
 
     private ExpectedObject ExpectObject(ObjectId id) =>
-        new(id.Kind, id.GetName(live.Names), existing => new ValkeyRendering(desired, record).Render(id, Routed, existing))
+        new(id.Kind, id.GetName(live.Names), existing => new ValkeyRendering(desired, record, live.Isolation).Render(id, Routed, existing))
         {
-            CacheInputs = (desired, record, Routed),
+            CacheInputs = (desired, record, Routed, live.Isolation),
             IsSameManifest = null,
             RenderProposed = HasPendingChange
                 ? existing =>
-                    new ValkeyRendering(desired, record with { Spec = desired.Spec, HeldMaxMemory = null }).Render(id, Routed, existing)
+                    new ValkeyRendering(desired, record with { Spec = desired.Spec, HeldMaxMemory = null }, live.Isolation).Render(
+                        id,
+                        Routed,
+                        existing
+                    )
                 : null,
             Fields = Fields,
             ActionWhenMissing = id.Type switch

@@ -10,20 +10,16 @@ using k8s.Models;
 namespace GitOpsOperator.Domains.Valkey.Rendering;
 
 /// <summary>Renders the Kubernetes objects for the spec in a record.</summary>
-internal sealed class ValkeyRendering(ValkeyDesired desired, ValkeyRecord record)
+internal sealed class ValkeyRendering(ValkeyDesired desired, ValkeyRecord record, NamespaceIsolation? isolation = null)
 {
+    private NamespaceIsolation Isolation => isolation ?? NamespaceIsolation.None;
+
     private ValkeyNames Names => new(desired.Cluster) { AdditionalService = record.AdditionalService };
 
     private Dictionary<string, string> Selector =>
         new() { [ObjectLabels.Application] = ValkeyNames.Application, [ObjectLabels.Cluster] = desired.Cluster.Name };
 
-    private Dictionary<string, string> Labels =>
-        new(Selector)
-        {
-            [ObjectLabels.Instance] = desired.Cluster.Name,
-            [ObjectLabels.ManagedBy] = ObjectLabels.FieldManager,
-            [ObjectLabels.Owner] = desired.Owner.Label,
-        };
+    private Dictionary<string, string> Labels => Names.CreateLabels(desired.Owner);
 
     /// <param name="routedIndex">The member for the client Service, which selects none unless this is the recorded primary.</param>
     /// <param name="existing">The live object, or null if it does not exist.</param>
@@ -42,7 +38,7 @@ internal sealed class ValkeyRendering(ValkeyDesired desired, ValkeyRecord record
                 record.Spec.ClientService?.Annotations
             ),
             ObjectType.AdditionalService => AddMetadata(id, RenderClientService(routedIndex, ClientServiceSettings.DefaultType)),
-            ObjectType.NetworkPolicy => AddMetadata(id, RenderNetworkPolicy()),
+            ObjectType.NetworkPolicy => Isolation.Annotate(AddMetadata(id, RenderNetworkPolicy())),
             ObjectType.DisruptionBudget => AddMetadata(id, RenderDisruptionBudget()),
             _ => RenderStatefulSet(id.Index, existing as V1StatefulSet),
         };
@@ -176,15 +172,15 @@ internal sealed class ValkeyRendering(ValkeyDesired desired, ValkeyRecord record
 
     private V1NetworkPolicy RenderNetworkPolicy()
     {
-        V1NetworkPolicyPeer[]? sources = record.Spec.Clients is { } clients
-            ?
-            [
-                IngressRules.SelectPods(Selector),
-                IngressRules.SelectPods(Names.BackupSelector),
-                IngressRules.CreateOperatorPeer(desired.OperatorNamespace),
-                .. IngressRules.ParsePeers(clients),
-            ]
-            : null;
+        V1NetworkPolicyPeer[] knownSources =
+        [
+            IngressRules.SelectPods(Selector),
+            IngressRules.SelectPods(Names.BackupSelector),
+            IngressRules.CreateOperatorPeer(desired.OperatorNamespace),
+            .. IngressRules.ParsePeers(record.Spec.Clients ?? "[]"),
+        ];
+        var sources = Isolation.ResolveClients(record.Spec.Clients, ValkeyNames.Port, record.Spec.Pods) is null ? null : knownSources;
+
         // The members still replicate over TLS during the rollout that disables it.
         var tlsSources = record.Spec.Tls is null ? [IngressRules.SelectPods(Selector)] : sources;
         List<V1NetworkPolicyIngressRule> rules =
@@ -194,7 +190,8 @@ internal sealed class ValkeyRendering(ValkeyDesired desired, ValkeyRecord record
         ];
         if (record.Spec.Metrics is not null)
         {
-            rules.Add(IngressRules.AllowPort(ValkeyNames.MetricsPort, sources: null));
+            var isRestricted = Isolation.Restricts(ValkeyNames.MetricsPort, record.Spec.Pods);
+            rules.Add(IngressRules.AllowPort(ValkeyNames.MetricsPort, isRestricted ? knownSources : null));
         }
 
         return new()

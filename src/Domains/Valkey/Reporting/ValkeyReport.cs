@@ -65,6 +65,7 @@ internal static class ValkeyReport
                 new("Progressing", phase == ClusterPhase.Progressing, $"{phase}", currentStep ?? "No changes are in progress"),
                 .. Condition.CreateOutageConditions(readyCondition, shouldServe),
                 .. ReportSharedNode(live),
+                .. live.Isolation.ReportKeptPorts(live.Names.ClientService, live.Record?.Spec.Pods),
                 .. ReportTakenServiceName(live),
                 .. ReportSkippedCommands(live),
                 .. ReportPreviousCertificate(live),

@@ -65,6 +65,16 @@ internal readonly record struct ValkeyNames(ClusterKey Cluster)
     public static bool IsBackupClaim(string name) =>
         name.StartsWith("valkey-", StringComparison.Ordinal) && name.EndsWith("-backups", StringComparison.Ordinal);
 
+    public Dictionary<string, string> CreateLabels(OwnerId owner) =>
+        new()
+        {
+            [ObjectLabels.Application] = Application,
+            [ObjectLabels.Cluster] = Cluster.Name,
+            [ObjectLabels.Instance] = Cluster.Name,
+            [ObjectLabels.ManagedBy] = ObjectLabels.FieldManager,
+            [ObjectLabels.Owner] = owner.Label,
+        };
+
     public string GetMember(int index) => $"{ClientService}-{index}";
 
     public string GetPod(int index) => $"{GetMember(index)}-0";

@@ -41,7 +41,7 @@ internal sealed record ValkeySpec
     [JsonPropertyName("PasswordSecret")]
     public string? PasswordSecret { get; init; }
 
-    /// <summary>The allowed clients as a JSON list of NetworkPolicy peers, or null to allow all.</summary>
+    /// <summary>The allowed clients as a JSON list of NetworkPolicy peers, or null to leave the decision to the namespace.</summary>
     [JsonPropertyName("Clients")]
     public string? Clients { get; init; }
 

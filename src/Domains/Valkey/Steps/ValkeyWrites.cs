@@ -19,7 +19,7 @@ internal static class ValkeyWrites
             return new ObjectWrite.Store(V1ConfigMap.KubeKind, new ValkeyRendering(desired, record).RenderRecord().Metadata);
         }
 
-        var rendering = new ValkeyRendering(desired, live.Record ?? desired.CreateRecord());
+        var rendering = new ValkeyRendering(desired, live.Record ?? desired.CreateRecord(), live.Isolation);
         return write switch
         {
             Write.Apply({ Kind: V1Secret.KubeKind } id) => new ObjectWrite.Store(

@@ -26,6 +26,14 @@ public static class AllowedClients
         return [.. refusedPeers.Select(DescribePeer)];
     }
 
+    /// <summary>Describes a change that lifts the restriction. Adding a specific peer does not.</summary>
+    public static IEnumerable<string> ListOpenings(string? previousPeersJson, string? desiredPeersJson)
+    {
+        const string Everyone = """[{"namespaceSelector":{}},{"ipBlock":{"cidr":"0.0.0.0/0"}},{"ipBlock":{"cidr":"::/0"}}]""";
+        var admitted = ListRefusedClients(Everyone, previousPeersJson).Except(ListRefusedClients(Everyone, desiredPeersJson));
+        return admitted.Select(peer => $"the NetworkPolicy admits {(desiredPeersJson is null ? "all sources" : peer)}").Distinct();
+    }
+
     private static bool IsCoveredByAny(JsonObject peer, JsonObject[] allowedPeers) =>
         allowedPeers.Any(allowedPeer => CoversPeer(allowedPeer, peer));
 

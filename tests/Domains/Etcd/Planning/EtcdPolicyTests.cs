@@ -6,6 +6,7 @@ using GitOpsOperator.Drift.Comparison;
 using GitOpsOperator.Reconcile.Decisions;
 using GitOpsOperator.Reconcile.Members;
 using GitOpsOperator.Specs;
+using GitOpsOperator.TestKit;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Planning;
 
@@ -37,7 +38,10 @@ public sealed class EtcdPolicyTests
     public void Wiped_member_is_replaced_while_a_disallowed_Service_is_not_restored(bool isDeleted)
     {
         var open = EtcdTestStates.AtRestAsRendered(
-            Allowed.Changed(spec => spec with { ClientService = ClientServiceSettings.Default with { Type = "NodePort" } })
+            Allowed.Changed(spec => spec with { ClientService = ClientServiceSettings.Default with { Type = "NodePort" } }) with
+            {
+                Approvals = [PublicationApproval.Compute(Allowed.Cluster, "NodePort")],
+            }
         );
         var closed = isDeleted
             ? open with

@@ -4,6 +4,7 @@ using GitOpsOperator.Drift.Comparison;
 using GitOpsOperator.Reconcile.Decisions;
 using GitOpsOperator.Sandbox.Api;
 using GitOpsOperator.Specs;
+using GitOpsOperator.TestKit;
 using GitOpsOperator.TestKit.Manifests;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Simulation;
@@ -298,7 +299,14 @@ internal sealed record ScenarioScript(IReadOnlyList<string> Lines)
             root["spec"]![name] = value?.DeepClone();
         }
 
-        return root.ToYaml();
+        if (root["spec"]!["clientService"] is not { } service || (string?)service["type"] is not { } type)
+        {
+            return root.ToYaml();
+        }
+
+        var (annotations, clients) = (service["annotations"]?.ToJsonString(), root["spec"]!["networkPolicy"]?["clients"]?.ToJsonString());
+        var approval = PublicationApproval.Compute(new("etcd", "default", "orders"), type, annotations ?? "{}", clients);
+        return Annotated(root.ToYaml(), ClusterManifest.ApprovalAnnotation, approval);
     }
 
     private static string Annotated(string text, string annotation, string value)

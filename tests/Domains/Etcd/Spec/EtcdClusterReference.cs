@@ -40,6 +40,7 @@ internal static partial class EtcdClusterReference
         ["storage.size"] = "A larger size expands the PVCs and causes a rolling restart. A smaller size replaces the members.",
         ["storage.storageClassName"] = "Replaces the members one at a time",
         ["storage.ephemeral"] = "A change to `false` replaces the members. A change to `true` is rejected (`storage-change`).",
+        ["clientService.type"] = "Updates the Service. Publishing it without required TLS needs an [approval](../git/approvals.md).",
         ["approve"] = "Runs the approved change",
         ["hibernate"] = "Stops or starts all members",
         ["rolloutPolicy"] = "A change to `Always` restarts members that have pending pod changes",

@@ -12,7 +12,8 @@ public sealed class PodTemplateTests
         var old = Binaries.Etcd(Binaries.Newer);
         var @new = Binaries.Etcd(Binaries.Newest);
         await using var run = await EtcdRun.StartAsync(old, cancellationToken);
-        await run.ConvergedAsync(await run.CommitAsync(1, old, cancellationToken, Pods($"{old}-0")), 1, cancellationToken);
+        var approval = $"gitops-operator.dev/approve: '{PublicationApproval.Compute(new("etcd", "default", "orders"), "NodePort")}'";
+        await run.ConvergedAsync(await run.CommitAsync(1, old, cancellationToken, Pods($"{old}-0"), approval), 1, cancellationToken);
         await run.StartWriterAsync(cancellationToken);
 
         var status = await run.ConvergedAsync(await run.CommitAsync(3, @new, cancellationToken, Pods($"{@new}-0")), 3, cancellationToken);

@@ -137,6 +137,7 @@ public sealed record EtcdDesired(ClusterKey Cluster, OwnerId Owner, string Repos
             Defaults = Defaults with { FitsQuota = live.Record is { FitsQuota: true } },
             HasForeignPeers = live.Record?.Import is { } import && RequestsImport(import),
             OperatorNamespace = OperatorNamespace ?? live.NetworkPolicy?.OperatorNamespace,
+            Isolation = live.Isolation,
             KeepsManualEdits = KeepsManualEdits(source.Spec, live),
             PreviousSpec = live.Record?.Waiting is { } waiting ? GetPreviousSpec(waiting) : source.Spec,
         };

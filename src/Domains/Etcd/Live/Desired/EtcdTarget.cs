@@ -31,6 +31,10 @@ public sealed record EtcdTarget(ClusterKey Cluster, OwnerId Owner, string Reposi
     /// <summary>The namespace of the operator's pods. An empty string matches any namespace. Null if the namespace is unknown.</summary>
     public string? OperatorNamespace { get; init; }
 
+    public NamespaceIsolation Isolation { get; init; } = NamespaceIsolation.None;
+
+    public string? AdmittedClients => Isolation.ResolveClients(Spec.Clients, EtcdNames.ClientPort, Spec.Pods);
+
     /// <summary>
     /// True while an import is in progress, so the imported cluster's original members must be able to reach the operator's members.
     /// </summary>

@@ -1,3 +1,4 @@
+using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Drift.Owners;
 using GitOpsOperator.Reconcile.Backups;
@@ -36,6 +37,13 @@ internal sealed class EtcdObjects(KubernetesView view, ClusterKey cluster, Owner
             return new(GetSpecHash(policy), FindOperatorNamespace(policy));
         }
     }
+
+    public NamespaceIsolation Isolation =>
+        NamespaceIsolation.Observe(
+            _policies ?? ObjectsByName<V1NetworkPolicy>.Empty,
+            new(cluster.Namespace, _names.NetworkPolicy),
+            new(EtcdLabels.CreateClusterLabels(cluster.Name, _ownerLabel)) { [ObjectLabels.Role] = EtcdNames.VoterRole }
+        );
 
     private static string? FindOperatorNamespace(V1NetworkPolicy? policy)
     {

@@ -161,6 +161,7 @@ public sealed partial class EtcdObserver(
             SameNamedObject = objects.SameNamedObject,
             Shared = objects.Shared,
             NetworkPolicy = objects.NetworkPolicy,
+            Isolation = objects.Isolation,
             ServesDisruptionBudgets = view.DisruptionBudgets.Served,
         };
     }

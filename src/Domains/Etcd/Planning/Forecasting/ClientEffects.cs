@@ -1,3 +1,4 @@
+using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Domains.Etcd.Steps;
 using GitOpsOperator.Reconcile.Decisions;
@@ -16,19 +17,20 @@ internal static class ClientEffects
     /// Annotates each step with the clients that lose access because of that step. Such a step is never classified as safe.
     /// </summary>
     /// <param name="actions">The executable step for each planned step, in the same order.</param>
-    /// <param name="previousSpec">The accepted spec, or null for a new cluster, which has no clients yet.</param>
     public static ImmutableArray<PlannedStep> AnnotateSteps(
         ImmutableArray<PlannedStep> steps,
         ImmutableArray<EtcdStep> actions,
-        EtcdSpec? previousSpec,
+        EtcdLive start,
         EtcdSpec desiredSpec
     )
     {
-        if (previousSpec is null)
+        if (start.Record?.Accepted?.Spec is not { } previousSpec)
         {
             return steps;
         }
 
+        previousSpec = previousSpec with { Clients = ExposureRules.GetProtections(previousSpec, start).Clients };
+        desiredSpec = desiredSpec with { Clients = ExposureRules.GetProtections(desiredSpec, start).Clients };
         var annotatedSteps = steps.Zip(actions, (step, action) => AnnotateStep(step, action, previousSpec, desiredSpec)).ToArray();
         if (annotatedSteps.Length > 0 && DescribeRefusedConnections(previousSpec.Tls, desiredSpec.Tls) is { Length: > 0 } impact)
         {

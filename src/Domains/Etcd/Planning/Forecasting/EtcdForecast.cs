@@ -42,7 +42,7 @@ public static class EtcdForecast
             isSuspended: desired.Spec.Suspend
         );
         forecast = UnappliedManifest.CorrectVerdict(desired, forecast);
-        var steps = ClientEffects.AnnotateSteps(forecast.Steps, forecast.Actions, start.Record?.Accepted?.Spec, desired.Spec);
+        var steps = ClientEffects.AnnotateSteps(forecast.Steps, forecast.Actions, start, desired.Spec);
         var plan = new PlanForecast(
             start.Cluster,
             $"{desired.Source.Path}:{desired.Source.Line}",
@@ -59,7 +59,11 @@ public static class EtcdForecast
             DeletesCluster = desired.Tombstone is not null && forecast.End.Record is { Deleted: not null },
             Trace = forecast.Trace,
             End = forecast.End,
-            ChangeEffects = [.. ClientEffects.ListFailedVerifications(start.Record?.Accepted?.Spec.Tls, desired.Spec.Tls)],
+            ChangeEffects =
+            [
+                .. desired.Tombstone is null ? ExposureRules.ListEffects(desired.Spec, start) : [],
+                .. ClientEffects.ListFailedVerifications(start.Record?.Accepted?.Spec.Tls, desired.Spec.Tls),
+            ],
 
             // The plan counts minor steps, such as a certificate replacement, but does not list them. Warn if one causes an outage.
             Warnings =
@@ -93,7 +97,10 @@ public static class EtcdForecast
             Restore = accepted.Spec.Restore == desired.Spec.Restore ? desired.Spec.Restore : null,
             ImportFrom = desired.Spec.ImportFrom,
         };
-        return ComputePlan(desired with { Source = accepted with { Spec = spec }, Tombstone = null }, end, hashes);
+
+        // Protecting published data loses nothing, so it must not count as irreversible.
+        var approvals = desired.Approvals.Add(ExposureRules.GetProtections(spec, end).ComputeApprovalDigest(desired.Cluster));
+        return ComputePlan(desired with { Source = accepted with { Spec = spec }, Tombstone = null, Approvals = approvals }, end, hashes);
     }
 
     private static IEnumerable<string> ListRunningOverlapWarnings(EtcdDesired desired, EtcdLive start, EtcdLive end)

@@ -28,7 +28,7 @@ internal static class BootstrapRules
 
     public static Decision<EtcdStep> DecideBootstrapStart(EtcdPlanningContext context, string reason)
     {
-        if (context.Live.PodCheck?.ToBlocker() is { } rejection)
+        if ((context.Live.PodCheck?.ToBlocker() ?? ExposureRules.FindApprovalBlocker(context)) is { } rejection)
         {
             return new Refused(rejection);
         }
@@ -277,7 +277,7 @@ internal static class BootstrapRules
 
     private static bool IsManifestRejected(EtcdPlanningContext context, EtcdIntent.Bootstrap bootstrap)
     {
-        if (ImportRules.DecideExistingClusterRefusal(context) is not null)
+        if (ImportRules.DecideExistingClusterRefusal(context) is not null || ExposureRules.FindApprovalBlocker(context) is not null)
         {
             return true;
         }

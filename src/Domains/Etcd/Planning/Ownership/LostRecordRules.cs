@@ -85,7 +85,11 @@ internal static class LostRecordRules
             );
         }
 
-        return null;
+        // The rebuilt record adopts the manifest, which may still wait for the approval to publish the data.
+        var isAlreadyPublished =
+            context.Live.Shared.ClientServiceHash == context.Hashes.Shared(context.Accepted, null).ClientServiceHash
+            && RunningSpec.GetStrictestTlsMode(members) != TlsMode.Required;
+        return !isAlreadyPublished && ExposureRules.FindApprovalBlocker(context) is { } exposure ? new Blocked(exposure) : null;
     }
 
     private static Decision<EtcdStep> DecideRebuiltRecordWrite(

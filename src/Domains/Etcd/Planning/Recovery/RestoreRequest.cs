@@ -128,6 +128,7 @@ internal static class RestoreRequest
 
         return FindSnapshotVersionBlocker(context, restore, desiredSpec)
             ?? AuthenticationRules.DecideLockoutRefusal(context, previousSpec, desiredSpec)?.Cause
+            ?? ExposureRules.FindApprovalBlocker(context)
             ?? QuotaCheck.FindRestoreBlocker(context, restore, desiredSpec)
             ?? context.Live.PodCheck?.ToBlocker();
     }

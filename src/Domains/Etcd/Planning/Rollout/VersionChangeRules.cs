@@ -26,6 +26,7 @@ internal static class VersionChangeRules
             ?? AuthenticationRules.DecideLockoutRefusal(context, previousSpec, desiredSpec)
             ?? ToCommitRefusal(FindUnmanagedFeatureBlocker(context, previousSpec, desiredSpec))
             ?? DecidePodRefusal(context, previousSpec, desiredSpec)
+            ?? ToCommitRefusal(ExposureRules.FindApprovalBlocker(context))
             ?? ToCommitRefusal(KeptSnapshots.FindRetentionBlocker(context));
     }
 

@@ -152,6 +152,11 @@ internal sealed class ValkeyObserver(DomainServices services, KubernetesView vie
                 id => objectById[id].GetAnnotation(ObjectLabels.DesiredHashAnnotation) ?? ""
             ),
             Terminating = [.. objectById.Keys.Where(id => objectById[id].DeletionTimestamp() is not null)],
+            Isolation = NamespaceIsolation.Observe(
+                view.NetworkPolicies!.Objects,
+                new(cluster.Namespace, names.ClientService),
+                names.CreateLabels(services.Owner)
+            ),
             Routed = isRecordForeign ? null : FindSelectedMember(new(ObjectType.ClientService)),
             AdditionalRouted = FindSelectedMember(ObjectId.AdditionalService),
         };

@@ -29,7 +29,14 @@ internal sealed class StepExecution(DomainServices services, KubernetesView view
     private WritableKinds Kinds => _objects.Kinds;
 
     private ValkeyRendering Rendering =>
-        new(desired with { Manifest = desired.Manifest with { Policy = live.Policy ?? desired.Manifest.Policy } }, _record!);
+        new(
+            desired with
+            {
+                Manifest = desired.Manifest with { Policy = live.Policy ?? desired.Manifest.Policy },
+            },
+            _record!,
+            live.Isolation
+        );
 
     public async Task<StepOutcome> RunAsync(ValkeyStep step, CancellationToken cancellationToken)
     {

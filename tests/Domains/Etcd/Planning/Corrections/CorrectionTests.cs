@@ -4,6 +4,7 @@ using GitOpsOperator.Domains.Etcd.Steps;
 using GitOpsOperator.Domains.Etcd.Tests.Planning;
 using GitOpsOperator.Reconcile.Decisions;
 using GitOpsOperator.Reconcile.Members;
+using GitOpsOperator.TestKit;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Corrections;
 
@@ -141,7 +142,11 @@ public sealed class CorrectionTests
     private static EtcdDesired Document(string commit, EtcdSpec spec)
     {
         var any = EtcdTestStates.Desired(1);
-        return any with { Source = any.Source with { Commit = commit, BlobId = commit, Spec = spec } };
+        return any with
+        {
+            Source = any.Source with { Commit = commit, BlobId = commit, Spec = spec },
+            Approvals = [PublicationApproval.Compute(any.Cluster, "LoadBalancer")],
+        };
     }
 
     private static string? GetVolumeUid(MemberLive member) => member.Claim?.Uid;

@@ -58,7 +58,10 @@ public sealed class ClientEffectsTests
     [InlineData("NodePort", "ClusterIP", RiskClass.Outage, "clients that connect through a node port")]
     public void Service_type_change_is_listed_with_its_risk_and_client_impact(string was, string becomes, RiskClass risk, string impact)
     {
-        var steps = Plan(spec => spec with { ClientService = new(was, "{}") }, spec => spec with { ClientService = new(becomes, "{}") });
+        var steps = Plan(
+            spec => spec with { Tls = new(), ClientService = new(was, "{}") },
+            spec => spec with { Tls = new(), ClientService = new(becomes, "{}") }
+        );
 
         var step = Assert.Single(steps, step => !step.Minor);
         Assert.Equal(($"update Service orders-client (type {becomes})", risk), (step.Sentence, step.Risk));

@@ -96,7 +96,7 @@ internal static class FieldChanges
             """
             backup: {schedule: "0 5 * * *", timeZone: Europe/Berlin, keep: 3}
             maintenance: {schedule: "0 4 * * 0", timeZone: Asia/Kolkata}
-            clientService: {type: NodePort, annotations: {example.com/team: orders}}
+            clientService: {type: ClusterIP, annotations: {example.com/team: orders}}
             keepHistory: true
             grace: 30s
             mode: report

@@ -1,0 +1,42 @@
+using GitOpsOperator.Domains.Etcd.Live;
+using GitOpsOperator.Domains.Etcd.Spec;
+using GitOpsOperator.Reconcile.Decisions;
+using GitOpsOperator.Reconcile.Members;
+using GitOpsOperator.Reconcile.Plans;
+
+namespace GitOpsOperator.Domains.Etcd.Planning;
+
+/// <summary>Finds the changes that expose the keys. etcd requires a client certificate only if it requires TLS.</summary>
+internal static class ExposureRules
+{
+    public static Blocker? FindApprovalBlocker(EtcdPlanningContext context) =>
+        GetProtections(context.Desired.Spec, context.Live)
+            .FindApprovalBlocker(FindAccepted(context.Live), context.Live.Cluster, context.Desired.Approvals, context.Desired.Source.Path);
+
+    public static IEnumerable<PlanEffect> ListEffects(EtcdSpec desired, EtcdLive live)
+    {
+        var accepted = live.Record?.Accepted?.Spec;
+        var disablesAuth = accepted?.Auth is not null && desired.Auth is null;
+        var disablesPeerTls = accepted?.Tls?.Peers == TlsMode.Required && desired.Tls?.Peers != TlsMode.Required;
+        string?[] exposures =
+        [
+            disablesAuth ? "without authentication, every client that can connect can read and write all keys" : null,
+            disablesPeerTls ? "members replicate the data unencrypted, and accept peers without a certificate" : null,
+        ];
+        return GetProtections(desired, live).ListExposures(FindAccepted(live)).Concat(exposures.OfType<string>()).Select(PlanEffect.AtRisk);
+    }
+
+    public static Protections GetProtections(EtcdSpec spec, EtcdLive live) =>
+        new(
+            spec.ClientService ?? ClientServiceSettings.Default,
+            live.Isolation.ResolveClients(spec.Clients, EtcdNames.ClientPort, spec.Pods),
+            spec.Tls?.Clients ?? TlsMode.Disabled,
+            RequiresCredential: spec.Tls?.Clients == TlsMode.Required
+        )
+        {
+            HasUnprotectedMember = live.Members.Any(member => member.StatefulSet is { ClientTlsMode: not TlsMode.Required }),
+        };
+
+    private static Protections? FindAccepted(EtcdLive live) =>
+        live.Record?.Accepted is { } accepted ? GetProtections(accepted.Spec, live) : null;
+}

@@ -1,0 +1,153 @@
+using GitOpsOperator.Domains.Etcd.Live;
+using GitOpsOperator.Domains.Etcd.Planning;
+using GitOpsOperator.Domains.Etcd.Rendering;
+using GitOpsOperator.Domains.Etcd.Spec;
+using GitOpsOperator.Reconcile.Members;
+using GitOpsOperator.Reconcile.Plans;
+using GitOpsOperator.Reconcile.Reviews;
+using GitOpsOperator.Specs;
+using GitOpsOperator.TestKit;
+
+namespace GitOpsOperator.Domains.Etcd.Tests.Planning;
+
+public sealed class ExposureTests
+{
+    private const string Tls = "tls: {}";
+    private const string EitherTls = "tls: {client: {mode: Allowed}}";
+    private const string NodePort = "clientService: {type: NodePort}";
+    private const string Balancer = "clientService: {type: LoadBalancer}";
+    private const string Ranges =
+        "clientService: {type: LoadBalancer, annotations: {service.beta.kubernetes.io/load-balancer-source-ranges: 10.0.0.0/8}}";
+    private const string Internal = "clientService: {type: LoadBalancer, annotations: {networking.gke.io/load-balancer-type: Internal}}";
+    private const string Listed = "networkPolicy: {clients: [{podSelector: {}}]}";
+
+    private static readonly EtcdLive Empty = EtcdTestStates.Nothing with { Certificates = new(), NetworkPolicy = new(null) };
+
+    [Theory]
+    [InlineData(Tls + ", auth: {users: [{name: client, roles: [root]}]}", Tls, "without authentication")]
+    [InlineData(Tls, EitherTls, "without a credential")]
+    [InlineData(Tls, "tls: {peer: {mode: Allowed}}", "replicate the data unencrypted")]
+    [InlineData(Listed, "", "admits all sources")]
+    [InlineData(Listed, "networkPolicy: {clients: [{namespaceSelector: {}}]}", "admits all pods in all namespaces")]
+    [InlineData(Tls + ", " + Ranges, Tls + ", " + Balancer, "from other networks")]
+    [InlineData(Tls + ", " + Internal, Tls + ", " + Balancer, "from other networks")]
+    public void Removed_protection_is_at_risk(string before, string after, string exposure)
+    {
+        var plan = EtcdForecast.ComputePlan(Desire(after), Run(before));
+
+        Assert.Equal(ReviewVerdict.AtRisk, GetVerdict(plan));
+        Assert.Contains(exposure, plan.ListTexts(EffectKind.AtRisk)[0], StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(Tls, Tls + ", " + Balancer)]
+    [InlineData(Listed, "networkPolicy: {clients: [{podSelector: {}}, {ipBlock: {cidr: 10.0.0.0/8}}]}")]
+    [InlineData(Balancer, Balancer + ", grace: 30s")]
+    public void Harmless_change_is_safe(string before, string after) =>
+        Assert.Equal(ReviewVerdict.Safe, GetVerdict(EtcdForecast.ComputePlan(Desire(after), Run(before))));
+
+    [Theory]
+    [InlineData(null, NodePort)]
+    [InlineData("", Balancer)]
+    [InlineData(Tls + ", " + Balancer, EitherTls + ", " + Balancer)]
+    [InlineData(EitherTls, Tls + ", " + Balancer)]
+    [InlineData(NodePort, Balancer)]
+    [InlineData(Ranges, Balancer)]
+    public void Publishing_without_a_credential_needs_an_approval(string? before, string after)
+    {
+        var live = before is null ? Empty : Run(before);
+
+        var plan = EtcdForecast.ComputePlan(Desire(after), live);
+        var approved = EtcdForecast.ComputePlan(Desire(after) with { Approvals = [plan.Stop!.Approval!] }, live);
+
+        Assert.Equal(ReviewVerdict.NeedsApproval, GetVerdict(plan));
+        Assert.Empty(plan.Steps);
+        Assert.Null(approved.Stop);
+        Assert.Equal(ReviewVerdict.AtRisk, GetVerdict(approved));
+    }
+
+    [Fact]
+    public void Published_cluster_is_repaired_without_an_approval()
+    {
+        var plan = EtcdForecast.ComputePlan(Desire(Balancer), Run(Balancer).With(1, member => member.Wiped()));
+
+        Assert.Null(plan.Stop);
+        Assert.Equal([0, 2, 3], ((EtcdLive)plan.End!).Voters.Select(member => member.Index));
+    }
+
+    [Theory]
+    [InlineData("", "needs-approval")]
+    [InlineData(Balancer, null)]
+    public void Lost_record_does_not_replace_the_approval(string before, string? rule)
+    {
+        var live = Run(before);
+        var members = live.Members.Select(member => member with { Boot = member.Boot! with { Token = live.Record!.Incarnation } });
+        var withoutRecord = live with { Record = null, Auth = AuthLive.Untouched, Members = [.. members] };
+
+        Assert.Equal(rule, EtcdForecast.ComputePlan(Desire(Balancer), withoutRecord).Stop?.Rule);
+    }
+
+    [Fact]
+    public void Ending_a_publication_does_not_count_as_irreversible()
+    {
+        var live = Run(Balancer);
+        var end = (EtcdLive)EtcdForecast.ComputePlan(Desire(""), live).End!;
+
+        Assert.Null(EtcdForecast.ComputeRevert(Desire(""), live, end)!.Stop);
+    }
+
+    [Theory]
+    [InlineData(Listed, "")]
+    [InlineData("", "podLabels: {tier: db}")]
+    public void Change_that_leaves_clients_to_a_denying_policy_is_an_outage(string before, string after)
+    {
+        var selector = before == Listed ? "{}" : """{"matchLabels":{"tier":"db"}}""";
+        var live = Run(before, Empty with { Isolation = new([selector], "{}", KeptPorts: null) });
+
+        var plan = EtcdForecast.ComputePlan(Desire(after), live);
+
+        Assert.Equal(ReviewVerdict.Outage, GetVerdict(plan));
+        Assert.Contains(plan.Effects, effect => effect.Text.Contains("lose access", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void Plan_shows_the_clients_that_lose_access_when_a_kept_port_is_closed()
+    {
+        var live = Run("", Empty with { Isolation = new(["{}"], "{}", KeptPorts: [2379, 2381]) });
+
+        Assert.Equal(Run("").NetworkPolicy!.Hash, live.NetworkPolicy!.Hash);
+        Assert.Equal(ReviewVerdict.Outage, GetVerdict(EtcdForecast.ComputePlan(Desire(Listed), live)));
+    }
+
+    [Fact]
+    public void Import_opens_no_port_in_a_denying_namespace()
+    {
+        var target = Desire("").ToTarget() with { HasForeignPeers = true, Isolation = NamespaceIsolation.None with { Selectors = ["{}"] } };
+
+        Assert.All(EtcdRendering.RenderNetworkPolicy(target).Spec.Ingress, rule => Assert.NotEmpty(rule.FromProperty));
+    }
+
+    private static ReviewVerdict GetVerdict(PlanForecast plan) =>
+        new ClusterReview(plan.Cluster, ManifestChangeKind.Changed, [], new PlanDraft(plan, []).Conclude()).Verdict;
+
+    private static EtcdLive Run(string fields, EtcdLive? start = null)
+    {
+        var desired = Desire(fields);
+        var approval = ExposureRules.GetProtections(desired.Spec, Empty).ComputeApprovalDigest(desired.Cluster);
+        return EtcdTestStates.Until(desired with { Approvals = [approval] }, start ?? Empty, _ => false, EtcdHashes.Rendered);
+    }
+
+    private static EtcdDesired Desire(string fields)
+    {
+        var text = $$"""
+            apiVersion: gitops-operator.dev/v1alpha1
+            kind: EtcdCluster
+            metadata: {name: orders}
+            spec: {size: 3, version: 3.5.33, storage: {size: 1Gi}, {{fields}} }
+            """;
+        var state = new ManifestReader([new EtcdClusterKind()]).Read([
+            new("orders.yaml", "blob", System.Text.Encoding.UTF8.GetBytes(text)),
+        ]);
+        return EtcdTestStates.Desired(3).Changed(_ => ((EtcdClusterManifest)Assert.Single(state.Manifests)).Spec);
+    }
+}

@@ -1,0 +1,11 @@
+using GitOpsOperator.Reconcile.Members;
+using GitOpsOperator.Specs;
+
+namespace GitOpsOperator.TestKit;
+
+/// <summary>Approves the publication of a cluster without credentials, for tests that only need such a Service.</summary>
+public static class PublicationApproval
+{
+    public static string Compute(ClusterKey cluster, string type, string annotations = "{}", string? clients = null) =>
+        new Protections(new(type, annotations), clients, TlsMode.Disabled, RequiresCredential: false).ComputeApprovalDigest(cluster);
+}
