@@ -61,6 +61,15 @@ internal sealed class DemoContext(Terminal terminal, SandboxEnvironment environm
         return ShowPlanAsync(arguments, $"$ gitops-operator plan {string.Join(' ', arguments)}", cancellationToken);
     }
 
+    /// <summary>Shows the plan of a branch that is never merged, so the previous plan remains the one that the operator follows.</summary>
+    public async Task<string> ShowRejectedPlanAsync(string branch, CancellationToken cancellationToken)
+    {
+        var mergedChange = _planned;
+        var json = await ShowBranchPlanAsync(branch, cancellationToken);
+        _planned = mergedChange;
+        return json;
+    }
+
     /// <param name="arguments">The arguments that select the folder or revision to plan.</param>
     /// <param name="displayText">The command line to display, as a user would type it.</param>
     private async Task<string> ShowPlanAsync(IReadOnlyList<string> arguments, string displayText, CancellationToken cancellationToken)

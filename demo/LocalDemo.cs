@@ -29,7 +29,7 @@ public static partial class LocalDemo
     [
         ("Create a three-member etcd cluster and a Prometheus with a commit", BeginAsync),
         ("Scale to five members with a pull request", (context, token) => PullRequestStep.RunAsync(context, 3, 5, token)),
-        ("Commit an alerting rule, which Prometheus loads without a restart", PrometheusSteps.AddRuleAsync),
+        ("Commit an alerting rule, and catch a pull request that would silence it", PrometheusSteps.AddRuleAsync),
         ("Kill a member and wipe its volume to trigger a replacement", FailureSteps.MemberWipedAsync),
         ("Edit the cluster with kubectl. The operator reverts the edit and reports it in Git", ManualEditStep.LowerBudgetAsync),
         ("View the status in Git", EndAsync),
@@ -48,7 +48,7 @@ public static partial class LocalDemo
         ("Scale a member's StatefulSet to zero with kubectl", ManualEditStep.ScaleToZeroAsync),
         ("Kill the operator during a scale-up", FailureSteps.OperatorKilledAsync),
         ("Resize a Valkey with a pull request while an application writes", ValkeyStep.RunAsync),
-        ("Commit an alerting rule, which Prometheus loads without a restart", PrometheusSteps.AddRuleAsync),
+        ("Commit an alerting rule, and catch a pull request that would silence it", PrometheusSteps.AddRuleAsync),
         ("Commit an invalid PrometheusRule, which the operator skips", PrometheusSteps.BadRuleAsync),
         ("Restart every Alertmanager replica without losing or duplicating a notification", AlertmanagerSteps.RunAsync),
         ("Preview the alerts of a pull request on the live Prometheus", AlertPreviewStep.RunAsync),

@@ -72,7 +72,7 @@ internal static class AlertPreviewStep
 
         terminal.Good($"the changed rule would have fired {changed.Firings} times");
         var receiver = Array.Find(receivers, candidate => candidate.HasIntegrations) ?? throw Failure("the receiver of the changed rule");
-        terminal.Good($"amtool routes the changed rule to the receiver {receiver.Name}");
+        terminal.Good($"the changed rule reaches the receiver {receiver.Name}");
         if (Find("MemberHasNoLeader") is not { MissingMetrics: [Misspelt] } || Find("OrdersHasNoQuorum") is not { Route.Undelivered: true })
         {
             throw Failure("a warning about each mistake");

@@ -88,6 +88,7 @@ internal static partial class PrometheusSteps
             cancellationToken
         );
         context.Terminal.Good($"Prometheus has loaded the rule and evaluates it for {members} etcd members");
+        await SilencedAlertStep.RunAsync(context, cancellationToken);
         if (!context.IsBrief)
         {
             await ConfirmReloadAsync(context, cancellationToken);

@@ -83,11 +83,8 @@ public sealed class AlertPreviewBuilder(
         CancellationToken cancellationToken
     )
     {
-        var (proposedRules, activeRules, replayer, tracer) = await source.ReadRulesAsync(
-            cluster.Manifest,
-            cluster.Objects,
-            cancellationToken
-        );
+        var state = await source.ReadRulesAsync(cluster.Manifest, cluster.Objects, cancellationToken);
+        var (proposedRules, activeRules, replayer, tracer) = state;
         if (proposedRules is null)
         {
             return null;
@@ -95,6 +92,7 @@ public sealed class AlertPreviewBuilder(
 
         var previousRules = cluster switch
         {
+            _ when state.KeepsActiveRules => proposedRules,
             { PreviousManifest: null } => null,
             { MayChange: false } => proposedRules,
             _ => (await source.ReadRulesAsync(cluster.PreviousManifest, objects: null, cancellationToken)).Proposed,

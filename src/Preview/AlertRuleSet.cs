@@ -32,6 +32,8 @@ public sealed record AlertRule(string Name, ClusterKey? Resource, string Express
     /// <summary>The location of the expression in Git, or null if the rule does not come from Git.</summary>
     public SourceLocation? Location { get; init; }
 
+    public required string? Group { get; init; }
+
     public required RuleEvaluation Evaluation { get; init; }
 
     /// <summary>The labels of the rule and its group, with unexpanded templates.</summary>
@@ -75,8 +77,8 @@ public sealed record AlertDelivery(AlertDestination Destination, Func<AlertLabel
     public string Connection { get; init; } = "";
 }
 
-/// <summary>A Service to which a cluster sends its alerts.</summary>
+/// <summary>A Service to which a cluster sends its alerts. Without a namespace, it is the field that defines other destinations.</summary>
 public readonly record struct AlertDestination(string Namespace, string Service)
 {
-    public override string ToString() => $"Service {Namespace}/{Service}";
+    public override string ToString() => Namespace is "" ? Service : $"Service {Namespace}/{Service}";
 }

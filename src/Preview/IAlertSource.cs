@@ -17,7 +17,11 @@ public interface IOfflineAlertSource
 /// <param name="Proposed">The rules that the cluster would load from the manifest, or null if the manifest cannot be rendered.</param>
 /// <param name="Active">The last known good rules. The set is empty for a new cluster.</param>
 /// <param name="Tracer">Compares the manifest's scrape jobs with the active ones.</param>
-public sealed record AlertSourceState(AlertRuleSet? Proposed, Lazy<AlertRuleSet> Active, IRuleReplayer Replayer, IAlertTracer Tracer);
+public sealed record AlertSourceState(AlertRuleSet? Proposed, Lazy<AlertRuleSet> Active, IRuleReplayer Replayer, IAlertTracer Tracer)
+{
+    /// <summary>True if the server already runs the proposed rules and settings, so that no other version needs to be read.</summary>
+    public bool KeepsActiveRules { get; init; }
+}
 
 /// <summary>Replays alerting rules on the samples that a server has stored.</summary>
 public interface IRuleReplayer

@@ -13,6 +13,7 @@ internal static class RuleComparison
         rule => (rule.Resource, rule.Name, rule.Labels.KnownValues.GetValueOrDefault(Severity)),
         rule => (rule.Resource, rule.Name),
         rule => rule.Name,
+        rule => (rule.Resource, rule.NormalizedExpression),
     ];
 
     public static IReadOnlyList<RulePair> PairRules(AlertRuleSet before, AlertRuleSet after)
@@ -71,12 +72,25 @@ public sealed record RulePair(string Title, AlertRule? Rule, AlertRule? Previous
     public ImmutableArray<RuleFieldChange> ChangedFields =>
         Rule is null || PreviousRule is null ? [] : [.. RuleFieldChange.Compare(PreviousRule, Rule)];
 
+    /// <summary>True if the rule gives its alerts another name or other labels.</summary>
+    public bool ChangesLabels =>
+        IsChanged && ChangedFields.Any(change => change.Field == "alert" || change.Field.StartsWith("labels.", StringComparison.Ordinal));
+
+    /// <summary>
+    /// True if a firing alert resolves during a reload. Prometheus keeps its state only for the same file, group, name and labels, and
+    /// Alertmanager keeps the old alert for at least three more minutes.
+    /// </summary>
+    public bool RestartsPendingPeriod =>
+        IsKept
+        && Rule!.Evaluation.For > TimeSpan.FromMinutes(3)
+        && (ChangesLabels || (Rule.Resource, Rule.Group) != (PreviousRule!.Resource, PreviousRule.Group));
+
     /// <summary>Predicts the labels that an alert of the previous version gets from the new version.</summary>
     public AlertInstance ApplyLabelEdits(AlertLabels alert)
     {
         var (before, after) = (PreviousRule!.LabelTemplates, Rule!.LabelTemplates);
         var removedNames = before.Keys.Except(after.Keys).ToList();
-        var editedNames = after.Except(before).Select(label => label.Key);
+        var editedNames = after.Except(before).Select(label => label.Key).Append("alertname");
         return new(alert, editedNames.Aggregate(alert.Without(removedNames), (labels, name) => labels.CopyFrom(Rule.Labels, name)));
     }
 

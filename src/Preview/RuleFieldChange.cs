@@ -13,6 +13,7 @@ public sealed record RuleFieldChange(string Field, string? Before, string? After
             .Fields.Keys.Union(after.Fields.Keys)
             .Order(StringComparer.Ordinal)
             .Select(name => new RuleFieldChange(name, before.Fields.GetValueOrDefault(name), after.Fields.GetValueOrDefault(name)))
+            .Prepend(new("alert", before.Name, after.Name))
             .Where(change => change.Before != change.After);
         return before.NormalizedExpression == after.NormalizedExpression
             ? changes

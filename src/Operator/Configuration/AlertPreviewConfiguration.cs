@@ -15,8 +15,8 @@ public sealed class AlertPreviewConfiguration
     public bool Enabled { get; set; } = true;
 
     /// <summary>
-    /// Maximum number of queries. A rule needs one query per version, and two per selector. Each query runs on one
-    /// replica of every shard. Use 0 to preview only the receivers.
+    /// Maximum number of queries. The existing alerts need about six. A changed rule needs one per version, and two per selector. Each
+    /// query runs on one replica of every shard. A check that needs more is reported as not checked.
     /// </summary>
     public int MaxQueries { get; set; } = 60;
 
@@ -26,7 +26,7 @@ public sealed class AlertPreviewConfiguration
     /// <summary>Time limit for one query, from 1s to 10m.</summary>
     public TimeSpan QueryTimeout { get; set; } = TimeSpan.FromSeconds(5);
 
-    /// <summary>Time limit for all queries together, from 1s to 10m. Routing has a separate limit of the same length.</summary>
+    /// <summary>Time limit for all queries together, from 1s to 10m.</summary>
     public TimeSpan Timeout { get; set; } = TimeSpan.FromSeconds(30);
 
     /// <summary>How long the operator reuses the preview of a pull request if its commits and its target branch are unchanged.</summary>

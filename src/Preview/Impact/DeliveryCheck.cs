@@ -25,7 +25,9 @@ internal sealed class DeliveryCheck
 
     public List<string> RoutedLabels { get; }
 
-    public bool MayReroute(RulePair pair) => _changesSettings || _changesRoutes || ChangesLabels(pair);
+    public bool MayReroute(RulePair pair) => _changesSettings || _changesRoutes || pair.ChangesLabels;
+
+    public bool IsWidened(InhibitionRule rule) => _newInhibitions.Contains(rule) && Before.Inhibitions.Any(rule.Widens);
 
     /// <summary>Returns true if the rule's own labels cannot show the effect of the change on the rule's notifications.</summary>
     public bool NeedsSeries(RulePair pair)
@@ -109,20 +111,17 @@ internal sealed class DeliveryCheck
     private string DescribeCause(RulePair pair) =>
         pair switch
         {
-            _ when ChangesLabels(pair) => "the rule's labels change",
+            _ when pair.ChangesLabels => "the rule's name or labels change",
             _ when _changesRoutes => "the routes change",
             _ when _changesSettings => "the server's external labels, alert relabeling or Alertmanagers change",
             _ => "the labels of the series change",
         };
 
-    private static bool ChangesLabels(RulePair pair) =>
-        pair.IsChanged && pair.ChangedFields.Any(field => field.Field.StartsWith("labels.", StringComparison.Ordinal));
-
     private bool DependsOnSeries(AlertRoute before, AlertRoute after, RulePair pair)
     {
         var isConditional = !before.ConditionalReceivers.IsEmpty || !after.ConditionalReceivers.IsEmpty;
         var isSame = before.ConditionsDigest == after.ConditionsDigest && before.PossibleReceivers.SequenceEqual(after.PossibleReceivers);
-        var relabelsUnknownLabels = (_changesSettings || !isSame || ChangesLabels(pair)) && HasUnknownSourceLabel(pair.Rule!.Labels);
+        var relabelsUnknownLabels = (_changesSettings || !isSame || pair.ChangesLabels) && HasUnknownSourceLabel(pair.Rule!.Labels);
         var hasUnknownRelabeling = Before
             .Hops.Concat(After.Hops)
             .Any(hop => hop.Send(pair.Rule!.Labels, out var error) is null && error is not null);

@@ -35,4 +35,8 @@ public sealed class TraceResult
 
 /// <summary>The labels of one alert before and after a change, without external labels.</summary>
 /// <param name="Cause">The reason why the labels of the alert's series change, or null.</param>
-public sealed record AlertInstance(AlertLabels Before, AlertLabels After, string? Cause = null);
+public sealed record AlertInstance(AlertLabels Before, AlertLabels After, string? Cause = null)
+{
+    /// <summary>True if the rule has no series, so that a real alert may have further labels.</summary>
+    public bool IsIncomplete { get; init; }
+}

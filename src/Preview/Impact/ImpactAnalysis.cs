@@ -39,11 +39,14 @@ internal sealed class ImpactAnalysis(
         return new([.. _losses.Distinct()], _routes.ToLookup(item => item.Pair, item => item.Route), [.. failures]);
     }
 
-    /// <summary>A resource that moves to another server is not lost.</summary>
+    /// <summary>A resource that another server starts to select has moved.</summary>
     private HashSet<string> ListUnselectedResources()
     {
-        var resourcesByIsSelected = changes.SelectMany(change => change.After.Selection).ToLookup(item => item.Value, item => item.Key);
-        return [.. resourcesByIsSelected[false].Except(resourcesByIsSelected[true])];
+        var resources = changes
+            .SelectMany(change => change.After.Selection, (change, item) => (change, Name: item.Key, IsSelected: item.Value))
+            .ToList();
+        var movedResources = resources.Where(item => item.IsSelected && !item.change.Before.Selection.GetValueOrDefault(item.Name));
+        return [.. resources.Where(item => !item.IsSelected).Select(item => item.Name).Except(movedResources.Select(item => item.Name))];
     }
 
     private void ReportUnloadedRules(RuleChange change, HashSet<string> unselected)
@@ -52,14 +55,19 @@ internal sealed class ImpactAnalysis(
         {
             var resource = pair.PreviousRule!.Resource!.Value;
             var name = $"PrometheusRule {resource.Namespace}/{resource.Name}";
-            Report(change, pair, unselected.Contains(name) ? [AlertLoss.CannotFire($"{name} is no longer selected")] : []);
+            var loss = unselected.Contains(name)
+                ? AlertLoss.CannotFire($"{name} is no longer selected")
+                : AlertLoss.MayNotFire($"{name} moves to another server");
+            Report(change, pair, change.After.Selection.GetValueOrDefault(name, true) ? [] : [loss]);
         }
     }
 
     private async Task<TracedServer> TraceAsync(RuleChange change, HashSet<string> unselected, CancellationToken cancellationToken)
     {
         var delivery = new DeliveryCheck(change, findRoutes);
-        var routedRules = change.Pairs.Where(pair => pair.IsKept && delivery.MayReroute(pair) && delivery.NeedsSeries(pair)).ToHashSet();
+        var routedRules = change
+            .Pairs.Where(pair => pair.RestartsPendingPeriod || (pair.IsKept && delivery.MayReroute(pair) && delivery.NeedsSeries(pair)))
+            .ToHashSet();
         var trace = await change.Tracer.TraceAsync(new(change, routedRules, delivery.RoutedLabels, unselected), budget, cancellationToken);
         _losses.AddRange(trace.Losses.Select(loss => loss with { Cluster = change.Cluster }));
         return new(change, delivery, routedRules, trace);
@@ -85,14 +93,25 @@ internal sealed class ImpactAnalysis(
             losses.AddRange(notifyingAlerts.Select(alert => inhibitions.FindLoss(delivery, alert)).OfType<AlertLoss>().Take(1));
         }
 
-        var lacksEvidence = tracedAlerts is null && routedRules.Contains(pair) && routes.Exists(route => !route.Before.IsUndelivered);
+        if (pair.RestartsPendingPeriod && trace.Firing.Exists(pair.PreviousRule!.MayHaveFired))
+        {
+            losses.Add(
+                new(
+                    AlertLossKind.AtRisk,
+                    "would resolve and fire again later",
+                    "a new name, label, group or file restarts the period in \"for\""
+                )
+            );
+        }
+
+        var lacksEvidence = trace.Failure is not null && routedRules.Contains(pair) && routes.Exists(route => !route.Before.IsUndelivered);
         Report(change, pair, losses.Count == 0 && lacksEvidence ? [AlertLoss.MayNotNotify(trace.Failure!.Reason)] : losses);
     }
 
     /// <summary>A firing alert gets the labels that its rule sets after the change. The alert of a removed rule inhibits nothing.</summary>
     private static IEnumerable<AlertInstance> ListFiringAlerts(TracedServer server)
     {
-        var pairsByName = server.Change.Pairs.Where(pair => pair.IsKept).ToLookup(pair => pair.Rule!.Name);
+        var pairsByName = server.Change.Pairs.Where(pair => pair.IsKept).ToLookup(pair => pair.PreviousRule!.Name);
         foreach (var alert in server.Trace.Firing)
         {
             if (pairsByName[alert.Find("alertname")!].FirstOrDefault(pair => pair.PreviousRule!.MayHaveFired(alert)) is { } pair)

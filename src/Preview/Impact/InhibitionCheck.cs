@@ -20,9 +20,13 @@ internal sealed class InhibitionCheck(
 
         var name = source.Labels.Find("alertname");
         var comparedLabels = PreviewMessages.FormatLabels([.. source.Rule.Equal], maxNames: 3);
-        var cause = source.Rule.LacksComparedLabels(source.Labels)
-            ? $"an inhibition rule compares the {comparedLabels}, which these alerts and {name} lack"
-            : $"{name} fires now and matches an inhibition rule";
+        var cause = source switch
+        {
+            _ when source.Rule.LacksComparedLabels(source.Labels) =>
+                $"an inhibition rule compares the {comparedLabels}, which these alerts and {name} lack",
+            { IsFiring: true } => $"{name} fires now and matches an inhibition rule",
+            _ => $"an inhibition rule compares fewer labels with {name}",
+        };
         return new(AlertLossKind.AtRisk, "would be inhibited", cause);
     }
 
@@ -39,12 +43,17 @@ internal sealed class InhibitionCheck(
         IEnumerable<Source> List(IEnumerable<(DeliveryCheck Server, AlertInstance Alert)> alerts, bool isFiring) =>
             from alert in alerts
             from sent in Send(alert.Server, alert.Alert, isAfterChange)
-            where sent.Routes == routes && rule.IsSource(sent.Labels) && (isFiring || rule.LacksComparedLabels(sent.Labels))
+            where
+                sent.Routes == routes
+                && rule.IsSource(sent.Labels)
+                && (isFiring || rule.LacksComparedLabels(sent.Labels) || (isAfterChange && alert.Server.IsWidened(rule)))
             select new Source(rule, sent.Labels, isFiring);
 
         if (!_sourcesByRule.TryGetValue((rule, isAfterChange), out var sources))
         {
-            sources = List(firing, isFiring: true).Concat(List(possible, isFiring: false)).ToLookup(item => item.Labels.ToKey(rule.Equal));
+            sources = List(firing, isFiring: true)
+                .Concat(List(possible.Where(item => !item.Alert.IsIncomplete), isFiring: false))
+                .ToLookup(item => item.Labels.ToKey(rule.Equal));
             _sourcesByRule[(rule, isAfterChange)] = sources;
         }
 

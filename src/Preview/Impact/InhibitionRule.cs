@@ -23,6 +23,10 @@ public sealed record InhibitionRule(IReadOnlyList<LabelMatcher> Source, IReadOnl
     /// <summary>Two absent labels count as equal, so a source without the compared labels inhibits unrelated alerts.</summary>
     public bool LacksComparedLabels(AlertLabels source) => Equal.Count > 0 && Equal.All(name => source.Find(name) == "");
 
+    /// <summary>Returns true if this rule is the other one with fewer labels in <see cref="Equal"/>.</summary>
+    public bool Widens(InhibitionRule other) =>
+        Source.SequenceEqual(other.Source) && Target.SequenceEqual(other.Target) && other.Equal.Except(Equal).Any();
+
     private static bool MayMatch(IReadOnlyList<LabelMatcher> matchers, AlertLabels alert) =>
         matchers.All(matcher => matcher.Matches(alert) != false);
 }

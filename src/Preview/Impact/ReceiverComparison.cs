@@ -21,15 +21,23 @@ internal static class ReceiverComparison
     }
 
     /// <summary>Checks routes whose alerts come from servers outside the manifests, so that only a lost receiver is certain.</summary>
-    public static IEnumerable<AlertLoss> CompareForUnknownAlerts(ClusterKey cluster, RouteChange routes) =>
-        from loss in routes.Before is null
-            ? []
-            : Compare(routes.Before.Route(AlertLabels.Any), routes.After!.Route(AlertLabels.Any), "the routes change")
-        select loss with
+    public static IEnumerable<AlertLoss> CompareForUnknownAlerts(ClusterKey cluster, RouteChange routes)
+    {
+        if (routes.Before?.Route(AlertLabels.Any) is not { IsUndelivered: false } before)
         {
-            Cluster = cluster,
-            Alert = $"the alerts of {cluster}",
-        };
+            return [];
+        }
+
+        var after = routes.After!.Route(AlertLabels.Any);
+        var addsInhibition = routes.After.Inhibitions.ExceptBy(routes.Before.Inhibitions.Select(rule => rule.Key), rule => rule.Key).Any();
+        var losses = Compare(before, after, "the routes change").ToList();
+        if (losses.Count == 0 && (addsInhibition || before.ConditionsDigest != after.ConditionsDigest))
+        {
+            losses.Add(AlertLoss.MayNotNotify("their rules are not in these manifests"));
+        }
+
+        return losses.Select(loss => loss with { Cluster = cluster, Alert = $"the alerts of {cluster}" });
+    }
 
     private static AlertLoss? FindLoss(AlertReceiver receiver, AlertRoute after, string cause)
     {
@@ -43,7 +51,9 @@ internal static class ReceiverComparison
 
             if (successors.TrueForAll(successor => Split(successor.Mutings).Except(Split(receiver.Mutings)).Any()))
             {
-                return new(AlertLossKind.AtRisk, $"would at times not reach {receiver.Name}", "a time interval mutes the route");
+                return receiver.Mutings is ""
+                    ? new(AlertLossKind.AtRisk, $"would at times not reach {receiver.Name}", "a time interval mutes the route")
+                    : AlertLoss.MayNotNotify($"the times at which {receiver.Name} is muted change");
             }
         }
 
@@ -60,9 +70,9 @@ internal static class ReceiverComparison
             [var namesake, ..] when CountOfType(namesake) < CountOfType(receiver) => new(
                 AlertLossKind.AtRisk,
                 "would lose a notification",
-                $"{receiver.Name} loses a {type} integration"
+                $"{receiver.Name} loses a {type} integration, or has an error in its template"
             ),
-            _ => AlertLoss.MayNotNotify($"the {type} address or credentials of {receiver.Name} change"),
+            _ => AlertLoss.MayNotNotify($"the {type} address, credentials or templates of {receiver.Name} change"),
         };
     }
 

@@ -8,6 +8,7 @@ internal static class AlertEffects
 {
     private const int MaxNames = 3;
 
+    /// <summary>The first effect is the worst, and decides the verdict. A partial loss must not hide a silenced alert.</summary>
     public static IEnumerable<PlanEffect> List(AlertPreview preview) =>
         from loss in AlertLoss.Describe(preview.Losses, MaxNames)
         where loss.Kind != AlertLossKind.Undecided

@@ -95,7 +95,7 @@ public sealed record Review
             var minVerdict = HoldReason is null ? ReviewVerdict.NothingToDo : ReviewVerdict.NeedsApproval;
             var verdict = Clusters
                 .Select(cluster => cluster.Verdict)
-                .Concat(AlertEffects.List(Alerts).Select(VerdictRules.Decide))
+                .Concat(AlertEffects.List(Alerts).Take(1).Select(VerdictRules.Decide))
                 .Append(minVerdict)
                 .Max();
             return verdict == ReviewVerdict.Safe && !NotChecked.IsEmpty ? ReviewVerdict.PartlyChecked : verdict;

@@ -1,6 +1,7 @@
 using GitOpsOperator.Domains.Prometheus.Preview;
 using GitOpsOperator.Monitoring.Live.Access;
 using GitOpsOperator.Preview;
+using GitOpsOperator.Specs;
 using GitOpsOperator.TestKit;
 
 namespace GitOpsOperator.Operator.Tests.Preview;
@@ -29,6 +30,6 @@ internal static class RemotePreview
         return await engine.RunAsync([change], [], TestContext.Current.CancellationToken);
     }
 
-    public static AlertRuleSet Parse(string ruleFile) =>
-        new RuleFileParser(new(TimeSpan.FromMinutes(1), TimeSpan.Zero, [], [new(default, [])])).Parse([new(null, ruleFile, null)]);
+    public static AlertRuleSet Parse(string ruleFile, ClusterKey? resource = null) =>
+        new RuleFileParser(new(TimeSpan.FromMinutes(1), TimeSpan.Zero, [], [new(default, [])])).Parse([new(resource, ruleFile, null)]);
 }

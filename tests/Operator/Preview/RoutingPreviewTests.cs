@@ -113,6 +113,24 @@ public sealed class RoutingPreviewTests : IDisposable
         );
     }
 
+    [Theory]
+    [InlineData("additionalAlertManagerConfigs: {name: a, key: b}")]
+    [InlineData("alerting: {alertmanagers: [{name: central, namespace: platform, port: web}]}")]
+    public async Task Changed_label_is_not_checked_if_the_routes_are_unknown(string spec)
+    {
+        var preview = await PreviewAsync(Rules(Page.Replace("critical", "critcal")), "", "", spec: spec, formerRules: Rules(Page));
+
+        Assert.StartsWith("Not checked: whether Page can still notify", Assert.Single(PreviewMessages.ListLosses(preview, 5)));
+    }
+
+    [Fact]
+    public async Task Changed_matcher_is_not_checked_if_no_known_rule_uses_the_routes()
+    {
+        var preview = await PreviewAsync(rules: "", Critical, Critical.Replace("critical", "critcal"));
+
+        Assert.Equal(AlertLossKind.Undecided, Assert.Single(preview.Losses).Kind);
+    }
+
     [Fact]
     public async Task Removed_alerts_are_listed()
     {

@@ -114,6 +114,23 @@ public sealed class ReviewAgreementTests
     }
 
     [Fact]
+    public async Task Base_configuration_in_a_Secret_is_compared_although_no_manifest_changes()
+    {
+        static string Secret(string receiver) =>
+            "apiVersion: v1\nkind: Secret\nmetadata: {name: alertmanager-main}\nstringData:\n  alertmanager.yaml: |\n"
+            + $"    route: {{receiver: {receiver}}}\n    receivers: [{{name: drop}}, {{name: pager, webhook_configs: [{{url: 'http://127.0.0.1:1/'}}]}}]\n";
+        await using var applied = await AppliedWorld.CreateAsync();
+        var world = applied.Git;
+        await applied.KubectlAsync("apply", "--server-side", "-f", world.Write("secret.yaml", Secret("pager")));
+        world.Commit("orders.yaml", _ => $"{Servers}---\n{Rules("critical")}");
+        world.Commit("secret.yaml", _ => Secret("pager"));
+        Propose(world, "refs/heads/change", ("secret.yaml", Secret("drop")));
+        await WaitForServersAsync(await world.StartOperatorAsync("operator", configure: EnableServers));
+
+        await AssertPlanAsync(world, ExitCode.Changes, Silenced, "--revision=change");
+    }
+
+    [Fact]
     public async Task Preview_that_cannot_cover_the_change_is_a_skipped_check()
     {
         await using var world = await OperatorWorld.StartAsync();

@@ -79,6 +79,23 @@ public sealed class VerdictRulesTests
     }
 
     [Fact]
+    public void Partial_loss_does_not_hide_a_silenced_alert()
+    {
+        AlertLoss[] losses =
+        [
+            new(AlertLossKind.AtRisk, "would lose some series", "the cause"),
+            AlertLoss.CannotFire("the cause") with
+            {
+                Alert = "A",
+            },
+        ];
+
+        var review = CreateReview(Change) with { Alerts = AlertPreview.Empty with { Losses = [.. losses] } };
+
+        Assert.StartsWith("Outage: A can no longer fire", ReviewMessages.DescribeVerdict(review), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void Lost_alert_leads_the_headline_and_appears_in_the_effects_and_the_table()
     {
         var review = CreateReview(WithEffects(Change, EffectKind.Outage)) with

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.RegularExpressions;
+using GitOpsOperator.Domains.Alertmanager.Spec;
 using GitOpsOperator.Preview;
 using GitOpsOperator.Reconcile.Decisions;
 using GitOpsOperator.Specs.Configuration;
@@ -39,6 +40,7 @@ internal sealed partial class RouteTargets(ConfigMapping configuration)
             from field in receiver
             let type = field.Key.Replace("_configs", "", StringComparison.Ordinal)
             from integration in ListItems(receiver, field.Key)
+            where !ListTemplates(integration).Any(template => GoTemplateSyntax.FindError(template) is not null)
             select $"{type}:{ContentDigest.Compute(ListDestinationSettings(type, integration).Order(StringComparer.Ordinal))}";
         var mutings = ListTexts(route, "mute_time_intervals").Select(interval => ComputeIntervalDigest([interval]));
         string[] activeIntervals = [.. ListTexts(route, "active_time_intervals")];
@@ -53,8 +55,20 @@ internal sealed partial class RouteTargets(ConfigMapping configuration)
         var defaults = (configuration["global"] as ConfigMapping ?? []).Where(field =>
             field.Key == "http_config" || field.Key.StartsWith(prefix, StringComparison.Ordinal)
         );
-        return integration.Where(field => !ContentFieldRegex().IsMatch(field.Key)).Concat(defaults).Select(NormalizeEntry);
+        var calls = ListTemplates(integration).SelectMany(template => TemplateCallRegex().Matches(template)).Select(call => call.Value);
+        return integration
+            .Where(field => !ContentFieldRegex().IsMatch(field.Key))
+            .Concat(defaults)
+            .Select(NormalizeEntry)
+            .Concat(calls.Distinct());
     }
+
+    /// <summary>Alertmanager loads a template with an error, or with a call of an undefined one, but then fails each notification.</summary>
+    private static IEnumerable<string> ListTemplates(ConfigMapping integration) =>
+        integration
+            .Where(field => ContentFieldRegex().IsMatch(field.Key))
+            .Select(field => (field.Value as ConfigScalar)?.Text)
+            .OfType<string>();
 
     private string ComputeIntervalDigest(string[] names) =>
         ContentDigest.Compute(names.SelectMany(name => _intervalsByName[name]).Select(interval => Normalize(interval["time_intervals"])));
@@ -62,6 +76,9 @@ internal sealed partial class RouteTargets(ConfigMapping configuration)
     private static string NormalizeEntry(KeyValuePair<string, ConfigNode> entry) => $"{entry.Key}:{Normalize(entry.Value)}";
 
     public static string GetName(ConfigMapping item) => (item["name"] as ConfigScalar)?.Text ?? "";
+
+    [GeneratedRegex(@"(?<=\{\{-?\s*template\s+"")[^""]+")]
+    private static partial Regex TemplateCallRegex();
 
     /// <summary>Matches the fields that shape a notification, but do not decide whether it arrives, or where.</summary>
     [GeneratedRegex(

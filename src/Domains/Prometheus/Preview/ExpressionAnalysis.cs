@@ -15,7 +15,7 @@ internal sealed class ExpressionAnalysis
     private const int MaxOffsetDays = 3650;
     private const string EndOfExpression = "";
 
-    private static readonly HashSet<string> Aggregations =
+    public static readonly HashSet<string> Aggregations =
     [
         .. "sum avg min max count group stddev stdvar quantile count_values topk bottomk limitk limit_ratio".Split(' '),
     ];
@@ -300,6 +300,7 @@ internal sealed class ExpressionAnalysis
 
     private Operand ReadAggregation(string operation)
     {
+        _functions.Add(operation);
         var groupingBeforeArguments = ReadGrouping();
         var arguments = _tokens.TakeList("(", ")", ReadExpression);
         var grouping = groupingBeforeArguments ?? ReadGrouping();

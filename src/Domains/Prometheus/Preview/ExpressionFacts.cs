@@ -4,7 +4,7 @@ namespace GitOpsOperator.Domains.Prometheus.Preview;
 
 /// <summary>The selectors, labels and functions of a PromQL expression.</summary>
 /// <param name="Labels">The labels of the series that the expression returns.</param>
-/// <param name="Functions">The functions and binary operators.</param>
+/// <param name="Functions">The functions, aggregations and binary operators.</param>
 /// <param name="NamedLabels">The labels that the expression matches, groups by or computes.</param>
 internal sealed record ExpressionFacts(
     AlertLabels Labels,
@@ -21,6 +21,9 @@ internal sealed record ExpressionFacts(
     /// <summary>True if a gap in the data can produce a result. With <c>unless</c>, one side can read from before the gap.</summary>
     public bool MayFireWithoutData =>
         !Selectors.IsEmpty && Functions.Overlaps(["absent", "absent_over_time", "vector", "scalar", "unless"]);
+
+    /// <summary>True if the result for one series depends on other series.</summary>
+    public bool CombinesSeries => Selectors.Length > 1 || MayFireWithoutData || Functions.Overlaps(ExpressionAnalysis.Aggregations);
 
     public ImmutableArray<VectorJoin> Joins { get; init; } = [];
 

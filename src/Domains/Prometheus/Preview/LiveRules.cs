@@ -35,10 +35,23 @@ internal sealed class LiveRules(TimeProvider time, PodConnections? connections) 
             new(ReadActiveRules),
             new RuleReplayer(transport, restriction.RestrictExpression),
             new AlertTracer(transport, restriction.RestrictExpression, CompareJobs)
-        );
+            {
+                AddsShards = (spec["shards"].WholeNumber ?? 1) > (activeSpec["shards"].WholeNumber ?? 1),
+            }
+        )
+        {
+            KeepsActiveRules =
+                activeFiles is { Settings: not null } && activeSpec == spec && Identify(activeFiles) == Identify(proposedFiles),
+        };
     }
 
     public void Dispose() => _client.Dispose();
+
+    /// <summary>A Secret can add relabeling rules to the section <c>alerting</c>.</summary>
+    private static string? Identify(PrometheusFiles? files) =>
+        files is null
+            ? null
+            : string.Concat(files.Rules) + ConfigWriter.Write(ConfigReader.ReadSection(files.Shards[0].Text, "alerting") ?? []);
 
     private IQueryTransport CreateTransport(PrometheusManifest manifest, PrometheusLive live)
     {

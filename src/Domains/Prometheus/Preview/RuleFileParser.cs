@@ -62,6 +62,7 @@ internal sealed class RuleFileParser(ServerSettings settings)
         var definition = JsonSerializer.Serialize(fields.SetItem("expr", normalizedExpression).SetItem("alert", name));
         return new(name, resource, expression, definition, PredictLabels(facts, labels).With("alertname", name))
         {
+            Group = GetText(group["name"]),
             Evaluation = evaluation,
             LabelTemplates = labels,
             Fields = fields,

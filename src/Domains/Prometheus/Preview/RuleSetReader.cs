@@ -58,6 +58,12 @@ internal sealed class RuleSetReader(PrometheusManifest prometheusManifest, SpecN
             destinations.Add(new(ReadDestination(endpoint), [.. globalRelabelings, .. endpointRelabelings], string.Concat(connection)));
         }
 
+        if (spec["additionalAlertManagerConfigs"] is { Exists: true } secret)
+        {
+            var relabelings = ConfigReader.ListItems(alerting, "alert_relabel_configs");
+            destinations.Add(new(new(Namespace: "", "additionalAlertManagerConfigs"), [.. relabelings], $"{secret}"));
+        }
+
         var settings = new ServerSettings(
             Interval: ReadPositiveDuration("evaluationInterval") ?? TimeSpan.FromSeconds(30),
             QueryOffset: ReadPositiveDuration("ruleQueryOffset") ?? TimeSpan.Zero,
@@ -85,11 +91,6 @@ internal sealed class RuleSetReader(PrometheusManifest prometheusManifest, SpecN
         if (!hasRenderedAlerting && spec["additionalAlertRelabelConfigs"].Exists)
         {
             yield return $"the receivers may differ, because the additionalAlertRelabelConfigs of {prometheusManifest.Key} are unknown";
-        }
-
-        if (spec["additionalAlertManagerConfigs"].Exists)
-        {
-            yield return $"the receivers behind the additionalAlertManagerConfigs of {prometheusManifest.Key} are unknown";
         }
     }
 

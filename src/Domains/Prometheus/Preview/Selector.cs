@@ -26,7 +26,7 @@ internal sealed record Selector(string Text, string? Metric, IReadOnlyList<Label
     /// <summary>The job that the selector names, or null.</summary>
     public string? Job => Matchers.FirstOrDefault(matcher => matcher is { Label: "job", Operation: "=", Value.Length: > 0 })?.Value;
 
-    /// <summary>An assumed series has a matcher's pattern as its value, which counts as a match.</summary>
+    /// <summary>An assumed series can have a matcher's pattern as its value, which counts as a match.</summary>
     public bool Matches(AlertLabels labels) =>
         Matchers.All(matcher =>
             matcher.Matches(labels) != false || (matcher.Operation == "=~" && labels.Find(matcher.Label) == matcher.Value)

@@ -16,6 +16,9 @@ internal sealed class AlertTracer(
 
     public bool AddsTargets => _scrapeChange.Value?.AddsTargets == true;
 
+    /// <summary>True if the change spreads the targets over more servers.</summary>
+    public bool AddsShards { get; init; }
+
     public async Task<TraceResult> TraceAsync(TraceRequest request, QueryBudget budget, CancellationToken cancellationToken)
     {
         var result = new TraceResult();
@@ -24,7 +27,7 @@ internal sealed class AlertTracer(
         var changedJobs = _scrapeChange.Value is { Before.Count: > 0 } change ? change : null;
         if (existingAlerts.Count == 0)
         {
-            result.Losses.AddRange(ListRemoteDoubts(changedJobs, request));
+            result.Losses.AddRange(ListRemoteDoubts(_scrapeChange.Value, request));
             return result;
         }
 
@@ -54,15 +57,33 @@ internal sealed class AlertTracer(
             result.Losses.AddRange(alertsAtStake.Select(pair => AlertLoss.MayNotFire(error.Message) with { Alert = pair.Title }));
         }
 
+        var splitAlerts = AddsShards ? existingAlerts.Where(pair => CombinesTargets(pair.Rule!, request.Change.After)) : [];
+        result.Losses.AddRange(
+            splitAlerts.Select(pair =>
+                AlertLoss.MayNotFire("each shard evaluates rules only on its own targets") with
+                {
+                    Alert = pair.Title,
+                }
+            )
+        );
         return result;
     }
 
+    private static bool CombinesTargets(AlertRule rule, AlertRuleSet ruleSet) =>
+        ExpressionAnalysis.Analyze(rule.Expression) is not { CombinesSeries: false } || ruleSet.Recordings.Any(rule.Reads);
+
     /// <summary>If a server has no alerts but forwards its samples, as an agent does, unknown rules elsewhere read them.</summary>
-    private static IEnumerable<AlertLoss> ListRemoteDoubts(ScrapeChange? change, TraceRequest request) =>
-        from job in change is { WritesRemotely: true } ? change.Before.Values.ToList() : []
-        where request.Change.After.Selection.ContainsKey(job.Title) || change!.After.ContainsKey(job.Name)
-        select AlertLoss.MayNotFire("their rules are unknown") with
+    private static IEnumerable<AlertLoss> ListRemoteDoubts(ScrapeChange? change, TraceRequest request)
+    {
+        if (change is not { WritesRemotely: true })
         {
-            Alert = $"remote alerts on {job.Title}",
-        };
+            return [];
+        }
+
+        var editedJobs = change.Before.Values.Where(job =>
+            request.Change.After.Selection.ContainsKey(job.Title) || change.After.ContainsKey(job.Name)
+        );
+        var subjects = editedJobs.Select(job => job.Title).Concat(change.ChangesRemoteSeries ? ["the relabeled series"] : []);
+        return subjects.Select(subject => AlertLoss.MayNotFire("their rules are unknown") with { Alert = $"remote alerts on {subject}" });
+    }
 }

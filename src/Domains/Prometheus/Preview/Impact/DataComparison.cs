@@ -20,6 +20,8 @@ internal sealed class DataComparison
         _resultsAfter = after.Evaluate(pair.Rule!, _ignoresJoinLabels);
     }
 
+    public required bool IsFiring { get; init; }
+
     /// <summary>True if the rule has no series today.</summary>
     public bool IsDormant => _resultsBefore.Count == 0;
 
@@ -35,15 +37,34 @@ internal sealed class DataComparison
             return DescribeTotalLoss(causes.Count > 0 ? causes : [FindBrokenEdit(selector => hasRealSeries && isMistake(selector))]);
         }
 
-        if (causes.Count == 0 && _resultsAfter.Count < _resultsBefore.Count && lostInputs.Count > 0 && !RuleGraph.ChangesInputs(_pair))
-        {
-            causes.Add(new(Certainty.Partial, $"the recording rule {FindEditedRecording()} changes"));
-        }
-
+        var hasFewerResults = causes.Count == 0 && lostInputs.Count > 0 && _resultsAfter.Count < _resultsBefore.Count;
+        causes.AddRange(ListEditCauses(hasFewerResults));
         var worstCause = causes.MaxBy(cause => cause.Certainty);
         return worstCause?.Certainty >= Certainty.Partial
             ? new(AlertLossKind.AtRisk, "would lose some series", worstCause.Text)
             : FindNewFiring(inputsAfter) ?? (worstCause?.Certainty == Certainty.Possible ? AlertLoss.MayNotFire(worstCause.Text) : null);
+    }
+
+    /// <summary>Narrowing an alert's own expression is a decision, unless the alert fires and may resolve.</summary>
+    private IEnumerable<LossCause> ListEditCauses(bool hasFewerResults)
+    {
+        static bool HasAmbiguousJoin(List<Series> results) => Series.ListWithInputs(results).Any(series => series.HasSeveralPartners);
+
+        var isEdited = RuleGraph.ChangesInputs(_pair);
+        if (hasFewerResults && (IsFiring || !isEdited))
+        {
+            yield return new(
+                Certainty.Partial,
+                isEdited
+                    ? "the alert fires now, and its new expression reads fewer series"
+                    : $"the recording rule {FindEditedRecording()} changes"
+            );
+        }
+
+        if (!isEdited && HasAmbiguousJoin(_resultsAfter) && !HasAmbiguousJoin(_resultsBefore))
+        {
+            yield return new(Certainty.Possible, "a join finds several partners for one series, which can fail the rule");
+        }
     }
 
     /// <summary>Pairs the results that share a stored series. If no result does, the expression reads other metrics now.</summary>

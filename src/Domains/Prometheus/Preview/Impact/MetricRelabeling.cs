@@ -41,14 +41,12 @@ internal sealed class MetricRelabeling
 
     public IEnumerable<string> FilteredLabels => _added.SelectMany(rule => rule.SourceLabels.Add(rule.TargetLabel)).Except([""]);
 
+    public bool DropsByName(string metric) =>
+        _added.Any(rule => rule is { Action: "drop", SourceLabels: [Selector.NameLabel] } && Drops(rule, metric));
+
     /// <param name="metric">Null for any metric.</param>
     public bool MayAffect(string? metric) =>
-        RewritesLabels
-        || _added.Any(rule =>
-            metric is null
-            || rule.SourceLabels is not [Selector.NameLabel]
-            || rule.Apply(AlertLabels.None.With(Selector.NameLabel, metric)) is null
-        );
+        RewritesLabels || _added.Any(rule => metric is null || rule.SourceLabels is not [Selector.NameLabel] || Drops(rule, metric));
 
     /// <param name="labels">The stored labels, with those of the new target in place of the old target's.</param>
     /// <returns>The new labels or null, and the reason for any difference.</returns>
@@ -105,6 +103,8 @@ internal sealed class MetricRelabeling
 
     private static IEnumerable<string> ListDifferences(AlertLabels before, AlertLabels after) =>
         before == after ? [] : before.KnownValues.Keys.Union(after.KnownValues.Keys).Where(name => before.Find(name) != after.Find(name));
+
+    private static bool Drops(RelabelRule rule, string metric) => rule.Apply(AlertLabels.None.With(Selector.NameLabel, metric)) is null;
 
     private static bool ReadsLabelOf(RelabelRule reader, IEnumerable<RelabelRule> writers) =>
         writers.Any(writer => reader.SourceLabels.Any(writer.MayWrite));

@@ -14,10 +14,17 @@ internal sealed partial class ScrapeChange
     {
         var (oldDefaults, newDefaults) = (ReadDefaults(before[0]), ReadDefaults(after[0]));
         var hasSameDefaults = oldDefaults.ToHashSet().SetEquals(newDefaults);
-        var oldJobs = SplitJobs(hasSameDefaults ? before.Except(after) : before);
-        var newJobs = SplitJobs(hasSameDefaults ? after.Except(before) : after);
-        Before = CreateJobs(hasSameDefaults ? oldJobs.Except(newJobs) : oldJobs, oldDefaults);
-        After = CreateJobs(hasSameDefaults ? newJobs.Except(oldJobs) : newJobs, newDefaults);
+        var oldJobs = CreateJobs(hasSameDefaults ? before.Except(after) : before, oldDefaults);
+        var newJobs = CreateJobs(hasSameDefaults ? after.Except(before) : after, newDefaults);
+
+        // The endpoints of one monitor can have the same labels, so its unchanged jobs are included.
+        var changedJobs = oldJobs
+            .ExceptBy(newJobs.Select(job => job.Text), job => job.Text)
+            .Concat(newJobs.ExceptBy(oldJobs.Select(job => job.Text), job => job.Text));
+        var changedTitles = (hasSameDefaults ? changedJobs : oldJobs.Concat(newJobs)).Select(job => job.Title).ToHashSet();
+        Before = oldJobs.Where(job => changedTitles.Contains(job.Title)).ToDictionary(job => job.Name);
+        After = newJobs.Where(job => changedTitles.Contains(job.Title)).ToDictionary(job => job.Name);
+        ChangesRemoteSeries = ListWriteRelabelings(after[0]).Except(ListWriteRelabelings(before[0])).Any();
         WritesRemotely = before[0].Contains("\nremote_write:\n", StringComparison.Ordinal);
     }
 
@@ -28,6 +35,9 @@ internal sealed partial class ScrapeChange
     public Dictionary<string, ScrapeJob> After { get; }
 
     public bool WritesRemotely { get; }
+
+    /// <summary>True if remote write gets new relabeling rules.</summary>
+    public bool ChangesRemoteSeries { get; }
 
     public bool AddsTargets =>
         After.Values.Any(job =>
@@ -44,18 +54,23 @@ internal sealed partial class ScrapeChange
     private static Dictionary<string, string> ReadDefaults(string configuration) =>
         ScrapeJob.SplitFields(GlobalRegex().Match(configuration).Value, []).ExceptBy(FieldsOfRules, field => field.Key).ToDictionary();
 
-    private static List<string> SplitJobs(IEnumerable<string> files) =>
-        [.. files.SelectMany(file => JobsRegex().Match(file).Groups["job"].Captures).Select(job => job.Value)];
+    private static IEnumerable<string> ListWriteRelabelings(string configuration) =>
+        WriteRelabelingRegex().Matches(configuration).Select(match => match.Value);
 
     /// <summary>The jobs that mark the operator's files have no targets.</summary>
-    private static Dictionary<string, ScrapeJob> CreateJobs(IEnumerable<string> texts, Dictionary<string, string> defaults) =>
-        texts
-            .Select(text => new ScrapeJob(text, defaults))
-            .Where(job =>
-                job.Name != PrometheusMarkers.AgentJob && !job.Name.StartsWith(PrometheusMarkers.JobPrefix, StringComparison.Ordinal)
-            )
-            .DistinctBy(job => job.Name)
-            .ToDictionary(job => job.Name);
+    private static List<ScrapeJob> CreateJobs(IEnumerable<string> files, Dictionary<string, string> defaults) =>
+        [
+            .. files
+                .SelectMany(file => JobsRegex().Match(file).Groups["job"].Captures)
+                .Select(text => new ScrapeJob(text.Value, defaults))
+                .Where(job =>
+                    job.Name != PrometheusMarkers.AgentJob && !job.Name.StartsWith(PrometheusMarkers.JobPrefix, StringComparison.Ordinal)
+                )
+                .DistinctBy(job => job.Name),
+        ];
+
+    [GeneratedRegex(@"write_relabel_configs:\n(?>(?:  [- ].*\n)*)")]
+    private static partial Regex WriteRelabelingRegex();
 
     [GeneratedRegex(@"^global:\n(?>(?: .*\n)*)", RegexOptions.Multiline)]
     private static partial Regex GlobalRegex();

@@ -60,11 +60,18 @@ internal sealed class ScrapeImpact
     {
         var samples = selector.Job is { } job ? _samplesByJob[job] : _samplesByJob.SelectMany(targets => targets);
         var isTooSlow = selector.MaxInterval < _longestNewInterval && samples.Concat(OverridingTargets).Any(IsSlower);
-        var mayHaveSeries = selector.Metric is null || selector.Job is not null || _metrics.Contains(selector.Metric);
+        var mayHaveSeries = selector.Metric is null || selector.Job is not null || ListPossibleJobs(selector.Metric).Any();
         var mayHaveRenamedSeries = selector.Metric is null ? _renamedJobMetrics.Count > 0 : _renamedJobMetrics.Contains(selector.Metric);
         var candidates = (mayHaveSeries ? samples : []).Concat(mayHaveRenamedSeries ? OverridingTargets : []);
         return isTooSlow || candidates.Any(target => target.AffectsAllSeries || target.Relabeling.MayAffect(selector.Metric));
     }
+
+    /// <summary>Lists the changed jobs that may export a metric. A new rule that drops the metric by name suggests that its job does.</summary>
+    public IEnumerable<string> ListPossibleJobs(string metric) =>
+        _rewrittenSamples
+            .Where(target => _metrics.Contains(metric) || target.Relabeling.DropsByName(metric))
+            .Select(target => target.Job)
+            .Distinct();
 
     /// <summary>Returns the changed job that has had series of a metric, or null if the index does not show which job that is.</summary>
     public string? FindJobWithHistory(string metric) =>

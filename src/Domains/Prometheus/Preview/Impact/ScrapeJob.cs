@@ -18,7 +18,7 @@ internal sealed partial class ScrapeJob(string text, Dictionary<string, string> 
         .. (
             "job_name relabel_configs metric_relabel_configs honor_labels scheme metrics_path scrape_interval scrape_timeout sample_limit "
             + "target_limit label_limit label_name_length_limit label_value_length_limit body_size_limit keep_dropped_targets "
-            + "honor_timestamps track_timestamps_staleness scrape_failure_log_file enable_compression enable_http2"
+            + "track_timestamps_staleness scrape_failure_log_file enable_compression enable_http2"
         ).Split(' '),
     ];
 
@@ -97,8 +97,19 @@ internal sealed partial class ScrapeJob(string text, Dictionary<string, string> 
     /// <summary>Returns a field that can make a scrape fail or return other series, and that differs from the previous job.</summary>
     public string? FindUnpredictableField(ScrapeJob previous) =>
         previous
-            .Fields.Keys.Union(Fields.Keys.Where(field => field != "fallback_scrape_protocol"))
-            .FirstOrDefault(field => !UnderstoodFields.Contains(field) && !IsDiscovery(field) && !HasSameField(previous, field));
+            .Fields.Keys.Union(Fields.Keys)
+            .FirstOrDefault(field =>
+                !UnderstoodFields.Contains(field) && !IsDiscovery(field) && !HasSameField(previous, field) && !AcceptsMore(previous, field)
+            );
+
+    /// <summary>An exporter's own timestamps can be too old for a query to find.</summary>
+    private bool AcceptsMore(ScrapeJob previous, string field) =>
+        field switch
+        {
+            "fallback_scrape_protocol" => previous.GetText(field) is null,
+            "honor_timestamps" => previous.GetText(field) != "false",
+            _ => false,
+        };
 
     /// <summary>Returns true if a series can have another value for a label than its target has.</summary>
     public bool MayOverride(string label) => HonorsLabels || MetricRules.Any(rule => rule.MayWrite(label));

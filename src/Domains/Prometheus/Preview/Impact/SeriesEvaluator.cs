@@ -16,6 +16,9 @@ internal sealed class SeriesEvaluator(List<StoredSeries> storedSeries, HashSet<s
     /// <summary>The series that a selector omits, because their samples are too far apart.</summary>
     public Dictionary<StoredSeries, LossCause> SparseSeries { get; } = [];
 
+    /// <summary>The text and the interval of each selector that the change edits or adds.</summary>
+    public HashSet<(string, TimeSpan)> NewSelectors { get; init; } = [];
+
     public static SampleRate GetRate(RecordingRule recording) =>
         new(recording.Rule.Evaluation.Interval, $"the recording rule {recording.Metric}");
 
@@ -36,11 +39,15 @@ internal sealed class SeriesEvaluator(List<StoredSeries> storedSeries, HashSet<s
     {
         var stored = selector.Metric is null ? _seriesByMetric.SelectMany(series => series) : _seriesByMetric[selector.Metric];
         var recorded = rules.ListComputedMetrics(selector).SelectMany(metric => ListRecorded(metric, ignoresJoinLabels));
-        var candidates = stored.Select(series =>
-            isAfterChange ? new(series.NewLabels!, series.NewRate, series, null) : new Candidate(series.Labels, series.Rate, series, null)
-        );
+        var candidates = stored.Select(series => new Candidate(
+            isAfterChange ? series.NewLabels! : series.Labels,
+            series.NewRate,
+            series.Rate,
+            series,
+            Recorded: null
+        ));
         foreach (
-            var (labels, rate, storedInput, recordedInput) in candidates
+            var (labels, rate, formerRate, storedInput, recordedInput) in candidates
                 .Concat(recorded)
                 .Where(candidate => selector.Matches(candidate.Labels))
         )
@@ -50,7 +57,8 @@ internal sealed class SeriesEvaluator(List<StoredSeries> storedSeries, HashSet<s
                 .. labels.KnownValues.Keys.Where(name => name == Selector.NameLabel || groupLabels?.Contains(name) == false),
             ]);
             var series = new Series(resultLabels, recordedInput is null ? [] : [recordedInput]) { Stored = storedInput };
-            if (rate.Interval <= selector.MaxInterval)
+            var hasFewerSamples = rate.Interval > formerRate.Interval || NewSelectors.Contains((selector.Text, selector.MaxInterval));
+            if (!isAfterChange || !hasFewerSamples || rate.Interval <= selector.MaxInterval)
             {
                 yield return series;
                 continue;
@@ -76,12 +84,24 @@ internal sealed class SeriesEvaluator(List<StoredSeries> storedSeries, HashSet<s
                 .. from recording in (isAfterChange ? rules.RecordingsAfter : rules.RecordingsBefore)[metric]
                 from series in Evaluate(recording.Rule, ignoresJoinLabels)
                 let labels = recording.Rule.LabelTemplates.Aggregate(series.Labels, (result, label) => result.With(label.Key, label.Value))
-                select new Candidate(labels.With(Selector.NameLabel, metric), GetRate(recording), Stored: null, series),
+                select new Candidate(
+                    labels.With(Selector.NameLabel, metric),
+                    GetRate(recording),
+                    GetRate(rules.RecordingsBefore[metric].FirstOrDefault(recording)),
+                    Stored: null,
+                    series
+                ),
             ];
         }
 
         return _recordedSeries[(metric, ignoresJoinLabels)];
     }
 
-    private readonly record struct Candidate(AlertLabels Labels, SampleRate Rate, StoredSeries? Stored, Series? Recorded);
+    private readonly record struct Candidate(
+        AlertLabels Labels,
+        SampleRate Rate,
+        SampleRate FormerRate,
+        StoredSeries? Stored,
+        Series? Recorded
+    );
 }

@@ -24,7 +24,10 @@ internal sealed class Series(AlertLabels labels, IReadOnlyList<Series> inputs)
     /// <summary>The argument of <c>absent()</c>.</summary>
     public List<Series>? Watched { get; init; }
 
-    private IReadOnlyList<Series> Inputs => inputs;
+    /// <summary>True if the partner is ambiguous, which fails the whole evaluation unless a threshold leaves only one.</summary>
+    public bool HasSeveralPartners { get; init; }
+
+    public IReadOnlyList<Series> Inputs => inputs;
 
     /// <summary>Returns the results, and all series that they are computed from.</summary>
     public static HashSet<Series> ListWithInputs(IEnumerable<Series> results, bool includesPartners = true)
@@ -86,12 +89,20 @@ internal static class SeriesFlows
         var partnersByKey = one(input)
             .GroupBy(GetKey)
             .ToDictionary(group => group.Key, group => new Series(group.First().Labels, [.. group]));
+        var needsOnePartner = operation is not ("and" or "unless") && !input.IgnoresJoinLabels;
+        var ambiguousPartners = partnersByKey
+            .Values.Where(partner => needsOnePartner && partner.Inputs.DistinctBy(item => item.Labels.ToKey()).Skip(1).Any())
+            .ToHashSet();
         foreach (var series in many(input))
         {
             if (partnersByKey.GetValueOrDefault(GetKey(series)) is { } partner)
             {
                 var (leftSide, rightSide) = isReversed ? (partner, series) : (series, partner);
-                yield return new(matching.PredictLabels(operation, leftSide.Labels, rightSide.Labels), [series]) { Partner = partner };
+                yield return new(matching.PredictLabels(operation, leftSide.Labels, rightSide.Labels), [series])
+                {
+                    Partner = partner,
+                    HasSeveralPartners = ambiguousPartners.Contains(partner),
+                };
             }
             else if (operation == "unless")
             {

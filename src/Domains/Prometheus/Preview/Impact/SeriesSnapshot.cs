@@ -1,10 +1,11 @@
+using System.Text.RegularExpressions;
 using GitOpsOperator.Preview;
 
 namespace GitOpsOperator.Domains.Prometheus.Preview;
 
 /// <summary>Assigns each stored series to its target, and applies the target's change to it.</summary>
 /// <param name="targets">All active targets.</param>
-internal sealed class SeriesSnapshot(IEnumerable<LiveTarget> targets, ScrapeImpact impact, RuleGraph rules)
+internal sealed partial class SeriesSnapshot(IEnumerable<LiveTarget> targets, ScrapeImpact impact, RuleGraph rules)
 {
     private static readonly string[] IdentityLabels = ["job", "instance"];
 
@@ -24,39 +25,46 @@ internal sealed class SeriesSnapshot(IEnumerable<LiveTarget> targets, ScrapeImpa
         var labelsByMetric = storedLabels
             .Where(labels => !rules.IsComputed(labels.Find(Selector.NameLabel)))
             .ToLookup(labels => labels.Find(Selector.NameLabel));
-        var assumedLabels = selectors
+        var assumedSeries = selectors
             .Where(selector => selector is { IsRequired: true, Metric: { } metric } && !rules.RecordingsBefore.Contains(metric))
             .DistinctBy(selector => selector.Text)
             .SelectMany(selector => AssumeSeries(selector, labelsByMetric[selector.Metric]));
         List<StoredSeries> series =
         [
             .. labelsByMetric.SelectMany(labels => labels).Select(labels => Create(labels, isAssumed: false)),
-            .. assumedLabels.Select(labels => Create(labels, isAssumed: true)),
+            .. assumedSeries,
         ];
         MarkDuplicates(series);
         return series;
     }
 
     /// <summary>The counter of a rare error has no series until the error occurs, so a job that should have one gets an assumed one.</summary>
-    private IEnumerable<AlertLabels> AssumeSeries(Selector selector, IEnumerable<AlertLabels> storedLabels)
+    private IEnumerable<StoredSeries> AssumeSeries(Selector selector, IEnumerable<AlertLabels> storedLabels)
     {
-        var jobsWithMatch = storedLabels.Where(selector.Matches).Select(labels => labels.Find("job"));
-        string?[] expectedJobs = selector.Job is { } job ? [job] : [impact.FindJobWithHistory(selector.Metric!)];
-        foreach (var target in expectedJobs.Except(jobsWithMatch).OfType<string>().SelectMany(name => _targetsByJob[name]))
+        var jobsWithMatch = storedLabels.Where(selector.Matches).Select(labels => labels.Find("job")).ToHashSet();
+        var knownJob = selector.Job ?? impact.FindJobWithHistory(selector.Metric!);
+        var possibleJobs = jobsWithMatch.Count == 0 ? impact.ListPossibleJobs(selector.Metric!) : [];
+        var expectedJobs = knownJob is null ? possibleJobs : [knownJob];
+        foreach (var target in expectedJobs.Where(job => !jobsWithMatch.Contains(job)).SelectMany(job => _targetsByJob[job]))
         {
-            var labels = target.Labels.With(Selector.NameLabel, selector.Metric!);
-            foreach (
-                var matcher in selector.Matchers.Where(matcher => matcher.Matches("") == false && target.Labels.Find(matcher.Label) == "")
-            )
-            {
-                labels = labels.With(matcher.Label, matcher.Value is "" ? "any" : matcher.Value!);
-            }
-
+            var unmetMatchers = selector.Matchers.Where(matcher => matcher.Matches("") == false && target.Labels.Find(matcher.Label) == "");
+            var labels = unmetMatchers
+                .Aggregate(target.Labels, (result, matcher) => result.With(matcher.Label, CreateExample(matcher)))
+                .With(Selector.NameLabel, selector.Metric!);
             if (selector.Matches(labels))
             {
-                yield return labels;
+                var series = Create(labels, isAssumed: true);
+                series.Cause = knownJob is null ? series.Cause?.AsPossible() : series.Cause;
+                yield return series;
             }
         }
+    }
+
+    /// <summary>Returns a value that satisfies a matcher, such as 500 for <c>5..|429</c>.</summary>
+    private static string CreateExample(LabelMatcher matcher)
+    {
+        var example = WildcardRegex().Replace(matcher.Value!.Split('|')[0], "0").Trim('(', ')', '^', '$').PadRight(1, '0');
+        return matcher.Matches(example) == true ? example : matcher.Value;
     }
 
     private StoredSeries Create(AlertLabels labels, bool isAssumed)
@@ -117,4 +125,7 @@ internal sealed class SeriesSnapshot(IEnumerable<LiveTarget> targets, ScrapeImpa
             );
         }
     }
+
+    [GeneratedRegex(@"(?:\\d|\[0-9\]|\.)[*+]?")]
+    private static partial Regex WildcardRegex();
 }

@@ -37,20 +37,32 @@ internal sealed class SeriesTracing(
 
         var series = new SeriesSnapshot(targets, impact, rules).Build(storedLabels, selectorsBefore.Select(item => item.Selector));
         var before = new SeriesEvaluator(series, groupLabels, rules, isAfterChange: false);
-        var after = new SeriesEvaluator(series, groupLabels, rules, isAfterChange: true);
+        var after = new SeriesEvaluator(series, groupLabels, rules, isAfterChange: true)
+        {
+            NewSelectors = [.. newSelectors.Select(Identify)],
+        };
         var firedAlertsByName = firedAlerts.ToLookup(alert => alert.Find("alertname"));
+        AlertLoss? Trace(RulePair pair)
+        {
+            var isFiring = result.Firing.Exists(pair.PreviousRule!.MayHaveFired);
+            try
+            {
+                var comparison = new DataComparison(pair, rules, before, after) { IsFiring = isFiring };
+                result.Instances[pair] = ListInstances(pair, comparison, firedAlertsByName[pair.PreviousRule!.Name]);
+                return comparison.FindLoss(isMistake: selector => !AddsTargets && (isFiring || IsUnknownMetric(selector.Metric)));
+            }
+            catch (RelabelingException error)
+            {
+                return AlertLoss.MayNotFire(error.Message);
+            }
+        }
+
+        bool IsUnknownMetric(string? metric) => metric is not null && !knownMetrics.Contains(metric);
+
         foreach (var pair in alerts)
         {
             cancellationToken.ThrowIfCancellationRequested();
-            var comparison = new DataComparison(pair, rules, before, after);
-            bool IsMistake(Selector selector) =>
-                !AddsTargets
-                && (
-                    result.Firing.Exists(pair.PreviousRule!.MayHaveFired)
-                    || (selector.Metric is { } metric && !knownMetrics.Contains(metric))
-                );
-            result.Losses.AddRange(comparison.FindLoss(IsMistake) is { } loss ? [loss with { Alert = pair.Title }] : []);
-            result.Instances[pair] = ListInstances(pair, comparison, firedAlertsByName[pair.PreviousRule!.Name]);
+            result.Losses.AddRange(Trace(pair) is { } loss ? [loss with { Alert = pair.Title }] : []);
         }
     }
 
@@ -118,24 +130,26 @@ internal sealed class SeriesTracing(
     private List<AlertInstance> ListInstances(RulePair pair, DataComparison comparison, IEnumerable<AlertLabels> firedAlerts)
     {
         var (oldRule, newRule) = (pair.PreviousRule!, pair.Rule!);
-        var instances = comparison.IsDormant
-            ? firedAlerts
-                .Where(oldRule.MayHaveFired)
-                .Select(pair.ApplyLabelEdits)
-                .DefaultIfEmpty(new(AlertLabels.From(oldRule.Labels.KnownValues), AlertLabels.From(newRule.Labels.KnownValues)))
-            : comparison
-                .PairResults()
-                .Select(item => new AlertInstance(
-                    AddRuleLabels(oldRule, item.Before, request.Change.Before),
-                    AddRuleLabels(newRule, item.After, request.Change.After),
-                    item.Cause
-                ));
+        var currentAlerts =
+            from result in comparison.PairResults()
+            let before = AddRuleLabels(oldRule, result.Before, request.Change.Before)
+            select new AlertInstance(before, AddRuleLabels(newRule, result.After, request.Change.After), result.Cause);
+        var formerAlerts = firedAlerts.Where(oldRule.MayHaveFired).Select(pair.ApplyLabelEdits).ToList();
+        var alerts = comparison.IsDormant ? formerAlerts.Concat(formerAlerts.Count == 0 ? GuessAlerts(pair) : []) : currentAlerts;
         return
         [
-            .. instances.DistinctBy(alert =>
-                (alert.Before.ToKey(request.RoutedLabels), alert.After.ToKey(request.RoutedLabels), alert.Cause)
-            ),
+            .. alerts.DistinctBy(alert => (alert.Before.ToKey(request.RoutedLabels), alert.After.ToKey(request.RoutedLabels), alert.Cause)),
         ];
+    }
+
+    /// <summary>An AlertmanagerConfig matches its own namespace, and an application's series usually have that of its rules.</summary>
+    private static IEnumerable<AlertInstance> GuessAlerts(RulePair pair)
+    {
+        static AlertLabels Guess(AlertRule rule, string namespaceName) =>
+            AlertLabels.From(rule.Labels.KnownValues).With("namespace", rule.Labels.Find("namespace") ?? namespaceName);
+
+        return from namespaceName in (string[])["", pair.PreviousRule!.Resource?.Namespace ?? ""]
+            select new AlertInstance(Guess(pair.PreviousRule!, namespaceName), Guess(pair.Rule!, namespaceName)) { IsIncomplete = true };
     }
 
     private static AlertLabels AddRuleLabels(AlertRule rule, Series series, AlertRuleSet ruleSet) =>

@@ -14,7 +14,10 @@ internal sealed record LiveTarget(
     TimeSpan Interval,
     TimeSpan ScrapeTime,
     bool IsUp
-);
+)
+{
+    public string? Url { get; init; }
+}
 
 /// <summary>Reads the current targets and series of a server. Each method throws <see cref="Monitoring.Live.Access.QueryException"/>.</summary>
 internal sealed class ServerEvidence(HistoryQueries queries, QueryBudget budget, int shardCount)
@@ -103,7 +106,10 @@ internal sealed class ServerEvidence(HistoryQueries queries, QueryBudget budget,
             interval,
             scrapeTime,
             GetText("health") != "down"
-        );
+        )
+        {
+            Url = GetText("scrapeUrl"),
+        };
     }
 
     private static AlertLabels ReadLabels(JsonElement parent, string field) =>

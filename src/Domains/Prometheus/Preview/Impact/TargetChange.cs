@@ -24,6 +24,9 @@ internal sealed record TargetChange(
     /// <summary>A relabeling rule can override the job's interval.</summary>
     public TimeSpan NewInterval { get; init; } = Target.Interval == Before.Interval ? After.Interval : Target.Interval;
 
+    /// <summary>True if another path of the same exporter has equal labels, so that a series can come from either.</summary>
+    public bool SharesLabels { get; init; }
+
     public string Job => Target.Labels.Find("job")!;
 
     public bool RewritesLabels =>
@@ -56,6 +59,8 @@ internal sealed record TargetChange(
             var labels = ReplaceTargetLabels(series.Labels, Before.HonorsLabels, After.HonorsLabels);
             (series.NewLabels, series.Cause) = Relabeling.Apply(series, labels, NewLabels);
         }
+
+        series.Cause = SharesLabels ? series.Cause?.AsPossible() : series.Cause;
     }
 
     /// <summary>If the exporter and the target set the same label, the exporter's wins only with <c>honor_labels</c>.</summary>

@@ -11,7 +11,18 @@ internal sealed class TargetPrediction(ScrapeChange change, TraceRequest request
 
     private readonly Dictionary<(ScrapeJob, ScrapeJob), MetricRelabeling> _relabelings = [];
 
-    public async Task<List<TargetChange>> PredictAsync(CancellationToken cancellationToken)
+    public async Task<List<TargetChange>> PredictAsync(CancellationToken cancellationToken) =>
+        [
+            .. from target in await FollowTargetsAsync(cancellationToken)
+            group target by target.Target.Labels.ToKey() into twins
+            from target in twins
+            select target with
+            {
+                SharesLabels = twins.Any(twin => twin.Loss is null && twin.Target.Url != target.Target.Url),
+            },
+        ];
+
+    private async Task<List<TargetChange>> FollowTargetsAsync(CancellationToken cancellationToken)
     {
         var activeTargets = await server.ListTargetsAsync("active", change.Before.Keys, cancellationToken);
         var changes = activeTargets.SelectMany(targets => PredictWithinJob(change.Before[targets.Key], [.. targets])).ToList();
@@ -25,7 +36,7 @@ internal sealed class TargetPrediction(ScrapeChange change, TraceRequest request
         var allTargets = (await server.ListTargetsAsync("active", pools: null, cancellationToken)).SelectMany(targets => targets);
         var remainingTargets = allTargets
             .Where(target => !change.Before.ContainsKey(target.Pool))
-            .Select(target => target.Labels.ToKey())
+            .Select(target => (target.Url, target.Labels.ToKey()))
             .ToHashSet();
         var jobsWithHeirs = jobsWithLosses.Where(job => change.ListHeirs(job).Any()).Select(job => job.Name).ToList();
         var droppedTargets = await server.ListTargetsAsync("dropped", jobsWithHeirs, cancellationToken);
@@ -37,7 +48,7 @@ internal sealed class TargetPrediction(ScrapeChange change, TraceRequest request
         changes.RemoveAll(target => jobsWithLosses.Contains(target.Before));
         foreach (var job in jobsWithLosses)
         {
-            var targets = activeTargets[job.Name].Where(target => !remainingTargets.Contains(target.Labels.ToKey()));
+            var targets = activeTargets[job.Name].Where(target => !remainingTargets.Contains((target.Url, target.Labels.ToKey())));
             var discovered = activeTargets[job.Name].Concat(droppedTargets[job.Name]).Select(target => target.Discovered).ToList();
             var successors = ListSuccessors(job, change.ListHeirs(job), discovered);
             var newTargets = successors.Where(successor => !scrapedUrls.Contains(successor.Key)).SelectMany(group => group).ToList();
@@ -109,7 +120,7 @@ internal sealed class TargetPrediction(ScrapeChange change, TraceRequest request
     private TargetChange Lose(LiveTarget target, ScrapeJob job, List<Successor> newTargets)
     {
         var heirs = change.ListHeirs(job).ToList();
-        var isDeleted = !request.Change.After.Selection.ContainsKey(job.Title) && !change.After.ContainsKey(job.Name);
+        var isDeleted = !request.Change.After.Selection.ContainsKey(job.Title) && !heirs.Exists(heir => heir.Title == job.Title);
         var ownHeirs = heirs.FindAll(heir => isDeleted || heir.Title == job.Title);
         var host = GetHost(job.Relabel(target.Discovered));
         var replacement = newTargets.Find(successor => ownHeirs.Contains(successor.Job) && GetHost(successor.Labels) == host);
