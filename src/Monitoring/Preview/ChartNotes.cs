@@ -17,8 +17,9 @@ public static class ChartNotes
 
     /// <summary>The fields of a server, apart from its selectors, that decide how rules are evaluated and where alerts go.</summary>
     private static readonly string[] AlertingFields = (
-        "externalLabels evaluationInterval ruleQueryOffset enforcedNamespaceLabel excludedFromEnforcement alerting configSecret "
-        + "additionalAlertRelabelConfigs additionalAlertManagerConfigs alertmanagerConfiguration alertmanagerConfigMatcherStrategy"
+        "externalLabels scrapeInterval evaluationInterval ruleQueryOffset enforcedNamespaceLabel excludedFromEnforcement "
+        + "alerting configSecret additionalAlertRelabelConfigs additionalAlertManagerConfigs alertmanagerConfiguration "
+        + "alertmanagerConfigMatcherStrategy"
     ).Split(' ');
 
     /// <param name="includesSettings">False if a plan already accounts for the changed settings of servers.</param>

@@ -6,8 +6,10 @@ namespace GitOpsOperator.Monitoring.Preview;
 /// <summary>Finds the changes of a monitor or an exporter that can remove series, which the stored samples still contain.</summary>
 internal static partial class MetricLosses
 {
-    private static readonly string[] SeriesFields =
-        "relabelings metricRelabelings params module jobLabel namespaceSelector sampleLimit targets staticConfigs metricsPath".Split(' ');
+    private static readonly string[] SeriesFields = (
+        "relabelings metricRelabelings params module jobLabel selector namespaceSelector sampleLimit targets staticConfigs metricsPath "
+        + "interval scrapeInterval"
+    ).Split(' ');
 
     /// <summary>Compares the specs of a monitor. An endpoint has no name, so its path and port identify it.</summary>
     public static IEnumerable<string> ListForMonitor(SpecNode before, SpecNode after)

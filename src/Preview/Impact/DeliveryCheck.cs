@@ -58,6 +58,11 @@ internal sealed class DeliveryCheck
             Before.Route(alert.Before),
             After.Route(alert.After)
         ));
+        if (FindSettingLoss(alerts, routes) is { } settingLoss)
+        {
+            return (routes[..1], [settingLoss]);
+        }
+
         var stillNotifies = routes.Exists(route => !route.After.IsUndelivered);
         var losses = new List<AlertLoss>();
         foreach (var (alert, route) in alerts.Zip(routes))
@@ -78,6 +83,29 @@ internal sealed class DeliveryCheck
         }
 
         return ([.. routes.DistinctBy(route => (Describe(route.Before), Describe(route.After)))], losses);
+    }
+
+    /// <summary>Finds the server settings that harm an alert whatever its route is.</summary>
+    private AlertLoss? FindSettingLoss(List<AlertInstance> alerts, List<ReroutedAlert> routes)
+    {
+        if (!_changesSettings || routes.TrueForAll(route => route.Before.IsUndelivered))
+        {
+            return null;
+        }
+
+        if (Before.Hops.Any(hop => hop.Routes is not null) && After.Hops is [var newHop, ..] && After.Hops.All(hop => hop.Routes is null))
+        {
+            return new(AlertLossKind.AtRisk, "would no longer reach a known Alertmanager", newHop.UnknownReason);
+        }
+
+        // Alertmanager merges the alerts of replicas only if their labels are equal.
+        var replicaLabel = _change
+            .After.ExternalLabels.Except(_change.Before.ExternalLabels)
+            .Where(label => label.Value.Contains("POD_NAME", StringComparison.Ordinal))
+            .Select(label => label.Key)
+            .FirstOrDefault(name => After.Hops.Any(hop => hop.Send(alerts[0].After, out _)?.IsUnknown(name) == true));
+        var cause = $"the external label \"{replicaLabel}\" differs between replicas. Set replicaExternalLabelName instead";
+        return replicaLabel is null ? null : new(AlertLossKind.AtRisk, "would notify once for each replica", cause);
     }
 
     private static AlertLoss ToPartialLoss(AlertLoss loss) =>

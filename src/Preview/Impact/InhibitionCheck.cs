@@ -22,6 +22,7 @@ internal sealed class InhibitionCheck(
         var comparedLabels = PreviewMessages.FormatLabels([.. source.Rule.Equal], maxNames: 3);
         var cause = source switch
         {
+            { Rule.Equal.Count: 0 } => $"an inhibition rule has no \"equal\", so any {name} suppresses them",
             _ when source.Rule.LacksComparedLabels(source.Labels) =>
                 $"an inhibition rule compares the {comparedLabels}, which these alerts and {name} lack",
             { IsFiring: true } => $"{name} fires now and matches an inhibition rule",

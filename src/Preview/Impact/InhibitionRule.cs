@@ -21,7 +21,7 @@ public sealed record InhibitionRule(IReadOnlyList<LabelMatcher> Source, IReadOnl
         && !(MayMatch(Target, source) && MayMatch(Source, target));
 
     /// <summary>Two absent labels count as equal, so a source without the compared labels inhibits unrelated alerts.</summary>
-    public bool LacksComparedLabels(AlertLabels source) => Equal.Count > 0 && Equal.All(name => source.Find(name) == "");
+    public bool LacksComparedLabels(AlertLabels source) => Equal.All(name => source.Find(name) == "");
 
     /// <summary>Returns true if this rule is the other one with fewer labels in <see cref="Equal"/>.</summary>
     public bool Widens(InhibitionRule other) =>

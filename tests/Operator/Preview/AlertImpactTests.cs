@@ -45,7 +45,8 @@ public sealed class AlertImpactTests(ScrapedShop shop) : IClassFixture<ScrapedSh
     [InlineData("Outage: Panics can no longer fire: the job shop drops panics_total", "debug_.*", "(debug|panics)_.*")]
     [InlineData("Outage: Backlog can no longer fire: the job shop drops queue_depth", "debug_.*", "(debug|queue)_.*")]
     [InlineData(
-        "Outage: Errors can no longer fire: the job shop drops requests_total|AtRisk: Busy would lose some series: the job shop drops requests_total",
+        "Outage: Errors can no longer fire: the job shop drops requests_total|"
+            + "AtRisk: Busy would lose some series: the job shop drops requests_total",
         LastRule,
         LastRule + "  - {action: drop, source_labels: [code], regex: 5..}\n"
     )]
@@ -60,7 +61,8 @@ public sealed class AlertImpactTests(ScrapedShop shop) : IClassFixture<ScrapedSh
         "labels: {instance: c}}]"
     )]
     [InlineData(
-        "Outage: Backlog can no longer fire: the job inventory drops stock_info|AtRisk: InventoryMissing would start to fire: the job inventory drops stock_info",
+        "Outage: Backlog can no longer fire: the job inventory drops stock_info|"
+            + "AtRisk: InventoryMissing would start to fire: the job inventory drops stock_info",
         InventoryTarget,
         InventoryTarget + "\n  metric_relabel_configs: [{action: keep, source_labels: [__name__], regex: go_.*}]"
     )]
@@ -85,12 +87,14 @@ public sealed class AlertImpactTests(ScrapedShop shop) : IClassFixture<ScrapedSh
         ShopJob + "  scrape_interval: 20s\n"
     )]
     [InlineData(
-        $"Outage: Errors, Busy, Panics, Backlog can no longer fire: {ShopFails} sample_limit, so its scrapes fail|AtRisk: Down would start to fire: {ShopFails} sample_limit, so its scrapes fail",
+        $"Outage: Errors, Busy, Panics, Backlog can no longer fire: {ShopFails} sample_limit, so its scrapes fail|"
+            + $"AtRisk: Down would start to fire: {ShopFails} sample_limit, so its scrapes fail",
         ShopJob,
         ShopJob + "  sample_limit: 4\n"
     )]
     [InlineData(
-        $"Outage: Errors, Busy, Panics, Backlog can no longer fire: {ShopFails} label_limit, so its scrapes fail|AtRisk: Down would start to fire: {ShopFails} label_limit, so its scrapes fail",
+        $"Outage: Errors, Busy, Panics, Backlog can no longer fire: {ShopFails} label_limit, so its scrapes fail|"
+            + $"AtRisk: Down would start to fire: {ShopFails} label_limit, so its scrapes fail",
         ShopJob,
         ShopJob + "  label_limit: 5\n"
     )]
@@ -158,6 +162,11 @@ public sealed class AlertImpactTests(ScrapedShop shop) : IClassFixture<ScrapedSh
         "title: Alert",
         "title: '{{ .Status'"
     )]
+    [InlineData(
+        "AtRisk: Watchdog would be inhibited: an inhibition rule has no \"equal\", so any Down suppresses them",
+        "inhibit_rules: []",
+        "inhibit_rules: [{source_match: {alertname: Down}, target_match: {severity: none}}]"
+    )]
     public async Task Lost_notification_names_the_alerts_and_the_receiver(string expected, params string[] edits) =>
         Assert.Equal(expected.Split('|'), await ListLossesAsync(edits));
 
@@ -222,7 +231,8 @@ public sealed class AlertImpactTests(ScrapedShop shop) : IClassFixture<ScrapedSh
         string[] baseline =
         [
             "  - {alert: Watchdog",
-            $"  - {{alert: Extra, expr: '{expression}'}}\n  - {{record: paths, expr: 'sum by (instance) (requests_total)'}}\n  - {{alert: Watchdog",
+            $"  - {{alert: Extra, expr: '{expression}'}}\n"
+                + "  - {record: paths, expr: 'sum by (instance) (requests_total)'}\n  - {alert: Watchdog",
             FirstRoute,
             "  - {receiver: sales, matchers: [namespace=shop]}\n" + FirstRoute,
             "inhibit_rules: []",

@@ -131,6 +131,31 @@ public sealed class RoutingPreviewTests : IDisposable
         Assert.Equal(AlertLossKind.Undecided, Assert.Single(preview.Losses).Kind);
     }
 
+    [Theory]
+    [InlineData("alertmanager-operated,", "central, namespace: platform,", "Page would no longer reach a known Alertmanager")]
+    [InlineData("env: prod", "env: prod, pod: '$(POD_NAME)'", "Page would notify once for each replica")]
+    [InlineData("port: web", "port: web, timeout: 5s", null)]
+    [InlineData("env: prod", "env: prod, region: eu", null)]
+    [InlineData("port: web", "port: web, pathPrefix: /alerts", "Not checked: whether Page can still notify")]
+    public async Task Server_setting_is_judged_by_its_effect_on_notifications(string oldText, string newText, string? expected)
+    {
+        var preview = await PreviewAsync(
+            Rules(Page),
+            Critical,
+            Critical,
+            formerRules: Rules(Page),
+            edit: text => text.Replace(oldText, newText)
+        );
+
+        Assert.Equal(
+            expected,
+            PreviewMessages
+                .ListLosses(preview, 5)
+                .Select(loss => loss[..loss.IndexOf(": ", 15, StringComparison.Ordinal)])
+                .SingleOrDefault()
+        );
+    }
+
     [Fact]
     public async Task Removed_alerts_are_listed()
     {
@@ -202,7 +227,8 @@ public sealed class RoutingPreviewTests : IDisposable
 
     private static string Configuration(string routes) =>
         $"route: {{receiver: drop, routes: [{routes}]}}\n"
-        + "receivers: [{name: drop}, {name: pager, webhook_configs: [{url: 'http://a'}]}, {name: 'a,b', webhook_configs: [{url: 'http://b'}]}]";
+        + "receivers: [{name: drop}, {name: pager, webhook_configs: [{url: 'http://a'}]}, "
+        + "{name: 'a,b', webhook_configs: [{url: 'http://b'}]}]";
 
     /// <param name="isNew">True if the change adds the rules. False if the rules already exist.</param>
     private static Task<AlertPreview> PreviewAsync(
@@ -211,10 +237,12 @@ public sealed class RoutingPreviewTests : IDisposable
         string after,
         bool isNew = false,
         string spec = Alerting,
-        string? formerRules = null
+        string? formerRules = null,
+        Func<string, string>? edit = null
     )
     {
-        var document = Read<PrometheusManifest>(Prometheus(spec, "externalLabels: {env: prod}") + rules);
+        var text = Prometheus(spec, "externalLabels: {env: prod}") + rules;
+        var document = Read<PrometheusManifest>(edit?.Invoke(text) ?? text);
         var former = Read<PrometheusManifest>(Prometheus(spec, "externalLabels: {env: prod}") + (formerRules ?? rules));
         var servers = new Servers(new(CreateRoutes(after), CreateRoutes(before)));
         return new AlertPreviewBuilder(

@@ -154,7 +154,8 @@ public sealed class ScrapedShop : IAsyncDisposable
 
         using var http = new HttpClient();
         const string IsReady =
-            "count(up == 1) == 6 and count(messages) and count(other_total) == 2 and count(ALERTS{alertname='Errors'}) == 2 and count(instance:queue:sum) == 2 unless count(ALERTS{alertname=~'Down|Inv.*'})";
+            "count(up == 1) == 6 and count(messages) and count(other_total) == 2 "
+            + "and count(ALERTS{alertname='Errors'}) == 2 and count(instance:queue:sum) == 2 unless count(ALERTS{alertname=~'Down|Inv.*'})";
         await Eventually.ReturnsAsync(
             () =>
                 http.GetStringAsync($"{_prometheus.Url}/api/v1/query?query={Uri.EscapeDataString($"count({IsReady})")}", cancellationToken),

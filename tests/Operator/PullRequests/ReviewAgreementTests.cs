@@ -118,7 +118,8 @@ public sealed class ReviewAgreementTests
     {
         static string Secret(string receiver) =>
             "apiVersion: v1\nkind: Secret\nmetadata: {name: alertmanager-main}\nstringData:\n  alertmanager.yaml: |\n"
-            + $"    route: {{receiver: {receiver}}}\n    receivers: [{{name: drop}}, {{name: pager, webhook_configs: [{{url: 'http://127.0.0.1:1/'}}]}}]\n";
+            + $"    route: {{receiver: {receiver}}}\n"
+            + "    receivers: [{name: drop}, {name: pager, webhook_configs: [{url: 'http://127.0.0.1:1/'}]}]\n";
         await using var applied = await AppliedWorld.CreateAsync();
         var world = applied.Git;
         await applied.KubectlAsync("apply", "--server-side", "-f", world.Write("secret.yaml", Secret("pager")));

@@ -63,7 +63,7 @@ internal sealed partial class RouteTargets(ConfigMapping configuration)
             .Concat(calls.Distinct());
     }
 
-    /// <summary>Alertmanager loads a template with an error, or with a call of an undefined one, but then fails each notification.</summary>
+    /// <summary>Alertmanager loads a template that has an error or calls an undefined one, but fails each notification.</summary>
     private static IEnumerable<string> ListTemplates(ConfigMapping integration) =>
         integration
             .Where(field => ContentFieldRegex().IsMatch(field.Key))

@@ -29,10 +29,12 @@ internal static class AdviceMessages
         {
             _ when cluster.Verdict == ReviewVerdict.AtRisk || overallVerdict == ReviewVerdict.AtRisk =>
                 "Remove the risk that is listed under Effects before you merge. The operator does not wait for that.",
+            _ when cluster.Verdict == ReviewVerdict.Outage || overallVerdict == ReviewVerdict.Outage =>
+                "Merge only if the loss that is listed under Effects is acceptable. The operator does not prevent it.",
             ReviewVerdict.NeedsApproval when cluster.Plan!.Stop!.ApprovalSkipsCheck => "The restart waits until its checks pass.",
             ReviewVerdict.NothingToDo => "You can merge this pull request. The cluster needs no changes.",
             ReviewVerdict.ReportOnly or ReviewVerdict.Suspended => "You can merge this pull request.",
-            ReviewVerdict.Safe or ReviewVerdict.PartlyChecked or ReviewVerdict.Outage =>
+            ReviewVerdict.Safe or ReviewVerdict.PartlyChecked =>
                 $"To apply the change, merge this pull request. The operator then {RecomputesPlanPhrase}",
             ReviewVerdict.Irreversible => "Review the irreversible effects carefully, because merging this pull request approves them. "
                 + $"After the merge, the operator {RecomputesPlanPhrase}",

@@ -8,7 +8,7 @@ internal sealed partial class ScrapeChange
 {
     private static readonly string[] FieldsOfRules = ["external_labels", "evaluation_interval", "rule_query_offset", "query_log_file"];
 
-    /// <param name="before">The configuration that the server runs, followed by its job files, as <see cref="ConfigWriter"/> writes them.</param>
+    /// <param name="before">The running configuration and its job files, as <see cref="ConfigWriter"/> writes them.</param>
     /// <param name="after">The proposed configuration, in the same form.</param>
     public ScrapeChange(IReadOnlyList<string> before, IReadOnlyList<string> after)
     {
@@ -47,7 +47,7 @@ internal sealed partial class ScrapeChange
             || new MetricRelabeling(previous, job).MayAddSeries
         );
 
-    /// <summary>Lists the jobs that may take over a job's targets. Its monitor's endpoints can shift, or the monitor can be renamed.</summary>
+    /// <summary>Lists the jobs that may take over a job's targets. A monitor can be renamed, or reorder its endpoints.</summary>
     public IEnumerable<ScrapeJob> ListHeirs(ScrapeJob job) =>
         After.Values.Where(heir => heir.Title == job.Title || !Before.ContainsKey(heir.Name));
 

@@ -66,7 +66,7 @@ internal sealed class ScrapeImpact
         return isTooSlow || candidates.Any(target => target.AffectsAllSeries || target.Relabeling.MayAffect(selector.Metric));
     }
 
-    /// <summary>Lists the changed jobs that may export a metric. A new rule that drops the metric by name suggests that its job does.</summary>
+    /// <summary>Lists the changed jobs that may export a metric. A new rule that drops it by name suggests that its job does.</summary>
     public IEnumerable<string> ListPossibleJobs(string metric) =>
         _rewrittenSamples
             .Where(target => _metrics.Contains(metric) || target.Relabeling.DropsByName(metric))

@@ -103,7 +103,7 @@ internal sealed partial class ScrapeJob(string text, Dictionary<string, string> 
             );
 
     /// <summary>An exporter's own timestamps can be too old for a query to find.</summary>
-    private bool AcceptsMore(ScrapeJob previous, string field) =>
+    private static bool AcceptsMore(ScrapeJob previous, string field) =>
         field switch
         {
             "fallback_scrape_protocol" => previous.GetText(field) is null,

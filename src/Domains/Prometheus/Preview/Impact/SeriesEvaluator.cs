@@ -66,7 +66,8 @@ internal sealed class SeriesEvaluator(List<StoredSeries> storedSeries, HashSet<s
 
             var certainty = rate.Interval >= selector.MaxInterval * 2 ? Certainty.Certain : Certainty.Partial;
             var text =
-                $"{rate.Producer} yields a sample every {Duration.Format(rate.Interval)}, but the query needs one every {Duration.Format(selector.MaxInterval)}";
+                $"{rate.Producer} yields a sample every {Duration.Format(rate.Interval)}, "
+                + $"but the query needs one every {Duration.Format(selector.MaxInterval)}";
             foreach (var sparseSeries in Series.ListStored([series]))
             {
                 SparseSeries[sparseSeries] = new(certainty, text);

@@ -2,7 +2,7 @@ using GitOpsOperator.Preview;
 
 namespace GitOpsOperator.Domains.Prometheus.Preview;
 
-/// <summary>Reads the current series of many selectors with few queries. Grouping by the labels that matter keeps the responses small.</summary>
+/// <summary>Reads the current series of many selectors with few queries. Grouping by some labels keeps the responses small.</summary>
 /// <param name="groupLabels">The labels that every series needs, or null if all labels matter.</param>
 internal sealed class SeriesQuery(ServerEvidence server, HashSet<string>? groupLabels)
 {

@@ -38,7 +38,7 @@ internal sealed partial class SeriesSnapshot(IEnumerable<LiveTarget> targets, Sc
         return series;
     }
 
-    /// <summary>The counter of a rare error has no series until the error occurs, so a job that should have one gets an assumed one.</summary>
+    /// <summary>The counter of a rare error has no series until the error occurs, so the jobs that may export it get one.</summary>
     private IEnumerable<StoredSeries> AssumeSeries(Selector selector, IEnumerable<AlertLabels> storedLabels)
     {
         var jobsWithMatch = storedLabels.Where(selector.Matches).Select(labels => labels.Find("job")).ToHashSet();
@@ -75,7 +75,7 @@ internal sealed partial class SeriesSnapshot(IEnumerable<LiveTarget> targets, Sc
             return new(labels) { Rate = SeriesEvaluator.GetRate(recording), NewRate = SeriesEvaluator.GetRate(recording) };
         }
 
-        var target = FindTarget(labels);
+        var target = SelectorCheck.AlertMetrics.Contains(metric) ? null : FindTarget(labels);
         var change = target is null ? null : FindChange(target);
         var rate = change is null
             ? new SampleRate(target?.Interval ?? default, ScrapeJob.FormatTitle(target?.Pool ?? ""))

@@ -19,7 +19,7 @@ internal sealed record LiveTarget(
     public string? Url { get; init; }
 }
 
-/// <summary>Reads the current targets and series of a server. Each method throws <see cref="Monitoring.Live.Access.QueryException"/>.</summary>
+/// <summary>Reads the current targets and series of a server. A failed or refused query throws an exception.</summary>
 internal sealed class ServerEvidence(HistoryQueries queries, QueryBudget budget, int shardCount)
 {
     /// <summary>With more jobs, one request for all targets is cheaper.</summary>
@@ -123,6 +123,5 @@ internal sealed class ServerEvidence(HistoryQueries queries, QueryBudget budget,
             ? value
             : 0;
 
-    private static IEnumerable<JsonElement> ListItems(JsonElement list) =>
-        list.ValueKind == JsonValueKind.Null ? [] : list.EnumerateArray();
+    private static JsonElement[] ListItems(JsonElement list) => list.ValueKind == JsonValueKind.Null ? [] : [.. list.EnumerateArray()];
 }

@@ -2,7 +2,7 @@ using GitOpsOperator.Preview;
 
 namespace GitOpsOperator.Domains.Prometheus.Preview;
 
-/// <summary>A series that the server has now, and what a change does to it. It can stand for several that differ in unread labels.</summary>
+/// <summary>A current series, and what a change does to it. It can stand for several that differ in unread labels.</summary>
 internal sealed class StoredSeries(AlertLabels labels)
 {
     public AlertLabels Labels { get; } = labels;
