@@ -3,7 +3,6 @@ using GitOpsOperator.Domains.Alertmanager.Live;
 using GitOpsOperator.Domains.Alertmanager.Rendering;
 using GitOpsOperator.Domains.Alertmanager.Steps;
 using GitOpsOperator.Drift.Cache;
-using GitOpsOperator.Monitoring.Live.Observing;
 using GitOpsOperator.Monitoring.Tests;
 using GitOpsOperator.Reconcile.Engine;
 using GitOpsOperator.Reconcile.Objects;
@@ -47,7 +46,7 @@ public sealed class RevertPlanTests
 
         var draft = await domain.PlanAsync(Desire(newBase, replicas: 3).Manifest, new(previous.Repository, "c0ffee06"), Token);
         await stop.CancelAsync();
-        await watching.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await watching.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
 
         var plan = draft.Conclude();
         Assert.Equal(1, plan.Summary.Add);

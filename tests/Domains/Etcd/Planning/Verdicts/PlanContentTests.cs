@@ -4,7 +4,6 @@ using GitOpsOperator.Domains.Etcd.Planning;
 using GitOpsOperator.Domains.Etcd.Steps;
 using GitOpsOperator.Domains.Etcd.Tests.Planning;
 using GitOpsOperator.Reconcile.Plans;
-using GitOpsOperator.TestKit;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Verdicts;
 
