@@ -20,6 +20,9 @@ public sealed record AlertRuleSet(
     /// <summary>Whether the server loads each existing monitor and rule manifest, by <c>KIND NAMESPACE/NAME</c>.</summary>
     public IReadOnlyDictionary<string, bool> Selection { get; init; } = ImmutableDictionary<string, bool>.Empty;
 
+    /// <summary>The monitors and rule manifests that the server loads now, in the same form.</summary>
+    public IEnumerable<string> LoadedResources { get; init; } = [];
+
     /// <summary>True if the rules arrive together with targets whose series the server does not have yet.</summary>
     public bool ExpectsNewSeries { get; init; }
 }
@@ -31,6 +34,9 @@ public sealed record AlertRule(string Name, ClusterKey? Resource, string Express
 {
     /// <summary>The location of the expression in Git, or null if the rule does not come from Git.</summary>
     public SourceLocation? Location { get; init; }
+
+    /// <summary>The manifest as <c>KIND NAMESPACE/NAME</c>. Empty if it is unknown.</summary>
+    public required string ResourceName { get; init; }
 
     public required string? Group { get; init; }
 

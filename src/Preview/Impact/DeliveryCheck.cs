@@ -58,13 +58,8 @@ internal sealed class DeliveryCheck
             Before.Route(alert.Before),
             After.Route(alert.After)
         ));
-        if (FindSettingLoss(alerts, routes) is { } settingLoss)
-        {
-            return (routes[..1], [settingLoss]);
-        }
-
         var stillNotifies = routes.Exists(route => !route.After.IsUndelivered);
-        var losses = new List<AlertLoss>();
+        List<AlertLoss> losses = FindSettingLoss(alerts, routes) is { } settingLoss ? [settingLoss] : [];
         foreach (var (alert, route) in alerts.Zip(routes))
         {
             var cause = alert.Cause ?? DescribeCause(pair);
@@ -82,6 +77,8 @@ internal sealed class DeliveryCheck
             losses.AddRange(FindUnverifiableChange(alert, route, cause) is { } change ? [AlertLoss.MayNotNotify(change)] : []);
         }
 
+        var isDecided = losses.Exists(loss => loss.Kind != AlertLossKind.Undecided);
+        losses.RemoveAll(loss => isDecided && loss.Kind == AlertLossKind.Undecided);
         return ([.. routes.DistinctBy(route => (Describe(route.Before), Describe(route.After)))], losses);
     }
 
@@ -95,7 +92,7 @@ internal sealed class DeliveryCheck
 
         if (Before.Hops.Any(hop => hop.Routes is not null) && After.Hops is [var newHop, ..] && After.Hops.All(hop => hop.Routes is null))
         {
-            return new(AlertLossKind.AtRisk, "would no longer reach a known Alertmanager", newHop.UnknownReason);
+            return new(AlertLossKind.AtRisk, "would no longer reach known routes", newHop.UnknownReason);
         }
 
         // Alertmanager merges the alerts of replicas only if their labels are equal.
@@ -141,7 +138,7 @@ internal sealed class DeliveryCheck
         {
             _ when pair.ChangesLabels => "the rule's name or labels change",
             _ when _changesRoutes => "the routes change",
-            _ when _changesSettings => "the server's external labels, alert relabeling or Alertmanagers change",
+            _ when _changesSettings => "the server's external labels, alert relabeling or destinations change",
             _ => "the labels of the series change",
         };
 

@@ -42,19 +42,21 @@ internal sealed class ImpactAnalysis(
     /// <summary>A resource that another server starts to select has moved.</summary>
     private HashSet<string> ListUnselectedResources()
     {
-        var resources = changes
-            .SelectMany(change => change.After.Selection, (change, item) => (change, Name: item.Key, IsSelected: item.Value))
-            .ToList();
-        var movedResources = resources.Where(item => item.IsSelected && !item.change.Before.Selection.GetValueOrDefault(item.Name));
-        return [.. resources.Where(item => !item.IsSelected).Select(item => item.Name).Except(movedResources.Select(item => item.Name))];
+        var ruleSets = changes.Select(change => change.After).ToList();
+        var movedResources = ruleSets.SelectMany(rules =>
+            rules.Selection.Where(item => item.Value).Select(item => item.Key).Except(rules.LoadedResources)
+        );
+        return
+        [
+            .. ruleSets.SelectMany(rules => rules.Selection).Where(item => !item.Value).Select(item => item.Key).Except(movedResources),
+        ];
     }
 
     private void ReportUnloadedRules(RuleChange change, HashSet<string> unselected)
     {
-        foreach (var pair in change.Pairs.Where(pair => pair is { Rule: null, PreviousRule.Resource: not null }))
+        foreach (var pair in change.Pairs.Where(pair => pair.Rule is null))
         {
-            var resource = pair.PreviousRule!.Resource!.Value;
-            var name = $"PrometheusRule {resource.Namespace}/{resource.Name}";
+            var name = pair.PreviousRule!.ResourceName;
             var loss = unselected.Contains(name)
                 ? AlertLoss.CannotFire($"{name} is no longer selected")
                 : AlertLoss.MayNotFire($"{name} moves to another server");
@@ -93,7 +95,10 @@ internal sealed class ImpactAnalysis(
             losses.AddRange(notifyingAlerts.Select(alert => inhibitions.FindLoss(delivery, alert)).OfType<AlertLoss>().Take(1));
         }
 
-        if (pair.RestartsPendingPeriod && trace.Firing.Exists(pair.PreviousRule!.MayHaveFired))
+        if (
+            pair.RestartsPendingPeriod
+            && trace.Firing.Exists(alert => pair.PreviousRule!.MayHaveFired(alert) && !delivery.Before.Route(alert).IsUndelivered)
+        )
         {
             losses.Add(
                 new(
@@ -104,7 +109,8 @@ internal sealed class ImpactAnalysis(
             );
         }
 
-        var lacksEvidence = trace.Failure is not null && routedRules.Contains(pair) && routes.Exists(route => !route.Before.IsUndelivered);
+        var lacksEvidence =
+            trace.Failure is not null && routedRules.Contains(pair) && !delivery.Before.Route(pair.PreviousRule!.Labels).IsUndelivered;
         Report(change, pair, losses.Count == 0 && lacksEvidence ? [AlertLoss.MayNotNotify(trace.Failure!.Reason)] : losses);
     }
 

@@ -12,8 +12,11 @@ internal sealed class InhibitionCheck(
 
     public AlertLoss? FindLoss(DeliveryCheck server, AlertInstance alert)
     {
-        var source = ListSources(server, alert, isAfterChange: true).MinBy(candidate => !candidate.IsFiring);
-        if (source is null || ListSources(server, alert, isAfterChange: false).Any(former => former.IsFiring || !source.IsFiring))
+        var formerSources = ListSources(server, alert, isAfterChange: false).ToList();
+        var sources = ListSources(server, alert, isAfterChange: true).OrderByDescending(candidate => candidate.IsFiring);
+        var formerNames = formerSources.Select(former => former.Labels.Find("alertname")).ToHashSet();
+        var source = sources.FirstOrDefault(candidate => candidate.IsFiring || !formerNames.Contains(candidate.Labels.Find("alertname")));
+        if (source is null || formerSources.Exists(former => former.IsFiring))
         {
             return null;
         }
@@ -34,6 +37,7 @@ internal sealed class InhibitionCheck(
     private IEnumerable<Source> ListSources(DeliveryCheck server, AlertInstance alert, bool isAfterChange) =>
         from sent in Send(server, alert, isAfterChange)
         from rule in sent.Routes.Inhibitions
+        where rule.IsTarget(sent.Labels)
         from source in GetSources(rule, sent.Routes, isAfterChange)[sent.Labels.ToKey(rule.Equal)]
         where rule.Inhibits(source.Labels, sent.Labels)
         select source;
@@ -53,7 +57,8 @@ internal sealed class InhibitionCheck(
         if (!_sourcesByRule.TryGetValue((rule, isAfterChange), out var sources))
         {
             sources = List(firing, isFiring: true)
-                .Concat(List(possible.Where(item => !item.Alert.IsIncomplete), isFiring: false))
+                .Concat(List(possible.Where(item => !item.Alert.IsIncomplete || rule.Equal.Count == 0), isFiring: false))
+                .DistinctBy(item => item.Labels.ToKey(rule.Labels.Append("alertname")))
                 .ToLookup(item => item.Labels.ToKey(rule.Equal));
             _sourcesByRule[(rule, isAfterChange)] = sources;
         }

@@ -13,6 +13,8 @@ public sealed record InhibitionRule(IReadOnlyList<LabelMatcher> Source, IReadOnl
 
     public bool IsSource(AlertLabels alert) => MayMatch(Source, alert);
 
+    public bool IsTarget(AlertLabels alert) => MayMatch(Target, alert);
+
     /// <summary>Alerts that match both sides do not inhibit each other.</summary>
     public bool Inhibits(AlertLabels source, AlertLabels target) =>
         source.ToKey(Equal) == target.ToKey(Equal)

@@ -38,6 +38,8 @@ public sealed class AlertImpactTests(ScrapedShop shop) : IClassFixture<ScrapedSh
         "inhibit_rules: []",
         "inhibit_rules: [{source_matchers: [alertname=Down], target_matchers: [severity=warning], equal: [instance]}]"
     )]
+    [InlineData("title: Alert", "title: '{{ .CommonLabels.alertname }} is {{ .Status }}'")]
+    [InlineData("'up == 0'", "'up{job!=\"unused\"} == 0'")]
     public async Task Harmless_change_causes_no_loss(params string[] edits) => Assert.Empty(await ListLossesAsync(edits));
 
     [Theory]
@@ -115,7 +117,7 @@ public sealed class AlertImpactTests(ScrapedShop shop) : IClassFixture<ScrapedSh
         "[1s]"
     )]
     [InlineData(
-        "AtRisk: Errors would lose some series: the alert fires now, and its new expression reads fewer series",
+        "AtRisk: Errors would lose some series: the new expression omits a series for which the alert fires now",
         "code=\"500\"",
         "code=\"500\", instance=~\"a|c\""
     )]
@@ -180,6 +182,7 @@ public sealed class AlertImpactTests(ScrapedShop shop) : IClassFixture<ScrapedSh
     )]
     [InlineData("Watchdog", "http://switch", "http://other")]
     [InlineData("Backlog, BackupLate, InventoryMissing", "title: Alert", "title: '{{ template \"slack.titel\" . }}'")]
+    [InlineData("Backlog, BackupLate, InventoryMissing", "title: Alert", "fields: [{title: a, value: '{{ .Annotations.summary }}'}]")]
     public async Task Change_that_only_a_request_can_test_names_the_alerts_at_stake(string expected, params string[] edits)
     {
         var losses = (await shop.PreviewAsync(edits)).Losses;
@@ -190,7 +193,7 @@ public sealed class AlertImpactTests(ScrapedShop shop) : IClassFixture<ScrapedSh
 
     [Theory]
     [InlineData(
-        "Outage: Extra can no longer fire: the job shop drops unread_total",
+        "AtRisk: Extra may no longer fire: the job shop drops unread_total",
         "unread_total{status=~\"5..\"}",
         LastRule,
         LastRule + @"  - {action: drop, source_labels: [status], regex: '5\d\d'}" + "\n"
@@ -252,6 +255,22 @@ public sealed class AlertImpactTests(ScrapedShop shop) : IClassFixture<ScrapedSh
         var preview = await shop.PreviewAsync(["- name: shop", "- name: store"], baseline);
 
         Assert.Equal(resolves ? ["Errors"] : [], preview.Losses.Select(loss => loss.Alert));
+    }
+
+    [Fact]
+    public async Task Renamed_group_is_not_checked_without_the_firing_alerts()
+    {
+        var preview = await shop.PreviewAsync(["- name: shop", "- name: store"], ["alert: Busy,", "alert: Busy, for: 1h,"], maxQueries: 0);
+
+        Assert.Equal(("Busy", AlertLossKind.Undecided), Assert.Single(preview.Losses.Select(loss => (loss.Alert, loss.Kind))));
+    }
+
+    [Fact]
+    public async Task Deleted_job_is_no_alarm_for_a_general_alert_without_series()
+    {
+        string[] baseline = ["'up == 0'", "'other_total{code=\"500\"} > 0'"];
+
+        Assert.Empty((await shop.PreviewAsync(["- {job_name: unused", "# "], baseline)).Losses);
     }
 
     [Theory]

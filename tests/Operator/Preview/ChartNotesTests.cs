@@ -38,7 +38,8 @@ public sealed class ChartNotesTests
     [InlineData("podMetricsEndpoints: [{portNumber: 80}]", "", "no longer scrapes /metrics on port 80)")]
     [InlineData("endpoints: [{port: a}]", "endpoints: [{port: a, metricRelabelings: [{action: drop}]}]", "changes metricRelabelings)")]
     [InlineData("jobLabel: a", "jobLabel: b", "changes jobLabel)")]
-    [InlineData("endpoints: [{port: a}]", "endpoints: [{port: b}, {port: a, path: /metrics, interval: 1m, honorLabels: false}]", null)]
+    [InlineData("endpoints: [{port: a}]", "endpoints: [{port: b}, {port: a, path: /metrics, honorLabels: false}]", null)]
+    [InlineData("endpoints: [{port: a}]", "endpoints: [{port: a, interval: 1m}]", "changes interval)")]
     [InlineData("endpoints: [{port: a, params: {x: [b]}}, {port: a}]", "endpoints: [{port: a}, {port: a, params: {x: [b]}}]", null)]
     public void Monitor_that_can_lose_series_has_a_note(string before, string after, string? expected) =>
         AssertNote(expected, ListNotes(Monitor("a", before), Monitor("a", after)));

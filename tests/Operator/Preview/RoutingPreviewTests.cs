@@ -132,7 +132,7 @@ public sealed class RoutingPreviewTests : IDisposable
     }
 
     [Theory]
-    [InlineData("alertmanager-operated,", "central, namespace: platform,", "Page would no longer reach a known Alertmanager")]
+    [InlineData("alertmanager-operated,", "central, namespace: platform,", "Page would no longer reach known routes")]
     [InlineData("env: prod", "env: prod, pod: '$(POD_NAME)'", "Page would notify once for each replica")]
     [InlineData("port: web", "port: web, timeout: 5s", null)]
     [InlineData("env: prod", "env: prod, region: eu", null)]

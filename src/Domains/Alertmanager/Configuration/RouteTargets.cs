@@ -40,8 +40,12 @@ internal sealed partial class RouteTargets(ConfigMapping configuration)
             from field in receiver
             let type = field.Key.Replace("_configs", "", StringComparison.Ordinal)
             from integration in ListItems(receiver, field.Key)
-            where !ListTemplates(integration).Any(template => GoTemplateSyntax.FindError(template) is not null)
-            select $"{type}:{ContentDigest.Compute(ListDestinationSettings(type, integration).Order(StringComparer.Ordinal))}";
+            let templates = integration
+                .Where(setting => ContentFieldRegex().IsMatch(setting.Key))
+                .SelectMany(setting => ListTemplates(setting.Value))
+                .ToList()
+            where !templates.Exists(template => GoTemplateSyntax.FindError(template) is not null)
+            select $"{type}:{ContentDigest.Compute(ListDestinationSettings(type, integration, templates).Order(StringComparer.Ordinal))}";
         var mutings = ListTexts(route, "mute_time_intervals").Select(interval => ComputeIntervalDigest([interval]));
         string[] activeIntervals = [.. ListTexts(route, "active_time_intervals")];
         string[] restrictions = activeIntervals.Length == 0 ? [] : [$"active:{ComputeIntervalDigest(activeIntervals)}"];
@@ -49,26 +53,28 @@ internal sealed partial class RouteTargets(ConfigMapping configuration)
     }
 
     /// <summary>The section <c>global</c> has defaults for each type of integration, such as <c>slack_api_url</c>.</summary>
-    private IEnumerable<string> ListDestinationSettings(string type, ConfigMapping integration)
+    private IEnumerable<string> ListDestinationSettings(string type, ConfigMapping integration, List<string> templates)
     {
         var prefix = type == "email" ? "smtp" : type;
         var defaults = (configuration["global"] as ConfigMapping ?? []).Where(field =>
             field.Key == "http_config" || field.Key.StartsWith(prefix, StringComparison.Ordinal)
         );
-        var calls = ListTemplates(integration).SelectMany(template => TemplateCallRegex().Matches(template)).Select(call => call.Value);
+        var actions = templates.SelectMany(template => FallibleActionRegex().Matches(template)).Select(action => action.Value);
         return integration
             .Where(field => !ContentFieldRegex().IsMatch(field.Key))
             .Concat(defaults)
             .Select(NormalizeEntry)
-            .Concat(calls.Distinct());
+            .Concat(actions.Distinct());
     }
 
-    /// <summary>Alertmanager loads a template that has an error or calls an undefined one, but fails each notification.</summary>
-    private static IEnumerable<string> ListTemplates(ConfigMapping integration) =>
-        integration
-            .Where(field => ContentFieldRegex().IsMatch(field.Key))
-            .Select(field => (field.Value as ConfigScalar)?.Text)
-            .OfType<string>();
+    /// <summary>Alertmanager loads a template with an error or an unknown name, but then fails each notification.</summary>
+    private static IEnumerable<string> ListTemplates(ConfigNode node) =>
+        node switch
+        {
+            ConfigMapping mapping => mapping.SelectMany(field => ListTemplates(field.Value)),
+            ConfigSequence items => items.SelectMany(ListTemplates),
+            _ => [((ConfigScalar)node).Text],
+        };
 
     private string ComputeIntervalDigest(string[] names) =>
         ContentDigest.Compute(names.SelectMany(name => _intervalsByName[name]).Select(interval => Normalize(interval["time_intervals"])));
@@ -77,8 +83,9 @@ internal sealed partial class RouteTargets(ConfigMapping configuration)
 
     public static string GetName(ConfigMapping item) => (item["name"] as ConfigScalar)?.Text ?? "";
 
-    [GeneratedRegex(@"(?<=\{\{-?\s*template\s+"")[^""]+")]
-    private static partial Regex TemplateCallRegex();
+    /// <summary>Matches each action of a template, except those that only print a value that every notification has.</summary>
+    [GeneratedRegex(@"\{\{(?!-?\s*\.(?:Status|Receiver|ExternalURL|(?:Common|Group)Labels\.\w+|CommonAnnotations\.\w+)\s*-?\}\})[^}]*")]
+    private static partial Regex FallibleActionRegex();
 
     /// <summary>Matches the fields that shape a notification, but do not decide whether it arrives, or where.</summary>
     [GeneratedRegex(

@@ -22,6 +22,7 @@ internal sealed class LiveRules(TimeProvider time, PodConnections? connections) 
             : new RuleSetReader(manifest, spec).Read(proposedFiles) with
             {
                 Selection = selection,
+                LoadedResources = activeFiles?.Sources?.Keys ?? [],
             };
         AlertRuleSet ReadActiveRules() =>
             activeFiles is null ? AlertRuleSet.Empty : new RuleSetReader(manifest, activeSpec).Read(activeFiles);

@@ -62,6 +62,7 @@ internal sealed class RuleFileParser(ServerSettings settings)
         var definition = JsonSerializer.Serialize(fields.SetItem("expr", normalizedExpression).SetItem("alert", name));
         return new(name, resource, expression, definition, PredictLabels(facts, labels).With("alertname", name))
         {
+            ResourceName = resource is { } key ? $"{MonitoringKind.PrometheusRule.Name} {key.Namespace}/{key.Name}" : "",
             Group = GetText(group["name"]),
             Evaluation = evaluation,
             LabelTemplates = labels,

@@ -20,7 +20,7 @@ internal sealed class DataComparison
         _resultsAfter = after.Evaluate(pair.Rule!, _ignoresJoinLabels);
     }
 
-    public required bool IsFiring { get; init; }
+    public required List<AlertLabels> FiringAlerts { get; init; }
 
     /// <summary>True if the rule has no series today.</summary>
     public bool IsDormant => _resultsBefore.Count == 0;
@@ -51,12 +51,20 @@ internal sealed class DataComparison
         static bool HasAmbiguousJoin(List<Series> results) => Series.ListWithInputs(results).Any(series => series.HasSeveralPartners);
 
         var isEdited = RuleGraph.ChangesInputs(_pair);
-        if (hasFewerResults && (IsFiring || !isEdited))
+        bool IsAmong(List<Series> results, AlertLabels alert) =>
+            results.Exists(result =>
+                result.Labels.KnownValues.All(label =>
+                    _pair.PreviousRule!.LabelTemplates.ContainsKey(label.Key) || alert.Find(label.Key) == label.Value
+                )
+            );
+        if (
+            hasFewerResults && (!isEdited || FiringAlerts.Exists(alert => IsAmong(_resultsBefore, alert) && !IsAmong(_resultsAfter, alert)))
+        )
         {
             yield return new(
                 Certainty.Partial,
                 isEdited
-                    ? "the alert fires now, and its new expression reads fewer series"
+                    ? "the new expression omits a series for which the alert fires now"
                     : $"the recording rule {FindEditedRecording()} changes"
             );
         }

@@ -55,6 +55,8 @@ internal sealed partial class ScrapeJob(string text, Dictionary<string, string> 
                 .Where(rule => !rule.SourceLabels.Intersect(ShardLabels).Any()),
         ];
 
+    private Lazy<KubernetesScope?> Scope => field ??= new(ReadKubernetesDiscovery);
+
     private IEnumerable<string> DiscoveryFields => Fields.Keys.Where(IsDiscovery);
 
     /// <summary>The labels that Prometheus gives to each discovered target that lacks them.</summary>
@@ -142,7 +144,7 @@ internal sealed partial class ScrapeJob(string text, Dictionary<string, string> 
             return targets;
         }
 
-        var (current, former) = (ReadKubernetesDiscovery(), previous.ReadKubernetesDiscovery());
+        var (current, former) = (Scope.Value, previous.Scope.Value);
         return current is not null && current.Settings == former?.Settings
             ? targets.Where(labels =>
                 current.Namespaces.Length == 0 || current.Namespaces.Contains(labels.Find("__meta_kubernetes_namespace"))

@@ -84,8 +84,7 @@ internal sealed class ScrapeLimits(ServerEvidence server)
 
     private static LossCause? CheckLabelLimits(TargetChange target, IEnumerable<AlertLabels> storedLabels)
     {
-        var series = NeedsLabelCheck(target) ? storedLabels.Select(labels => new StoredSeries(labels)).ToList() : null;
-        series?.ForEach(target.ApplyTo);
+        var series = NeedsLabelCheck(target) ? storedLabels.Select(labels => target.Predict(labels)).ToList() : null;
         return (
             from limit in series is null ? [] : LabelLimits
             let max = ReadLimit(target.After, limit.Field)

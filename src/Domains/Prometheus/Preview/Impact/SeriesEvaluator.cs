@@ -16,7 +16,7 @@ internal sealed class SeriesEvaluator(List<StoredSeries> storedSeries, HashSet<s
     /// <summary>The series that a selector omits, because their samples are too far apart.</summary>
     public Dictionary<StoredSeries, LossCause> SparseSeries { get; } = [];
 
-    /// <summary>The text and the interval of each selector that the change edits or adds.</summary>
+    /// <summary>The text and the interval of each new selector that needs more samples than the former ones.</summary>
     public HashSet<(string, TimeSpan)> NewSelectors { get; init; } = [];
 
     public static SampleRate GetRate(RecordingRule recording) =>
@@ -64,7 +64,8 @@ internal sealed class SeriesEvaluator(List<StoredSeries> storedSeries, HashSet<s
                 continue;
             }
 
-            var certainty = rate.Interval >= selector.MaxInterval * 2 ? Certainty.Certain : Certainty.Partial;
+            var certainty =
+                selector.Window > TimeSpan.Zero && rate.Interval >= selector.MaxInterval * 2 ? Certainty.Certain : Certainty.Partial;
             var text =
                 $"{rate.Producer} yields a sample every {Duration.Format(rate.Interval)}, "
                 + $"but the query needs one every {Duration.Format(selector.MaxInterval)}";

@@ -9,15 +9,13 @@ internal sealed partial class SeriesSnapshot(IEnumerable<LiveTarget> targets, Sc
 {
     private static readonly string[] IdentityLabels = ["job", "instance"];
 
-    private readonly Dictionary<string, TargetChange> _changesByLabels = impact
-        .Targets.DistinctBy(change => change.Target.Labels.ToKey())
-        .ToDictionary(change => change.Target.Labels.ToKey());
+    private readonly ILookup<string, TargetChange> _changesByLabels = impact.Targets.ToLookup(change => change.Target.Labels.ToKey());
 
     private readonly ILookup<string, LiveTarget> _targetsByJob = targets.ToLookup(target => target.Labels.Find("job")!);
 
     private readonly ILookup<string, LiveTarget> _targetsByIdentity = targets.ToLookup(target => target.Labels.ToKey(IdentityLabels));
 
-    private readonly Dictionary<LiveTarget, TargetChange?> _changesByTarget = new(ReferenceEqualityComparer.Instance);
+    private readonly Dictionary<LiveTarget, TargetChange[]> _changesByTarget = new(ReferenceEqualityComparer.Instance);
 
     /// <param name="selectors">The selectors of the rules before the change.</param>
     public List<StoredSeries> Build(List<AlertLabels> storedLabels, IEnumerable<Selector> selectors)
@@ -51,10 +49,19 @@ internal sealed partial class SeriesSnapshot(IEnumerable<LiveTarget> targets, Sc
             var labels = unmetMatchers
                 .Aggregate(target.Labels, (result, matcher) => result.With(matcher.Label, CreateExample(matcher)))
                 .With(Selector.NameLabel, selector.Metric!);
-            if (selector.Matches(labels))
+            var series = Create(labels, isAssumed: true);
+
+            // Jobs that the selector does not name may export the metric too, so the loss of this series proves little.
+            if (selector.Matches(labels) && (selector.Job is not null || series.Cause?.Certainty != Certainty.Deliberate))
             {
-                var series = Create(labels, isAssumed: true);
-                series.Cause = knownJob is null ? series.Cause?.AsPossible() : series.Cause;
+                var maxCertainty = knownJob is null ? Certainty.Possible : Certainty.Partial;
+                series.Cause =
+                    selector.Job is null && series.Cause?.Certainty > maxCertainty
+                        ? series.Cause with
+                        {
+                            Certainty = maxCertainty,
+                        }
+                        : series.Cause;
                 yield return series;
             }
         }
@@ -76,24 +83,20 @@ internal sealed partial class SeriesSnapshot(IEnumerable<LiveTarget> targets, Sc
         }
 
         var target = SelectorCheck.AlertMetrics.Contains(metric) ? null : FindTarget(labels);
-        var change = target is null ? null : FindChange(target);
-        var rate = change is null
-            ? new SampleRate(target?.Interval ?? default, ScrapeJob.FormatTitle(target?.Pool ?? ""))
-            : new(change.Target.Interval, change.Before.Title);
-        var series = new StoredSeries(labels)
-        {
-            Rate = rate,
-            NewRate = change is null ? rate : new(change.NewInterval, change.After.Title),
-            IsAssumed = isAssumed,
-        };
-        change?.ApplyTo(series);
-        return series;
+        var rate = new SampleRate(target?.Interval ?? default, ScrapeJob.FormatTitle(target?.Pool ?? ""));
+        var outcomes = (target is null ? [] : ListChanges(target)).Select(change => change.Predict(labels, isAssumed));
+        return outcomes.MaxBy(series => (series.NewLabels is null, series.Cause is not null))
+            ?? new(labels)
+            {
+                Rate = rate,
+                NewRate = rate,
+                IsAssumed = isAssumed,
+            };
     }
 
-    private TargetChange? FindChange(LiveTarget target) =>
-        _changesByTarget.TryGetValue(target, out var change)
-            ? change
-            : _changesByTarget[target] = _changesByLabels.GetValueOrDefault(target.Labels.ToKey());
+    /// <summary>Several paths of one exporter can have the same labels.</summary>
+    private TargetChange[] ListChanges(LiveTarget target) =>
+        _changesByTarget.GetValueOrDefault(target) ?? (_changesByTarget[target] = [.. _changesByLabels[target.Labels.ToKey()]]);
 
     /// <summary>The kubelet's endpoints share their job and instance. An exporter can override those two, and any other label.</summary>
     private LiveTarget? FindTarget(AlertLabels labels)

@@ -35,21 +35,27 @@ internal sealed class SeriesTracing(
         var knownMetrics = newSelectors.Count > 0 ? await server.ListMetricsAsync([], cancellationToken) : [];
         var firedAlerts = request.RoutedRules.Count > 0 ? await server.ListFiredAlertsAsync(cancellationToken) : [];
 
+        bool NeedsMoreSamples(Selector selector) =>
+            !selectorsBefore.Exists(former =>
+                former.Selector.Metric == selector.Metric && former.Selector.MaxInterval <= selector.MaxInterval
+            );
         var series = new SeriesSnapshot(targets, impact, rules).Build(storedLabels, selectorsBefore.Select(item => item.Selector));
         var before = new SeriesEvaluator(series, groupLabels, rules, isAfterChange: false);
         var after = new SeriesEvaluator(series, groupLabels, rules, isAfterChange: true)
         {
-            NewSelectors = [.. newSelectors.Select(Identify)],
+            NewSelectors = [.. newSelectors.Where(NeedsMoreSamples).Select(Identify)],
         };
         var firedAlertsByName = firedAlerts.ToLookup(alert => alert.Find("alertname"));
         AlertLoss? Trace(RulePair pair)
         {
-            var isFiring = result.Firing.Exists(pair.PreviousRule!.MayHaveFired);
+            var firingAlerts = result.Firing.FindAll(pair.PreviousRule!.MayHaveFired);
             try
             {
-                var comparison = new DataComparison(pair, rules, before, after) { IsFiring = isFiring };
+                var comparison = new DataComparison(pair, rules, before, after) { FiringAlerts = firingAlerts };
                 result.Instances[pair] = ListInstances(pair, comparison, firedAlertsByName[pair.PreviousRule!.Name]);
-                return comparison.FindLoss(isMistake: selector => !AddsTargets && (isFiring || IsUnknownMetric(selector.Metric)));
+                return comparison.FindLoss(isMistake: selector =>
+                    !AddsTargets && (firingAlerts.Count > 0 || IsUnknownMetric(selector.Metric))
+                );
             }
             catch (RelabelingException error)
             {

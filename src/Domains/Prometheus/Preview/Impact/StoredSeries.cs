@@ -28,11 +28,7 @@ internal sealed class StoredSeries(AlertLabels labels)
 internal readonly record struct SampleRate(TimeSpan Interval, string Producer);
 
 /// <param name="Text">A sentence without a period.</param>
-internal sealed record LossCause(Certainty Certainty, string Text)
-{
-    /// <summary>Returns the cause for a series that may not belong to the changed target.</summary>
-    public LossCause AsPossible() => Certainty > Certainty.Possible ? this with { Certainty = Certainty.Possible } : this;
-}
+internal sealed record LossCause(Certainty Certainty, string Text);
 
 internal enum Certainty
 {

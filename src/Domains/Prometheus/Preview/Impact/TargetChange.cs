@@ -37,9 +37,16 @@ internal sealed record TargetChange(
     /// <summary>True if the change can affect the series of every metric.</summary>
     public bool AffectsAllSeries => Loss is not null || Failure is not null || RewritesLabels;
 
-    /// <summary>Sets what the change does to one series of the target.</summary>
-    public void ApplyTo(StoredSeries series)
+    /// <summary>Returns what the change does to one series of the target.</summary>
+    public StoredSeries Predict(AlertLabels storedLabels, bool isAssumed = false)
     {
+        var series = new StoredSeries(storedLabels)
+        {
+            Rate = new(Target.Interval, Before.Title),
+            NewRate = new(NewInterval, After.Title),
+            IsAssumed = isAssumed,
+        };
+
         // Prometheus writes these series itself, also for a failed scrape, and does not relabel them.
         var metric = series.Labels.Find(Selector.NameLabel)!;
         var isReport = metric == "up" || metric.StartsWith("scrape_", StringComparison.Ordinal);
@@ -60,7 +67,8 @@ internal sealed record TargetChange(
             (series.NewLabels, series.Cause) = Relabeling.Apply(series, labels, NewLabels);
         }
 
-        series.Cause = SharesLabels ? series.Cause?.AsPossible() : series.Cause;
+        series.Cause = SharesLabels && series.Cause is { } cause ? cause with { Certainty = Certainty.Possible } : series.Cause;
+        return series;
     }
 
     /// <summary>If the exporter and the target set the same label, the exporter's wins only with <c>honor_labels</c>.</summary>

@@ -11,16 +11,21 @@ internal sealed class TargetPrediction(ScrapeChange change, TraceRequest request
 
     private readonly Dictionary<(ScrapeJob, ScrapeJob), MetricRelabeling> _relabelings = [];
 
-    public async Task<List<TargetChange>> PredictAsync(CancellationToken cancellationToken) =>
-        [
-            .. from target in await FollowTargetsAsync(cancellationToken)
-            group target by target.Target.Labels.ToKey() into twins
-            from target in twins
-            select target with
+    public async Task<List<TargetChange>> PredictAsync(CancellationToken cancellationToken)
+    {
+        var changes = await FollowTargetsAsync(cancellationToken);
+        var urlsByLabels = changes
+            .Where(target => target.Loss is null)
+            .Select(target => target.Target)
+            .Concat(server.KnownTargets?.Where(target => !change.Before.ContainsKey(target.Pool)) ?? [])
+            .ToLookup(target => target.Labels.ToKey(), target => target.Url);
+        return changes.ConvertAll(target =>
+            target with
             {
-                SharesLabels = twins.Any(twin => twin.Loss is null && twin.Target.Url != target.Target.Url),
-            },
-        ];
+                SharesLabels = urlsByLabels[target.Target.Labels.ToKey()].Any(url => url != target.Target.Url),
+            }
+        );
+    }
 
     private async Task<List<TargetChange>> FollowTargetsAsync(CancellationToken cancellationToken)
     {
