@@ -25,7 +25,7 @@ public sealed class InhibitedAlertPlanTests
         );
         await run.CommitAsync("alertmanager.yaml", Alertmanager(replicas: 2), Token);
         await ConvergedAsync(run, members: 2);
-        Assert.DoesNotContain("inhibit", await PlanAsync(run, "  minReadySeconds: 0"), StringComparison.Ordinal);
+        Assert.DoesNotContain("inhibit", await PlanAsync(run, "  logLevel: debug"), StringComparison.Ordinal);
 
         for (var member = 0; member < 2; member++)
         {
@@ -37,11 +37,11 @@ public sealed class InhibitedAlertPlanTests
             async _ => (await GetAsync(run, "alerts")).Count(alerts => alerts.Contains("suppressed", StringComparison.Ordinal)) == 2,
             Token
         );
-        var plan = await PlanAsync(run, "  minReadySeconds: 0");
+        var plan = await PlanAsync(run, "  logLevel: debug");
 
         Assert.Contains("at risk: \"DiskFilling\" can notify", plan, StringComparison.OrdinalIgnoreCase);
         Assert.DoesNotContain("DiskFull", plan, StringComparison.Ordinal);
-        Assert.DoesNotContain("DiskFilling", await PlanAsync(run, "  logLevel: debug"), StringComparison.Ordinal);
+        Assert.DoesNotContain("DiskFilling", await PlanAsync(run, "  minReadySeconds: 90"), StringComparison.Ordinal);
     }
 
     private static async Task<string> PlanAsync(PrometheusRun run, string change)

@@ -39,9 +39,6 @@ public sealed record ConfigurationFiles(string Text, ImmutableSortedDictionary<s
 
     public override string Digest { get; } = ComputeDigest(Text);
 
-    public bool HasInhibitRules { get; } =
-        Text.Contains("inhibit_rules", StringComparison.Ordinal) && !Text.Contains("inhibit_rules: []", StringComparison.Ordinal);
-
     public override IEnumerable<string> ListDuties()
     {
         var root = RouteNode.ReadRoot(ConfigParser.Parse(Text));

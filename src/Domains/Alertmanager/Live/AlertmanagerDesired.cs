@@ -14,22 +14,7 @@ public sealed record AlertmanagerDesired(
     DriftMode RepositoryMode
 ) : ServersDesired(Cluster, Owner, Repository, Commit, RepositoryMode)
 {
-    /// <summary>Delays a new process's notifications for as long as <see cref="AlertmanagerProcess.HasStartedRecently"/> is true.</summary>
-    public const string StartDelayFlag = "--dispatch.start-delay=2m0s";
-
     public override FileLayout Layout { get; init; } = new(0, 0);
-
-    /// <summary>
-    /// True if the pods get <see cref="StartDelayFlag"/>, so that a new replica receives the inhibiting alerts before it notifies. A single
-    /// replica has no peer that could notify in the meantime.
-    /// </summary>
-    public bool DelaysNotifications =>
-        MayInhibit && Replicas > 1 && Version.Minor >= 30 && !SetsStartDelayFlag && Spec["minReadySeconds"].WholeNumber is null;
-
-    public bool SetsStartDelayFlag => Spec["additionalArgs"].Items.Any(argument => argument["name"].Text == "dispatch.start-delay");
-
-    /// <summary>Remains true after the last inhibit rule is removed, so that the removal causes no restart.</summary>
-    private bool MayInhibit { get; init; }
 
     public override AlertmanagerNames Names => new(Cluster) { UsesSeparateFileNames = Layout.UsesSeparateFileNames };
 
@@ -44,7 +29,6 @@ public sealed record AlertmanagerDesired(
             Layout = Layout with { UsesSeparateFileNames = live.UsesSeparateFileNames },
             Manifest = Manifest with { RunningVersion = live.KeptVersion ?? live.Version },
             OmitsStorageClass = MayOmitStorageClass(live),
-            MayInhibit = live.HasStartDelay || (live.Rendered.Files ?? live.Confirmed) is { HasInhibitRules: true },
         };
 
     public override ClusterManifest Source => Manifest;

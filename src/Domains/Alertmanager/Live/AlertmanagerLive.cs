@@ -20,8 +20,6 @@ public sealed record AlertmanagerLive : ServersLive
     /// <summary>The StatefulSet. Null if it does not exist.</summary>
     public ShardSetLive? Set => FindShard(0)?.Set;
 
-    public bool HasStartDelay => Set?.Arguments.Contains(AlertmanagerDesired.StartDelayFlag) == true;
-
     public ImmutableArray<ReplicaLive> Replicas => FindShard(0)?.Replicas ?? [];
 
     /// <summary>

@@ -19,7 +19,7 @@ public static class AlertmanagerForecast
                 warnings: [],
                 outages: []
             );
-        return RestartAdvice.AddFindings(plan, desired.WithLiveState(live), live);
+        return RestartAdvice.AddFindings(plan, desired, live);
     }
 
     internal static ServerFacts CaptureFacts(AlertmanagerDesired desired, AlertmanagerLive live, Decision<ServerStep> decision) =>

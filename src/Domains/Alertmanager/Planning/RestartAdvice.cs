@@ -1,6 +1,7 @@
 using GitOpsOperator.Domains.Alertmanager.Live;
 using GitOpsOperator.Monitoring.Health;
 using GitOpsOperator.Reconcile.Plans;
+using GitOpsOperator.Specs.Configuration;
 
 namespace GitOpsOperator.Domains.Alertmanager.Planning;
 
@@ -41,8 +42,15 @@ internal static class RestartAdvice
 
     public static bool CanMissInhibition(AlertmanagerDesired desired, AlertmanagerLive live)
     {
-        var requestsDelay = desired.SetsStartDelayFlag || desired.Spec["minReadySeconds"].WholeNumber >= ResendSeconds;
-        var delaysNotifications = desired.DelaysNotifications || (requestsDelay && desired.Version.Minor >= StartDelayMinor);
-        return !delaysNotifications && live.Rendered.Files is { HasInhibitRules: true };
+        var requestsDelay =
+            desired.Spec["additionalArgs"].Items.Any(argument => argument["name"].Text == "dispatch.start-delay")
+            || desired.Spec["minReadySeconds"].WholeNumber >= ResendSeconds;
+        var delaysNotifications = requestsDelay && desired.Version.Minor >= StartDelayMinor;
+        return !delaysNotifications && HasInhibitRules(live);
     }
+
+    private static bool HasInhibitRules(AlertmanagerLive live) =>
+        live.Rendered.Files is { } files
+        && ConfigParser.Parse(files.Text) is ConfigMapping root
+        && root["inhibit_rules"] is ConfigSequence { Count: > 0 };
 }

@@ -22,7 +22,7 @@ internal static class AlertmanagerArguments
 
     public static IEnumerable<string> Render(AlertmanagerDesired desired) =>
         RenderServingFlags(desired)
-            .Concat(RenderTuningFlags(desired))
+            .Concat(RenderTuningFlags(desired.Spec, desired.Version))
             .Concat(RenderGossipFlags(desired))
             .Concat(RenderFileAndAdditionalFlags(desired.Spec, desired.Version));
 
@@ -80,9 +80,8 @@ internal static class AlertmanagerArguments
         }
     }
 
-    private static IEnumerable<string> RenderTuningFlags(AlertmanagerDesired desired)
+    private static IEnumerable<string> RenderTuningFlags(SpecNode spec, AlertmanagerVersion version)
     {
-        var (spec, version) = (desired.Spec, desired.Version);
         if (version.Minor >= 28 && spec["limits"]["maxSilences"].WholeNumber is { } silences)
         {
             yield return string.Create(CultureInfo.InvariantCulture, $"--silences.max-silences={silences}");
@@ -95,11 +94,8 @@ internal static class AlertmanagerArguments
             yield return string.Create(CultureInfo.InvariantCulture, $"--silences.max-silence-size-bytes={bytes}");
         }
 
-        if (desired.DelaysNotifications)
-        {
-            yield return AlertmanagerDesired.StartDelayFlag;
-        }
-        else if (version.Minor >= 30 && spec["minReadySeconds"].WholeNumber is { } seconds && !desired.SetsStartDelayFlag)
+        var overridesDelay = spec["additionalArgs"].Items.Any(argument => argument["name"].Text == "dispatch.start-delay");
+        if (version.Minor >= 30 && spec["minReadySeconds"].WholeNumber is { } seconds && !overridesDelay)
         {
             yield return string.Create(CultureInfo.InvariantCulture, $"--dispatch.start-delay={seconds}s");
         }

@@ -67,13 +67,7 @@ public sealed class AlertmanagerPodComparison(AlertmanagerComparison context, Al
     public override ServerStep.ApplySet CreateApplyStep(int shard, int replicas, bool isNew) =>
         new AlertmanagerStep.ApplyStatefulSet(shard, replicas, isNew);
 
-    /// <summary>The start delay alone restarts no pod, but a requested restart adds it.</summary>
-    protected override bool IsAppliedAsDesired(ShardSetLive set)
-    {
-        var restartsAllPods = context.Live.IsRestartRequested && context.Live.Replicas.All(replica => replica.IsRestartDue);
-        var addsStartDelay = restartsAllPods && context.Desired.DelaysNotifications && !context.Live.HasStartDelay;
-        return set.DesiredHash == DesiredHash && !addsStartDelay;
-    }
+    protected override bool IsAppliedAsDesired(ShardSetLive set) => set.DesiredHash == DesiredHash;
 
     /// <summary>
     /// True if a second replica exists and the first replica has not synchronized with it yet. The second replica counts even if it is

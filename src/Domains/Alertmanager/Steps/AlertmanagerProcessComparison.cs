@@ -10,27 +10,8 @@ public sealed class AlertmanagerProcessComparison(AlertmanagerComparison context
     /// <summary>Returns true if another replica can stop without interrupting or duplicating notifications, or losing silences.</summary>
     public override bool HasCaughtUp(ReplicaLive replica) => IsOperational(replica) && !AwaitsAlerts(replica);
 
-    public override string? DescribeLag(ReplicaLive replica)
-    {
-        if (!IsOperational(replica))
-        {
-            return null;
-        }
-
-        if (AwaitsAlerts(replica))
-        {
-            return "to receive the firing alerts from Prometheus";
-        }
-
-        // If two replicas can notify, either of them may stop.
-        var notifyingCount = context.Live.Replicas.Count(peer =>
-            peer.Ordinal < context.Desired.Replicas && IsServing(peer) && !IsInStartDelay(peer)
-        );
-        return IsInStartDelay(replica) && notifyingCount < 2 ? "to finish the start delay of their notifications" : null;
-    }
-
-    private static bool IsInStartDelay(ReplicaLive replica) =>
-        replica.GetProcess() is { HasStartedRecently: true } && replica.Arguments.Contains(AlertmanagerDesired.StartDelayFlag);
+    public override string? DescribeLag(ReplicaLive replica) =>
+        IsOperational(replica) && AwaitsAlerts(replica) ? "to receive the firing alerts from Prometheus" : null;
 
     public override bool IsOperational(ReplicaLive replica)
     {

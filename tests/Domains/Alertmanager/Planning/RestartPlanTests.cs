@@ -102,10 +102,9 @@ public sealed class RestartPlanTests
     }
 
     [Theory]
-    [InlineData("", Inhibiting, "DiskFilling", ReviewVerdict.Safe)]
-    [InlineData("minReadySeconds: 5", Inhibiting, "DiskFilling", ReviewVerdict.AtRisk)]
-    [InlineData("minReadySeconds: 5", Inhibiting, "", ReviewVerdict.Safe)]
-    [InlineData("minReadySeconds: 5", Inhibiting, null, ReviewVerdict.PartlyChecked)]
+    [InlineData("", Inhibiting, "DiskFilling", ReviewVerdict.AtRisk)]
+    [InlineData("", Inhibiting, "", ReviewVerdict.Safe)]
+    [InlineData("", Inhibiting, null, ReviewVerdict.PartlyChecked)]
     [InlineData("minReadySeconds: 90", Inhibiting, null, ReviewVerdict.Safe)]
     [InlineData("minReadySeconds: 90\nversion: v0.28.0", Inhibiting, "DiskFilling", ReviewVerdict.AtRisk)]
     [InlineData("", Base, null, ReviewVerdict.Safe)]
