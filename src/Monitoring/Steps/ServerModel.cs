@@ -1,4 +1,3 @@
-using GitOpsOperator.Monitoring.Health;
 using GitOpsOperator.Monitoring.Live;
 
 namespace GitOpsOperator.Monitoring.Steps;

@@ -1,6 +1,5 @@
 using GitOpsOperator.Domains.Alertmanager.Configuration;
 using GitOpsOperator.Domains.Alertmanager.Live;
-using GitOpsOperator.Monitoring.Health;
 using GitOpsOperator.Reconcile.Decisions;
 using GitOpsOperator.Reconcile.Status;
 

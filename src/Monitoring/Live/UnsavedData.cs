@@ -1,7 +1,6 @@
-using GitOpsOperator.Monitoring.Live;
 using GitOpsOperator.Reconcile.Status;
 
-namespace GitOpsOperator.Monitoring.Health;
+namespace GitOpsOperator.Monitoring.Live;
 
 /// <summary>Determines from the health checks whether a replica has data that neither it nor a peer has saved.</summary>
 public static class UnsavedData
