@@ -11,7 +11,11 @@ public static class UnsavedData
     {
         // Only a DaemonSet agent has a generated name. The agents on other nodes have different samples.
         var hasOwnTargets = replica.PodName is not null;
-        var isFailing = replica.FindHealth(check)?.Blocking.Any() == true;
+        var result = replica.FindHealth(check);
+
+        // After an operator restart, a failure to save silences is dormant until the next attempt, which can be 15 minutes later.
+        var problems = check == HealthCheck.Silences ? result?.Problems : result?.Blocking;
+        var isFailing = problems?.Any(problem => !problem.IsDataDropped) == true;
         return isFailing && (hasOwnTargets || !shard.Replicas.Any(peer => ProvesSaving(peer.FindHealth(check))));
     }
 

@@ -11,7 +11,7 @@ namespace GitOpsOperator.Monitoring.Planning;
 /// rollout and do not wait for a maintenance window. Kubernetes recreates pods from their shard's template, so a repair never replaces a
 /// template that a healthy replica runs. A repair never introduces a version either, because all replicas load files for one version.
 /// </summary>
-internal static class RepairRules
+public static class RepairRules
 {
     public static Decision<ServerStep>? DecideReplicaRepair(ServerComparison context) =>
         DecideWorkloadRepair(context) ?? DecideFailingReplicaRestart(context);

@@ -15,6 +15,9 @@ internal static class RemoteWriteSampler
     private const string NewestStoredTime = "prometheus_remote_storage_highest_timestamp_in_seconds";
     private const int MaxDelaySeconds = 120;
 
+    /// <summary>Shorter than the check's grace period, so a stuck queue exceeds this delay before its failure is confirmed.</summary>
+    private const int BacklogSeconds = 30;
+
     public static readonly ImmutableArray<string> Metrics =
     [
         AttemptedSamples,
@@ -37,9 +40,7 @@ internal static class RemoteWriteSampler
             return null;
         }
 
-        var laggingQueues = queues.Where(queue =>
-            queue[PendingSamples] > 0 && metrics[NewestStoredTime] - queue[NewestSentTime] > MaxDelaySeconds
-        );
+        var laggingQueues = queues.Where(queue => queue.IsBehind(MaxDelaySeconds));
         var hasStoredSamples = metrics[NewestStoredTime] > 0;
         return new(HealthCheck.RemoteWrite)
         {
@@ -59,7 +60,13 @@ internal static class RemoteWriteSampler
         // Requests in flight count as attempts but not yet as failures, so a queue fails if half of its attempts do.
         var halfOfAttempts = queue[AttemptedSamples] / 2;
         var failureCount = queue[FailedSamples] + queue[RetriedSamples];
-        return new($"{queue.Name} {queue.Url}", queue.Problem, halfOfAttempts, failureCount);
+
+        // Prometheus drops a batch that the endpoint rejects, and advances the queue as if it had sent the batch.
+        var problem = queue.Problem with
+        {
+            IsDataDropped = queue[FailedSamples] > 0 && !queue.IsBehind(BacklogSeconds),
+        };
+        return new($"{queue.Name} {queue.Url}", problem, halfOfAttempts, failureCount);
     }
 
     private sealed record WriteQueue(string Name, string Url, ScrapedValues Values)
@@ -67,6 +74,8 @@ internal static class RemoteWriteSampler
         /// <summary>The default name is a hash of the queue's settings, so only the URL identifies a queue across changes.</summary>
         public HealthProblem Problem =>
             new(Url, "RemoteWriteFailing", $"remote write queue {HealthText.Quote(Name)} cannot deliver its samples");
+
+        public bool IsBehind(int seconds) => this[PendingSamples] > 0 && Values[NewestStoredTime] - this[NewestSentTime] > seconds;
 
         public double this[string metric] =>
             Values.ListSeries(metric).Where(series => series["remote_name"] == Name && series["url"] == Url).Sum(series => series.Value);

@@ -1,5 +1,4 @@
 using GitOpsOperator.Monitoring.Health;
-using GitOpsOperator.Monitoring.Live.Access;
 using GitOpsOperator.Reconcile.Decisions;
 using GitOpsOperator.Reconcile.Status;
 
@@ -16,7 +15,7 @@ internal static class UnsentSamples
     public static IEnumerable<DataEffect> FindLosses(PrometheusComparison context) =>
         from check in Checks
         let podNames = context.Pods.RetainedShards.SelectMany(shard => ListAffectedPods(context, shard, check)).ToList()
-        where podNames.Count > 0
+        where podNames.Count > 0 && !RepairsFirst(context)
         select new DataEffect(
             $"unsaved {check.Type}",
             context.Pods.DesiredHash,
@@ -24,24 +23,23 @@ internal static class UnsentSamples
                 + $"The restart needs no approval after the condition {check.Type} recovers"
         );
 
-    private static IEnumerable<string> ListAffectedPods(PrometheusComparison context, ShardLive shard, HealthCheck check)
-    {
-        var endangeredReplicas = shard
-            .Replicas.Where(replica => (context.Desired.IsAgent || replica.HoldsData) && UnsavedData.IsUnsaved(shard, replica, check))
-            .ToList();
-        if (endangeredReplicas.Count == 0 || context.Pods.IsRestartManual)
-        {
-            return [];
-        }
+    private static IEnumerable<string> ListAffectedPods(PrometheusComparison context, ShardLive shard, HealthCheck check) =>
+        from replica in shard.Replicas
+        where (context.Desired.IsAgent || replica.HoldsData) && UnsavedData.IsUnsaved(shard, replica, check)
+        where !context.Pods.IsRestartManual && AwaitsRestart(context, shard, replica)
+        select context.GetPodName(shard, replica);
 
-        var templateHash = context.Pods.IsTemplateAsDesired(shard) ? shard.Set!.TemplateHash : context.Pods.GetTemplateHash(shard.Index);
-        bool AwaitsRestart(ReplicaLive replica) =>
-            !replica.Terminating && !context.Pods.IsIgnoredAgent(replica) && (replica.IsRestartDue || replica.TemplateHash != templateHash);
-
-        // A replica that is down restarts first. Its repair must not wait for an approval.
-        var repairsFirst = shard.RetainedReplicas.Any(replica =>
-            AwaitsRestart(replica) && replica.IsFailing && ProcessComparison.GetAvailability(replica) == Availability.Down
+    /// <summary>The repairs of all shards precede the restart of any healthy replica, and must not wait for an approval.</summary>
+    private static bool RepairsFirst(PrometheusComparison context) =>
+        RepairRules.DecideReplicaRepair(context) is not null
+        || context.Pods.RetainedShards.Any(shard =>
+            shard.RetainedReplicas.Any(replica => RepairRules.IsFailing(replica) && AwaitsRestart(context, shard, replica))
         );
-        return repairsFirst ? [] : endangeredReplicas.Where(AwaitsRestart).Select(replica => context.GetPodName(shard, replica));
+
+    private static bool AwaitsRestart(PrometheusComparison context, ShardLive shard, ReplicaLive replica)
+    {
+        var templateHash = context.Pods.IsTemplateAsDesired(shard) ? shard.Set!.TemplateHash : context.Pods.GetTemplateHash(shard.Index);
+        var isOutdated = replica.IsRestartDue || replica.TemplateHash != templateHash;
+        return isOutdated && !replica.Terminating && !context.Pods.IsIgnoredAgent(replica);
     }
 }

@@ -41,6 +41,9 @@ public sealed record HealthProblem(string Key, string Reason, string Text)
     /// <summary>True if the resource declares that the problem is normal. It is not reported, but it can still stop a rollout.</summary>
     public bool IsExpected { get; init; }
 
+    /// <summary>True if the server has already dropped the data that it could not deliver, so a restart loses nothing more.</summary>
+    public bool IsDataDropped { get; init; }
+
     /// <summary>The likely cause, which only <c>explain</c> shows. Null if it is unknown.</summary>
     public string? Cause { get; init; }
 

@@ -11,16 +11,21 @@ public sealed class UnsavedSilenceTests
     private const string Volumes = "storage: {volumeClaimTemplate: {spec: {resources: {requests: {storage: 1Gi}}}}}";
 
     [Theory]
-    [InlineData(1, true, true)]
-    [InlineData(1, false, false)]
-    [InlineData(2, true, false)]
-    public async Task Only_replica_that_cannot_save_has_its_silences_copied(int replicas, bool isFailing, bool copies)
+    [InlineData(1, ProblemState.Confirmed, true)]
+    [InlineData(1, ProblemState.Dormant, true)]
+    [InlineData(1, null, false)]
+    [InlineData(2, ProblemState.Confirmed, false)]
+    public async Task Only_replica_that_cannot_save_has_its_silences_copied(int replicas, ProblemState? failure, bool copies)
     {
         var desired = Desired($"replicas: {replicas}\n{Volumes}\nsecurityContext: {{fsGroup: 65534}}");
         var live = await ReachedAsync(Desired($"replicas: {replicas}\n{Volumes}"));
         var steps = new List<ServerStep>();
 
-        Follow(desired, await (isFailing ? FailToSave(live) : live).SeenByAsync(desired, Base + "- name: added\n"), steps);
+        Follow(
+            desired,
+            await (failure is { } state ? FailToSave(live, state) : live).SeenByAsync(desired, Base + "- name: added\n"),
+            steps
+        );
 
         Assert.Equal(copies, steps.OfType<AlertmanagerStep.RestartMember>().Any(restart => restart.SavesSilences));
         Assert.Equal(copies, steps.OfType<AlertmanagerStep.RestoreSilences>().Any());
@@ -41,9 +46,9 @@ public sealed class UnsavedSilenceTests
         Assert.Null(AlertmanagerForecast.ForecastPlan(desired, live).Stop);
     }
 
-    private static AlertmanagerLive FailToSave(AlertmanagerLive live)
+    private static AlertmanagerLive FailToSave(AlertmanagerLive live, ProblemState state = ProblemState.Confirmed)
     {
-        HealthProblem problem = new("silences", "SilencesNotSaved", "it fails") { State = ProblemState.Confirmed };
+        HealthProblem problem = new("silences", "SilencesNotSaved", "it fails") { State = state };
         return live.WithAll(replica => replica with { Server = replica.Server! with { Health = [new(HealthCheck.Silences, [problem])] } });
     }
 }

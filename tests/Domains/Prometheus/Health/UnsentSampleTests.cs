@@ -1,5 +1,8 @@
+using System.Text;
+using GitOpsOperator.Domains.Prometheus.Health;
 using GitOpsOperator.Domains.Prometheus.Live;
 using GitOpsOperator.Domains.Prometheus.Planning;
+using GitOpsOperator.Monitoring.Live.Access;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Status;
 using GitOpsOperator.TestKit;
@@ -79,6 +82,55 @@ public sealed class UnsentSampleTests
         Assert.Equal(0, Assert.Single(steps.OfType<ServerStep.Restart>()).Ordinal);
     }
 
-    private static PrometheusLive FailBoth(PrometheusLive live, HealthCheck check) =>
-        live.WithHealth(0, 0, Failing(check)).WithHealth(0, 1, Failing(check));
+    [Theory]
+    [InlineData(0, 1)]
+    [InlineData(0, 2)]
+    [InlineData(1, 1)]
+    [InlineData(1, 2)]
+    public async Task Crashing_agents_are_repaired_while_another_shard_waits(int shard, int crashCount)
+    {
+        var desired = Agents($"shards: 2\n{Restart}");
+        var live = FailBoth(await (await RunningAsync(Agents("shards: 2"))).SeenByAsync(desired), HealthCheck.RemoteWrite, 1 - shard);
+        for (var ordinal = 0; ordinal < crashCount; ordinal++)
+        {
+            live = live.With(shard, ordinal, replica => replica.AsUnresponsive() with { Running = false, IsFailing = true });
+        }
+
+        var (end, steps) = Walk(desired, live);
+
+        Assert.Equal(Enumerable.Repeat(shard, crashCount), steps.OfType<ServerStep.Restart>().Select(restart => restart.Shard));
+        Assert.NotNull(PrometheusForecast.ComputeForecast(desired, end).Stop?.Approval);
+    }
+
+    [Theory]
+    [InlineData(100, 0, 15, false)]
+    [InlineData(100, 100, 15, false)]
+    [InlineData(100, 100, 60, true)]
+    [InlineData(0, 100, 15, true)]
+    public async Task Restart_does_not_wait_for_dropped_samples(int dropped, int retried, int delaySeconds, bool waits)
+    {
+        const string Queue = """{remote_name="main",url="store"}""";
+        var text = $"""
+            prometheus_remote_storage_samples_total{Queue} 200
+            prometheus_remote_storage_samples_failed_total{Queue} {dropped}
+            prometheus_remote_storage_samples_retried_total{Queue} {retried}
+            prometheus_remote_storage_samples_pending{Queue} 10
+            prometheus_remote_storage_queue_highest_sent_timestamp_seconds{Queue} 1000
+            prometheus_remote_storage_highest_timestamp_in_seconds {1000 + delaySeconds}
+
+            """;
+        using var stream = new MemoryStream(Encoding.UTF8.GetBytes(text));
+        var metrics = await ScrapedValues.ReadAsync(stream, RemoteWriteSampler.Metrics, 1 << 20, TestContext.Current.CancellationToken);
+        var problem = Assert.Single(RemoteWriteSampler.Sample(metrics)!.Deliveries).Problem with { State = ProblemState.Confirmed };
+        HealthResult result = new(HealthCheck.RemoteWrite, [problem]);
+        var desired = Agents(Restart);
+        var live = (await (await RunningAsync(Agents(""))).SeenByAsync(desired)).WithHealth(0, 0, result).WithHealth(0, 1, result);
+
+        var plan = PrometheusForecast.ComputeForecast(desired, live);
+
+        Assert.Equal((waits, waits ? 0 : 2), (plan.Stop?.Approval is not null, plan.Summary.Restart));
+    }
+
+    private static PrometheusLive FailBoth(PrometheusLive live, HealthCheck check, int shard = 0) =>
+        live.WithHealth(shard, 0, Failing(check)).WithHealth(shard, 1, Failing(check));
 }
