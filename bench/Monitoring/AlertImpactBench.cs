@@ -126,6 +126,11 @@ internal sealed class AlertImpactBench(TestRepository repository, OperatorProces
         var analyzed = rounds.Select(round => round.Analyzed.Seconds).Median();
         var verdicts = string.Join(" / ", rounds.Select(round => round.Analyzed.Verdict).Distinct());
         Console.WriteLine($"{firstCells} | {plain:0.0} s | {analyzed:0.0} s | {analyzed / plain:0.00} | {verdicts} |");
+        if (!rounds.TrueForAll(round => round.Analyzed.Verdict.StartsWith("Outage", StringComparison.Ordinal)))
+        {
+            throw new InvalidOperationException($"The times are not comparable, because an analysis did not finish: {verdicts}");
+        }
+
         target.Record(analyzed, plain);
     }
 

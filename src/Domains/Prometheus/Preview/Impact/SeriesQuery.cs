@@ -28,7 +28,7 @@ internal sealed class SeriesQuery(ServerEvidence server, HashSet<string>? groupL
 
     private string FormatTerm(List<(Selector Selector, string Query)> selectors)
     {
-        var union = string.Join(" or ", selectors.Select(item => item.Query).Distinct());
+        var union = Unite([.. selectors.Select(item => item.Query).Distinct()]);
         var labels = groupLabels?.Union(selectors.SelectMany(item => item.Selector.Matchers).Select(matcher => matcher.Label));
         var names = labels
             ?.Append(Selector.NameLabel)
@@ -36,6 +36,12 @@ internal sealed class SeriesQuery(ServerEvidence server, HashSet<string>? groupL
             .Select(name => name.All(ScrapeImpact.IsNameCharacter) ? name : ServerEvidence.Quote(name));
         return names is null ? $"({union})" : $"group by({string.Join(',', names)})({union})";
     }
+
+    /// <summary>Each <c>or</c> copies both operands, so a chain of them takes quadratic time, while a balanced tree does not.</summary>
+    private static string Unite(string[] queries) =>
+        queries.Length <= 2
+            ? string.Join(" or ", queries)
+            : $"({Unite(queries[..(queries.Length / 2)])}) or ({Unite(queries[(queries.Length / 2)..])})";
 
     /// <summary>Without its clause, <c>or</c> would omit a series that differs from an earlier one only in its metric name.</summary>
     private static IEnumerable<string> CombineTerms(IEnumerable<string> terms)
