@@ -88,7 +88,7 @@ spec:
                     quotaBackendBytes: {x-kubernetes-int-or-string: true, description: "Maximum size of the database, in bytes or as a quantity such as 4Gi. etcd rejects writes when the database reaches this quota. If omitted, the quota is 2Gi, or less if the volume cannot hold two copies of the database and the write-ahead log."}
                     autoCompaction:
                       type: object
-                      description: "Automatic compaction, which discards old revisions of keys. Set both mode and retention. If omitted, the operator compacts when the database approaches its quota."
+                      description: "Automatic compaction, which discards old revisions of keys. Set both mode and retention. The operator also compacts from 90% of the quota, or from 70% if this field is omitted."
                       nullable: true
                       x-kubernetes-preserve-unknown-fields: true
                       properties:

@@ -45,13 +45,20 @@ public static partial class EtcdSpecFields
         return node;
     }
 
-    private static JsonObject WriteAuth(EtcdAuth auth) =>
-        new()
+    private static JsonObject WriteAuth(EtcdAuth auth)
+    {
+        var node = new JsonObject
         {
             ["users"] = new JsonArray([.. auth.Users.Select(WriteUser)]),
             ["roles"] = new JsonArray([.. auth.Roles.Select(WriteRole)]),
-            ["prune"] = auth.Prune,
         };
+        if (auth.Prune)
+        {
+            node["prune"] = true;
+        }
+
+        return node;
+    }
 
     private static JsonObject WriteUser(EtcdUser user)
     {

@@ -12,6 +12,9 @@ internal sealed class QuotaMonitor
     private const double MinUsageToCompact = 0.7;
     private const double MinGrowth = 0.01;
 
+    /// <summary>Applies if the manifest chooses a retention, which the operator overrides only to prevent the NOSPACE alarm.</summary>
+    private const double MinUsageToOverrideRetention = 0.9;
+
     /// <summary>The share of the remaining space that the database must consume before a compaction. That much history is kept.</summary>
     private const double KeptShare = 0.2;
 
@@ -32,15 +35,16 @@ internal sealed class QuotaMonitor
         EtcdSpec[] specs = [spec, record.Waiting?.Previous.Spec ?? spec];
         var quota = specs.Min(runningSpec => EtcdVolumeSizing.GetQuota(runningSpec, record.FitsQuota));
         var usage = (double)statuses.Max(status => status.DbSizeInUseBytes) / quota;
-        _compactionRevision ??= TrackGrowthAndChooseRevision(statuses.Max(status => status.Revision), usage);
+        var minUsage = spec.Options.AutoCompaction is null ? MinUsageToCompact : MinUsageToOverrideRetention;
+        _compactionRevision ??= TrackGrowthAndChooseRevision(statuses.Max(status => status.Revision), usage, minUsage);
         var hasHistory = _compactionRevision is { } revision ? await hasHistoryAsync(revision) : null;
         _compactionRevision = hasHistory == false ? null : _compactionRevision;
         return live with { CompactionRevision = hasHistory is null ? null : _compactionRevision, IsHalfFull = usage >= MinUsageToPoll };
     }
 
-    private long? TrackGrowthAndChooseRevision(long revision, double usage)
+    private long? TrackGrowthAndChooseRevision(long revision, double usage, double minUsage)
     {
-        if (_baseline is not { } baseline || usage < Math.Max(MinUsageToCompact, baseline.Usage) || revision < baseline.Revision)
+        if (_baseline is not { } baseline || usage < Math.Max(minUsage, baseline.Usage) || revision < baseline.Revision)
         {
             _baseline = (revision, usage);
             return null;

@@ -69,6 +69,24 @@ public sealed class MaintenanceTests
         Assert.InRange(compactions.Count - 1, Math.Min(1, maxCompactions), maxCompactions);
     }
 
+    /// <summary>The quota is 268 MiB.</summary>
+    [Theory]
+    [InlineData(240, false)]
+    [InlineData(255, true)]
+    public async Task Configured_retention_is_overridden_only_shortly_before_the_quota(int lastSize, bool isCompacted)
+    {
+        var desired = EtcdTestStates
+            .Desired(1)
+            .Changed(spec => spec with { Options = spec.Options with { AutoCompaction = new("periodic", "24h") } });
+        var (monitor, live) = (new QuotaMonitor(), EtcdTestStates.AtRest(desired, EtcdTestStates.Nothing));
+        for (var size = 1; size <= lastSize; size++)
+        {
+            live = await ObserveAsync(monitor, live, revision: size, size, compacted: 0);
+        }
+
+        Assert.Equal(isCompacted, live.CompactionRevision is not null);
+    }
+
     [Fact]
     public void Compaction_before_the_quota_does_not_make_a_plan_risky()
     {

@@ -288,6 +288,12 @@ public sealed class AuthPlanningTests
         Assert.Equal(2, EtcdStateDrift.CompareAuthentication(Desired(Alone with { Prune = true }).ToTarget(), corrected).Count());
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Reported_spec_contains_prune_only_if_it_is_set(bool prune) =>
+        Assert.Equal(prune, EtcdSpecFields.Write(Desired(Alone with { Prune = prune }).Spec).Contains("prune", StringComparison.Ordinal));
+
     [Fact]
     public void Plan_names_the_undeclared_users_and_roles_that_pruning_deletes()
     {
