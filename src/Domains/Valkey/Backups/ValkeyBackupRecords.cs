@@ -20,16 +20,7 @@ internal sealed class ValkeyBackupRecords : IBackupRecords
             return null;
         }
 
-        // A later attempt may have replaced the outcome, but it has also started after the request.
-        var catalog = parsedRecord.ReadCatalog();
-        var lastRequest = parsedRecord.Backups is { Request: { } request } history
-            ? new SnapshotOutcome(
-                request,
-                catalog.Manual.FirstOrDefault()?.File ?? history.LastSuccess?.File,
-                SnapshotRequest.IsDeletion(request) ? history.DeletionError : history.Error
-            )
-            : null;
         var isPaused = parsedRecord is { IsSuspended: true } or { IsDeleted: true } or { Operation: Operation.Bootstrap };
-        return new(catalog, parsedRecord.Spec.Backup?.Store, lastRequest, isPaused);
+        return new(parsedRecord.ReadCatalog(), parsedRecord.Spec.Backup?.Store, parsedRecord.Backups?.GetRequestOutcome(), isPaused);
     }
 }

@@ -24,10 +24,27 @@ public sealed record BackupHistory(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Request { get; init; }
 
-    /// <summary>The reason why the last request to delete a snapshot has failed, or null.</summary>
-    [JsonPropertyName("DeletionError")]
+    /// <summary>The file that <see cref="Request"/> has stored, or null.</summary>
+    [JsonPropertyName("RequestFile")]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public string? DeletionError { get; init; }
+    public string? RequestFile { get; init; }
+
+    /// <summary>The reason why <see cref="Request"/> has failed, or null.</summary>
+    [JsonPropertyName("RequestError")]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? RequestError { get; init; }
+
+    /// <summary>Returns null if there has been no request. Earlier releases stored only the outcome of the last attempt.</summary>
+    public SnapshotOutcome? GetRequestOutcome()
+    {
+        if (Request is null)
+        {
+            return null;
+        }
+
+        var hasOwnOutcome = (RequestFile ?? RequestError) is not null || SnapshotRequest.IsDeletion(Request);
+        return hasOwnOutcome ? new(Request, RequestFile, RequestError) : new(Request, LastSuccess?.File, Error);
+    }
 
     /// <summary>Lists the backups of a record that has no catalog yet, newest first.</summary>
     public IEnumerable<StoredBackup> ListLegacyBackups()

@@ -68,7 +68,14 @@ public sealed class ScheduledBackups(BackupSettings? settings, BackupHistory? hi
     {
         if (SnapshotRequest.IsDeletion(request))
         {
-            return new((history ?? new(attemptedAt, Settings: "", attemptedAt)) with { Request = request, DeletionError = error });
+            return new(
+                (history ?? new(attemptedAt, Settings: "", attemptedAt)) with
+                {
+                    Request = request,
+                    RequestFile = null,
+                    RequestError = error,
+                }
+            );
         }
 
         var kind = request is null ? BackupKind.Scheduled : BackupKind.Manual;
@@ -79,6 +86,8 @@ public sealed class ScheduledBackups(BackupSettings? settings, BackupHistory? hi
                 Error = error,
                 LastSuccess = backup?.AsKind(kind, request) ?? history?.LastSuccess,
                 Request = request ?? history?.Request,
+                RequestFile = request is null ? history?.RequestFile : backup?.File,
+                RequestError = request is null ? history?.RequestError : error,
             }
         );
     }

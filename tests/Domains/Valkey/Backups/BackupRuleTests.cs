@@ -177,7 +177,38 @@ public sealed class BackupRuleTests
         var step = Decide(Keep(2), live);
 
         Assert.Equal(isDeleted, step is StartBackup);
-        Assert.Equal(isDeleted ? null : SnapshotRequest.MissingTargetError, (step as RecordBackup)?.History.DeletionError);
+        Assert.Equal(isDeleted ? null : SnapshotRequest.MissingTargetError, (step as RecordBackup)?.History.RequestError);
+    }
+
+    [Theory]
+    [InlineData("no space left on device", null)]
+    [InlineData(null, "uid/manual.rdb")]
+    public void Request_keeps_its_own_outcome_after_a_scheduled_backup(string? error, string? file)
+    {
+        var lastWeek = new StoredBackup("uid/last-week.rdb", Object: null) { Kind = BackupKind.Manual };
+        var record = Observe(Keep(2)).Record! with { Catalog = [lastWeek] };
+        var request = SnapshotRequest.CreateFileName(Now, TimeSpan.Zero);
+
+        RecordAttempt(new(Now) { Request = request }, error, file);
+        RecordAttempt(new(Now.AddDays(1)), error is null ? "denied" : null, error is null ? null : "uid/scheduled.rdb");
+
+        var configMap = new V1ConfigMap { Data = new Dictionary<string, string> { [ValkeyRecord.Key] = record.Serialize() } };
+        Assert.Equal(new(request, file, error), new ValkeyBackupRecords().Read(configMap)!.LastRequest);
+
+        void RecordAttempt(BackupLive live, string? podError, string? podFile)
+        {
+            BackupAction? DecideAction(BackupLive observed) =>
+                new ScheduledBackups(record.Spec.Backup, record.Backups, observed, "uid").DecideNextAction();
+
+            var start = Assert.IsType<BackupAction.Start>(DecideAction(live));
+            var pod = new BackupPod("pod", start.At, start.Settings)
+            {
+                Request = start.Request,
+                Error = podError,
+                Result = podFile is null ? null : new(podFile, Object: null),
+            };
+            record = record with { Backups = Assert.IsType<BackupAction.Record>(DecideAction(live with { Pod = pod })).History };
+        }
     }
 
     private static ValkeyDesired Keep(int count) => ValkeyTestStates.Desire($"backup: {{schedule: '0 3 * * *', keep: {count}}}");

@@ -24,7 +24,7 @@ internal sealed record RecordBackup(BackupHistory History, string? RestoredName 
         var record = live.Record!;
         if (EndsDeletion(live))
         {
-            var deletion = History.DeletionError is null ? History.Request : null;
+            var deletion = History.RequestError is null ? History.Request : null;
             record = record with { Catalog = record.ReadCatalog().WithoutDeletionTarget(deletion).Backups };
         }
         else if (History is { Error: null, LastSuccess: { } backup })
