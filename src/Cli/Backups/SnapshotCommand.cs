@@ -32,7 +32,7 @@ internal static class SnapshotCommand
             TimeoutOption.Create("--keep-for", "How long to keep the snapshot", BackupCatalog.ProtectionPeriod, hasLimits: false)
         );
         var deleteOption = command.AddOption(
-            new Option<string?>("--delete") { HelpName = "FILE", Description = "Delete this manual snapshot instead of taking one" }
+            new Option<string?>("--delete") { HelpName = "FILE", Description = "Delete this manual or safety snapshot instead" }
         );
 
         // The operator reports a pod that cannot be scheduled only after the provisioning limit.
@@ -89,8 +89,8 @@ internal static class SnapshotCommand
         if (deletedName is not null)
         {
             var backup =
-                catalog.FindManual(deletedName)
-                ?? throw new CommandException($"Cannot find {deletedName} among the manual snapshots. {advice}");
+                catalog.FindDeletable(deletedName)
+                ?? throw new CommandException($"Cannot find {deletedName} among the manual and safety snapshots. {advice}");
             return now => SnapshotRequest.CreateDeletionName(now, backup);
         }
 
@@ -104,14 +104,14 @@ internal static class SnapshotCommand
     /// <summary>Prints the expiry from the record, so that the command promises only what the operator has accepted.</summary>
     private static async Task<string> DescribeSnapshotAsync(BackupTarget target, string? file, CancellationToken cancellationToken)
     {
-        var expiry = target.ParseRecord(await target.ReadRecordAsync(cancellationToken)).Catalog.FindManual(file)?.KeptUntil;
+        var expiry = target.ParseRecord(await target.ReadRecordAsync(cancellationToken)).Catalog.FindDeletable(file)?.KeptUntil;
         return $"Snapshot {file} of {target.Cluster} was verified and stored on PVC {target.Names.Claim} in namespace "
             + target.Cluster.Namespace
             + (expiry is { } time ? $". It is kept until {StoredBackup.FormatTime(time)}" : "");
     }
 
     private static string DescribeDeletion(BackupTarget target, RecordedBackups before, string name) =>
-        before.Catalog.FindManual(name) is { Object: { } key } backup && !backup.IsInStore(before.Store)
+        before.Catalog.FindDeletable(name) is { Object: { } key } backup && !backup.IsInStore(before.Store)
             ? $"Snapshot {name} of {target.Cluster} was deleted, except for object {key} in the previous bucket {backup.Store?.Bucket}"
             : $"Snapshot {name} of {target.Cluster} was deleted";
 

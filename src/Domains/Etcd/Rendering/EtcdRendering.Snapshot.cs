@@ -17,7 +17,7 @@ public static partial class EtcdRendering
     /// Renders the snapshot PVC, or returns null for ephemeral storage. The snapshot PVC is at least as large as a member's PVC. It has
     /// room for all retained snapshots plus a new one, even if the database reaches its quota.
     /// </summary>
-    public static V1PersistentVolumeClaim? RenderSnapshotClaim(EtcdTarget desired, EtcdRecord? record = null)
+    public static V1PersistentVolumeClaim? RenderSnapshotClaim(EtcdTarget desired, EtcdLive? live = null)
     {
         if (desired.Spec.Storage is not MemberStorage.Persistent storage)
         {
@@ -25,15 +25,32 @@ public static partial class EtcdRendering
         }
 
         var names = new EtcdNames(desired.Cluster);
-        var claim = RenderClaimTemplate(desired, memberIndex: 0, storage with { Size = ComputeSnapshotCapacity(desired, storage, record) });
+        var claim = RenderClaimTemplate(desired, memberIndex: 0, storage with { Size = ComputeSnapshotCapacity(desired, storage, live) });
         claim.Metadata = RenderMetadata(desired, names.SnapshotClaim, GetToolLabels(desired, names.SnapshotPod));
         return claim;
     }
 
-    private static Quantity ComputeSnapshotCapacity(EtcdTarget desired, MemberStorage.Persistent storage, EtcdRecord? record)
+    /// <summary>
+    /// Returns whether the PVC may be too small for the listed snapshots, the file to overwrite and its replacement. etcd writes the new
+    /// file next to the old one, so the old one must then be deleted first.
+    /// </summary>
+    public static bool LacksRoomToOverwrite(EtcdTarget desired, EtcdLive live)
+    {
+        var fileBytes = EstimateSnapshotBytes(desired, live);
+        var listedBytes = KeptSnapshot.ListAll(live.Record!).Sum(snapshot => Math.Max(snapshot.Bytes ?? 0, fileBytes));
+        return (live.SnapshotClaim?.Capacity ?? live.SnapshotClaim?.Size)?.Units < listedBytes + (2 * fileBytes);
+    }
+
+    /// <summary>Adds a quarter to the size of the database, for its growth and for the file system.</summary>
+    private static long EstimateSnapshotBytes(EtcdTarget desired, EtcdLive live) =>
+        Math.Min(desired.Quota, (live.Members.Max(member => MemberHealth.GetStatus(member)?.DbSizeBytes) ?? 0) / 4 * 5);
+
+    private static Quantity ComputeSnapshotCapacity(EtcdTarget desired, MemberStorage.Persistent storage, EtcdLive? live)
     {
         var fileCount = desired.Spec.KeptSnapshots + 1;
-        var bytesWithProtectedFiles = record is null ? 0 : KeptSnapshot.ReadCatalog(record).EstimateBytes(fileCount);
+        var bytesWithProtectedFiles = live?.Record is { } record
+            ? KeptSnapshot.ReadCatalog(record).EstimateBytes(fileCount, EstimateSnapshotBytes(desired, live))
+            : 0;
         var requiredBytes = Math.Max(fileCount * desired.Quota, bytesWithProtectedFiles);
         var minSize = Quantity.FromMebibytes((requiredBytes + EtcdVolumeSizing.Mebibyte - 1) / EtcdVolumeSizing.Mebibyte);
         return storage.Size < minSize ? minSize : storage.Size;
@@ -78,8 +95,21 @@ public static partial class EtcdRendering
         V1VolumeMount[] saveMounts = usesTls ? [.. mounts, MountCertificates()] : mounts;
         var saveCommand = RenderSaveCommand(desired, names.GetClientUrl(memberIndex, usesTls), usesTls: usesTls, snapshotPath);
         string[] restoreCommand = [snapshotToolPath, "snapshot", "restore", snapshotPath, $"--data-dir={RestoredFolder}"];
+        V1Container[] deletingContainers = verifier is { DeletesFileFirst: true }
+            ?
+            [
+                DeleteBackupCommand.RenderContainer(
+                    SnapshotLive.DeletingContainer,
+                    verifier.Image,
+                    new(storedFile, Object: null),
+                    store: null,
+                    MountSnapshots()
+                ),
+            ]
+            : [];
         V1Container[] sequentialContainers =
         [
+            .. deletingContainers,
             RenderToolContainer("save", image, saveCommand, saveMounts),
             RenderToolContainer("status", toolImage, [snapshotToolPath, "snapshot", "status", snapshotPath], mounts),
             RenderToolContainer(SnapshotLive.RestoringContainer, toolImage, restoreCommand, mounts),

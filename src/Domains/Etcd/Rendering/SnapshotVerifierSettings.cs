@@ -11,6 +11,9 @@ public sealed record SnapshotVerifierSettings(string Image, string Etcd, string 
     /// </summary>
     public bool IsTrial { get; init; }
 
+    /// <summary>True if the pod deletes the file that it overwrites before it saves the snapshot.</summary>
+    public bool DeletesFileFirst { get; init; }
+
     /// <summary>The keys of the objects that pruning must keep.</summary>
     public ValueList<string> SparedObjects { get; init; } = [];
 

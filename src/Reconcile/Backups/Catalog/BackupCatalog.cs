@@ -23,6 +23,8 @@ public sealed class BackupCatalog(IEnumerable<StoredBackup> newestFirst)
 
     public IEnumerable<StoredBackup> Manual => Backups.Where(backup => backup.Kind == BackupKind.Manual);
 
+    private IEnumerable<StoredBackup> Deletable => Backups.Where(backup => backup.Kind != BackupKind.Scheduled);
+
     public IEnumerable<StoredBackup> Protected => Backups.Where(backup => backup.ProtectedUntil is not null);
 
     /// <summary>True while the newest backup still has far fewer keys than a protected one.</summary>
@@ -41,16 +43,16 @@ public sealed class BackupCatalog(IEnumerable<StoredBackup> newestFirst)
         WithFiles(backup => claimUid is not null && (backup.ClaimUid ?? claimUid) == claimUid);
 
     /// <summary>Returns the room for the files with their own retention and for other files, if all are as large as the largest.</summary>
-    public long EstimateBytes(int otherFileCount) =>
+    public long EstimateBytes(int otherFileCount, long minFileBytes = 0) =>
         (otherFileCount + Backups.Count(backup => backup.File is not null && (backup.ProtectedUntil ?? backup.KeptUntil) is not null))
-        * (Backups.Max(backup => backup.Bytes) ?? 0);
+        * Math.Max(minFileBytes, Backups.Max(backup => backup.Bytes) ?? 0);
 
     /// <param name="name">The path on the PVC or the object key.</param>
-    public StoredBackup? FindManual(string? name) => Manual.FirstOrDefault(backup => backup.HasName(name));
+    public StoredBackup? FindDeletable(string? name) => Deletable.FirstOrDefault(backup => backup.HasName(name));
 
-    /// <summary>Returns the manual snapshot that a request deletes, or null if there is none or a manifest restores it.</summary>
+    /// <summary>Returns the snapshot that a request deletes, or null if there is none or a manifest restores it.</summary>
     public StoredBackup? FindDeletionTarget(string? request) =>
-        Manual.FirstOrDefault(backup => SnapshotRequest.Deletes(request, backup) && !backup.HasName(RestoredName));
+        Backups.FirstOrDefault(backup => SnapshotRequest.Deletes(request, backup) && !backup.HasName(RestoredName));
 
     public BackupCatalog WithoutDeletionTarget(string? request) => new(Backups.Where(backup => !SnapshotRequest.Deletes(request, backup)));
 
@@ -84,10 +86,10 @@ public sealed class BackupCatalog(IEnumerable<StoredBackup> newestFirst)
         }
     }
 
-    /// <summary>Returns a sentence to append to the error of a backup, or empty text if no manual snapshot is involved.</summary>
+    /// <summary>Returns a sentence to append to the error of a backup, or empty text if no snapshot can be deleted.</summary>
     public string SuggestMakingRoom(string error) =>
-        error.Contains("no space left", StringComparison.OrdinalIgnoreCase) && Manual.Any(backup => backup.File is not null)
-            ? ". The operator deletes no manual snapshot to make room. Expand the PVC, or use gitops-operator snapshot --delete"
+        error.Contains("no space left", StringComparison.OrdinalIgnoreCase) && Deletable.Any(backup => backup.File is not null)
+            ? ". The operator deletes no manual or safety snapshot to make room. Expand the PVC, or use gitops-operator snapshot --delete"
             : "";
 
     /// <summary>

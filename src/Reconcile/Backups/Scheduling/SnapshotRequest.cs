@@ -11,7 +11,7 @@ namespace GitOpsOperator.Reconcile.Backups;
 /// </summary>
 public static partial class SnapshotRequest
 {
-    public const string MissingTargetError = "it is not a manual snapshot, or spec.restore names it";
+    public const string MissingTargetError = "it is not a manual or safety snapshot, or spec.restore names it";
 
     private const string FileKey = "file";
     private const string ManualPrefix = "by-hand-";
@@ -28,7 +28,7 @@ public static partial class SnapshotRequest
     public static bool IsDeletion(string? name) => name?.StartsWith(DeletionPrefix, StringComparison.Ordinal) == true;
 
     public static bool Deletes(string? name, StoredBackup backup) =>
-        backup.Kind == BackupKind.Manual
+        backup.Kind != BackupKind.Scheduled
         && name?.StartsWith(DeletionPrefix + BackupFile.FormatTime(backup.TakenAt), StringComparison.Ordinal) == true;
 
     internal static DateTimeOffset? ParseExpiry(string? name) =>

@@ -21,6 +21,7 @@ public sealed class InjectedContainerTests
     private static readonly string[] Pods =
     [
         "snapshot",
+        "snapshot on a small PVC",
         "snapshot without a test server",
         "restore",
         "restore with TLS",
@@ -45,7 +46,7 @@ public sealed class InjectedContainerTests
         var live = SnapshotLive.FromPod(Run(kind, injection, commands.Count));
 
         Assert.Equal((SnapshotState.Verified, null, null), (live.State, live.WaitingReason, live.Error));
-        Assert.Equal(Start.AddMinutes(1), live.TakenAt);
+        Assert.Equal(Start.AddMinutes(kind == "snapshot on a small PVC" ? 2 : 1), live.TakenAt);
     }
 
     [Theory]
@@ -145,14 +146,14 @@ public sealed class InjectedContainerTests
         var source = new EtcdRestore(null, "snapshot-1.db");
         return kind switch
         {
-            "snapshot" => EtcdRendering.RenderSnapshotPod(
+            "snapshot" or "snapshot on a small PVC" => EtcdRendering.RenderSnapshotPod(
                 desired.ToTarget(),
                 "why",
                 source.File,
                 0,
                 version,
                 image,
-                verifier: new("operator", image, "uid")
+                verifier: new("operator", image, "uid") { DeletesFileFirst = kind != "snapshot" }
             ),
             "snapshot without a test server" => EtcdRendering.RenderSnapshotPod(desired.ToTarget(), "why", source.File, 0, version, image),
             "deletion" => EtcdRendering.RenderDeletionPod(desired.ToTarget(), "why", new("file", null), "operator", ToolPodContext.Empty),

@@ -78,7 +78,7 @@ public sealed record SnapshotLive(
     public string? Commit { get; init; }
 
     /// <summary>
-    /// The time at which the pod's first command finished, according to the node's clock. Null if that command has not finished.
+    /// The time at which the pod finished copying the data, according to the node's clock. Null if the copy has not finished.
     /// </summary>
     public DateTimeOffset? TakenAt { get; init; }
 
@@ -125,7 +125,7 @@ public sealed record SnapshotLive(
             HasTestServerFailed = testServer?.State?.Terminated is not null || EtcdPod.CannotStart(testServer),
             RestoreImage = pod.GetAnnotation(ImageAnnotation),
             Commit = pod.GetAnnotation(CommitAnnotation),
-            TakenAt = containers.InitContainers.FirstOrDefault()?.State?.Terminated?.FinishedAt,
+            TakenAt = containers.InitContainers.FirstOrDefault(status => status.Name != DeletingContainer)?.State?.Terminated?.FinishedAt,
             RunningContainer = FindRunningTool(containers),
             WaitingReason = waitingReason,
             SchedulingCauses = schedulingCauses,

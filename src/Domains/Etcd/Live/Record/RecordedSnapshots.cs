@@ -76,6 +76,7 @@ public sealed record KeptSnapshot([property: JsonPropertyName("File")] string Fi
             backup.KeptUntil is null && FindFile(backup) is { Kind: BackupKind.Manual } file
                 ? backup with
                 {
+                    Kind = file.Kind,
                     KeptUntil = file.KeptUntil,
                 }
                 : backup

@@ -89,7 +89,8 @@ internal static class KeptSnapshots
         var newClaimHint = SuggestNewClaim(context, pod.Error, pod.IsVolumeUnreachable);
         if (pod.State == ToolPodState.Failed)
         {
-            return pod.CreateBlocker(EtcdBlockers.SnapshotFailed, $"take or verify {description}", alternativeFix + newClaimHint, Note);
+            var note = Note + ReadCatalog(context).SuggestMakingRoom(pod.Error ?? "");
+            return pod.CreateBlocker(EtcdBlockers.SnapshotFailed, $"take or verify {description}", alternativeFix + newClaimHint, note);
         }
 
         return pod.CreateBlocker(

@@ -127,7 +127,7 @@ internal static class RequestedSnapshotRules
         if (livePod.State == SnapshotState.Verified && SnapshotRequest.IsDeletion(file))
         {
             var record = KeptSnapshots.WithoutDeletionTarget(context.Record, file) with { LastRequestResult = new(file, Error: null) };
-            return DecideRecordWrite(context, record, "a manual snapshot was deleted on request");
+            return DecideRecordWrite(context, record, "a snapshot was deleted on request");
         }
 
         if (livePod.State == SnapshotState.Verified)

@@ -7,7 +7,7 @@ namespace GitOpsOperator.Domains.Etcd.Steps;
 
 public abstract partial record EtcdStep
 {
-    /// <summary>Starts the pod that deletes a manual snapshot. A user has requested this, so it is not an effect of any change.</summary>
+    /// <summary>Starts the pod that deletes a snapshot. A user has requested this, so it is not an effect of any change.</summary>
     public sealed record DeleteManualSnapshot(string Request, StoredBackup Backup) : EtcdStep
     {
         public override StepDescription Describe(EtcdLive liveBefore) =>
@@ -15,7 +15,7 @@ public abstract partial record EtcdStep
             {
                 Symbol = StepSymbol.Remove,
                 Subject = liveBefore.Cluster.Name,
-                Sentence = $"delete the manual snapshot {Backup.File ?? Backup.Object}, as requested",
+                Sentence = $"delete the snapshot {Backup.File ?? Backup.Object}, as requested",
                 ClientImpact = "",
                 Risk = RiskClass.None,
                 Undo = "take a new snapshot",

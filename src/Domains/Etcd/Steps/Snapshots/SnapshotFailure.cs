@@ -25,7 +25,7 @@ internal static class SnapshotFailure
         var hasNewRequestResult = newRecord.LastRequestResult != oldRecord?.LastRequestResult;
         if (hasNewRequestResult && newRecord.LastRequestResult is { File: var file, Error: { } requestError })
         {
-            var action = SnapshotRequest.IsDeletion(file) ? "delete a manual snapshot" : $"take the on-demand snapshot {file}";
+            var action = SnapshotRequest.IsDeletion(file) ? "delete a snapshot" : $"take the on-demand snapshot {file}";
             return new(Reason, $"cannot {action}: {requestError}");
         }
 

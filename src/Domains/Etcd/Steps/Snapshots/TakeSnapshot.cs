@@ -45,7 +45,7 @@ public abstract partial record EtcdStep
         {
             var objects = execution.Objects;
             var desired = execution.Accepted;
-            if (EtcdRendering.RenderSnapshotClaim(desired, execution.Live.Record) is { } claim)
+            if (EtcdRendering.RenderSnapshotClaim(desired, execution.Live) is { } claim)
             {
                 await ToolPods.CreateOrExpandClaimAsync(objects, claim, cancellationToken);
             }
@@ -69,6 +69,7 @@ public abstract partial record EtcdStep
                 : new(operatorImage, ServedBy ?? Image, execution.Incarnation)
                 {
                     IsTrial = ServedBy is not null,
+                    DeletesFileFirst = EtcdRendering.LacksRoomToOverwrite(desired, execution.Live),
                     SparedObjects = [.. survivors.Backups.Select(backup => backup.Object).Append(RestoredName).OfType<string>()],
                     ExpiredFiles = [.. catalog.ListFilesExcept(survivors).Where(file => file != Location)],
                 };

@@ -1,8 +1,11 @@
 using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Planning;
+using GitOpsOperator.Domains.Etcd.Rendering;
 using GitOpsOperator.Domains.Etcd.Steps;
+using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Reconcile.Backups;
 using GitOpsOperator.Reconcile.Decisions;
+using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Planning;
 
@@ -223,6 +226,63 @@ public sealed class RequestedSnapshotTests
         }
 
         Assert.Equal((3, snapshot), (KeptSnapshot.ListAll(live.Record!).Count(), KeptSnapshot.ListAll(live.Record!).Last()));
+        Assert.Equal(snapshot.File, Assert.Single(KeptSnapshot.ReadCatalog(live.Record!).Manual).File);
+    }
+
+    /// <summary>The PVC holds three quotas and cannot expand. etcd writes the new file next to the file that it overwrites.</summary>
+    [Theory]
+    [InlineData(100, 0, false)]
+    [InlineData(30, 2, false)]
+    [InlineData(80, 1, true)]
+    [InlineData(70, 2, true)]
+    public void Scheduled_snapshot_fits_next_to_safety_snapshots(int percentOfQuota, int safetyCount, bool deletesFirst)
+    {
+        var target = Nightly.ToTarget();
+        var bytes = target.Quota / 100 * percentOfQuota;
+        var live = WithSafetySnapshots(safetyCount) with { RequestedSnapshot = Due };
+        var status = MemberHealth.GetStatus(live.Members[0])! with { DbSizeBytes = bytes };
+        var fileCount = KeptSnapshot.ListAll(live.Record!).Count();
+        live = EtcdTestStates.Until(Nightly, live, now => now.Snapshot is not null);
+        live = live.With(0, member => member with { Endpoint = new EndpointLive.Reachable(status) });
+        live = live with { SnapshotClaim = live.SnapshotClaim! with { Capacity = Quantity.FromMebibytes(((3 * target.Quota) >> 20) + 1) } };
+        var verifier = new SnapshotVerifierSettings("operator", "etcd", "uid")
+        {
+            DeletesFileFirst = EtcdRendering.LacksRoomToOverwrite(target, live),
+        };
+
+        var pod = EtcdRendering.RenderSnapshotPod(
+            target,
+            Due,
+            live.Snapshot!.Location!,
+            0,
+            target.Spec.Version,
+            target.Spec.Image,
+            verifier: verifier
+        );
+
+        Assert.Equal(
+            deletesFirst,
+            pod.Spec.InitContainers[0].Args is ["delete-backup", var file] && file.EndsWith("/snapshot-1.db", StringComparison.Ordinal)
+        );
+        Assert.InRange((fileCount + (deletesFirst ? 0 : 1)) * bytes, 0, 3 * target.Quota);
+        Assert.InRange(
+            ClaimRequest.GetSize(EtcdRendering.RenderSnapshotClaim(target, live)!)!.Value.Approximate,
+            (fileCount + 1) * Math.Min(target.Quota, bytes * 1.2),
+            double.MaxValue
+        );
+    }
+
+    [Fact]
+    public void Full_volume_names_the_command_that_deletes_a_safety_snapshot()
+    {
+        var live = CompleteSnapshot(Nightly, WithSafetySnapshots(count: 1) with { RequestedSnapshot = Due });
+        var catalog = KeptSnapshot.ReadCatalog(live.Record!);
+        var request = SnapshotRequest.CreateDeletionName(DateTimeOffset.UnixEpoch, catalog.FindDeletable("snapshot-3.db")!);
+
+        var record = CompleteSnapshot(Nightly, live with { RequestedSnapshot = request }).Record!;
+
+        Assert.Contains("--delete", catalog.SuggestMakingRoom("save: no space left on device"), StringComparison.Ordinal);
+        Assert.Equal(["snapshot-1.db", "snapshot-2.db"], KeptSnapshot.ListAll(record).Select(snapshot => snapshot.File));
     }
 
     [Fact]
@@ -293,6 +353,25 @@ public sealed class RequestedSnapshotTests
         var kept = CompleteSnapshot(approved, held);
 
         Assert.Equal((null, "claim-snapshots"), (kept.Record!.Scheduled!.Error, kept.SnapshotClaim!.Uid));
+    }
+
+    /// <summary>Returns a cluster with two scheduled snapshots, followed by the safety snapshots.</summary>
+    private static EtcdLive WithSafetySnapshots(int count)
+    {
+        var snapshots = Enumerable
+            .Range(1, 2 + count)
+            .Reverse()
+            .Select(slot => new KeptSnapshot($"snapshot-{slot}.db", new(3, 5, 16))
+            {
+                Purpose = slot > 2 ? "before-upgrade" : null,
+                TakenAt = DateTimeOffset.UnixEpoch.AddDays(slot),
+            })
+            .ToArray();
+        return Scheduled with
+        {
+            SnapshotClaim = new("claim-snapshots", Terminating: false),
+            Record = Scheduled.Record! with { Snapshot = snapshots[0], Earlier = new([.. snapshots[1..]]) },
+        };
     }
 
     private static AcceptedSpec BackedUp(AcceptedSpec source) =>
