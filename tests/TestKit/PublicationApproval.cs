@@ -7,5 +7,8 @@ namespace GitOpsOperator.TestKit;
 public static class PublicationApproval
 {
     public static string Compute(ClusterKey cluster, string type, string annotations = "{}", string? clients = null) =>
-        new Protections(new(type, annotations), clients, TlsMode.Disabled, RequiresCredential: false).ComputeApprovalDigest(cluster);
+        new Protections(new(type, annotations), clients, TlsMode.Disabled, RequiresCredential: false)
+        {
+            ListsClients = clients is not null,
+        }.ComputeApprovalDigest(cluster);
 }

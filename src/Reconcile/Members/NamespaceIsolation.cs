@@ -11,12 +11,22 @@ namespace GitOpsOperator.Reconcile.Members;
 /// </summary>
 /// <param name="Selectors">The pod selectors of the namespace's other ingress policies, as JSON.</param>
 /// <param name="OwnLabels">The labels that the operator sets on every member, as JSON.</param>
-/// <param name="KeptPorts">The open ports of a policy from an earlier release, which clients may rely on. Null for other policies.</param>
-public sealed record NamespaceIsolation(ValueList<string> Selectors, string OwnLabels, ValueList<int>? KeptPorts)
+public sealed record NamespaceIsolation(ValueList<string> Selectors, string OwnLabels)
 {
     internal const string Annotation = "gitops-operator.dev/follows-namespace";
+    internal const string MetricsOnly = "metrics";
+    private const string AllPorts = "true";
 
-    public static readonly NamespaceIsolation None = new([], PodSettings.EmptyJson, KeptPorts: null);
+    public static readonly NamespaceIsolation None = new([], PodSettings.EmptyJson);
+
+    /// <summary>
+    /// True for a cluster from an earlier release, whose clients may rely on its open ports. Anyone may edit or delete the policy, so the
+    /// observed value counts only while the cluster has no record.
+    /// </summary>
+    public bool KeepsPortsOpen { get; init; }
+
+    /// <summary>True if a user has exempted the metrics port from <see cref="KeepsPortsOpen"/>.</summary>
+    public bool ClosesMetrics { get; init; }
 
     public static NamespaceIsolation Observe(ObjectsByName<V1NetworkPolicy> policies, ObjectKey ownKey, Dictionary<string, string> labels)
     {
@@ -25,23 +35,34 @@ public sealed record NamespaceIsolation(ValueList<string> Selectors, string OwnL
             where entry.Key != ownKey && entry.Value.Spec?.PolicyTypes is not ["Egress"]
             select KubernetesJson.Serialize(entry.Value.Spec?.PodSelector ?? new());
         var ownPolicy = policies.GetValueOrDefault(ownKey);
-        var openPorts = (ownPolicy?.Spec?.Ingress ?? [])
-            .Where(rule => rule.FromProperty is null or [])
-            .SelectMany(rule => rule.Ports ?? [])
-            .Select(port => int.TryParse(port.Port?.Value, CultureInfo.InvariantCulture, out var number) ? number : 0);
-        var isFromEarlierRelease = ownPolicy is not null && ownPolicy.GetAnnotation(Annotation) is null;
-        return new([.. selectors], KubernetesJson.Serialize(labels), isFromEarlierRelease ? [.. openPorts] : null);
+        var scope = ownPolicy?.GetAnnotation(Annotation);
+        return new([.. selectors], KubernetesJson.Serialize(labels))
+        {
+            KeepsPortsOpen = ownPolicy is not null && scope != AllPorts,
+            ClosesMetrics = scope == MetricsOnly,
+        };
     }
 
-    public bool Restricts(int port, PodSettings pods) => KeptPorts?.Contains(port) != true && SelectsMembers(pods);
+    public bool Restricts(PodSettings pods) => !KeepsPortsOpen && SelectsMembers(pods);
+
+    public bool RestrictsMetrics(PodSettings pods) => (!KeepsPortsOpen || ClosesMetrics) && SelectsMembers(pods);
 
     /// <summary>Returns the peers that the cluster's policy admits to a client port, or null if it admits all sources.</summary>
-    public string? ResolveClients(string? listedClients, int port, PodSettings pods) =>
-        listedClients ?? (Restricts(port, pods) ? "[]" : null);
+    public string? ResolveClients(string? listedClients, PodSettings pods) => listedClients ?? (Restricts(pods) ? "[]" : null);
+
+    public IEnumerable<string> ListCreationWarnings(string? listedClients, PodSettings pods)
+    {
+        if (ResolveClients(listedClients, pods) is "[]")
+        {
+            yield return "the cluster's NetworkPolicy admits no client or scraper. Unless your own policies admit them, "
+                + "list the clients in spec.networkPolicy.clients, and add a NetworkPolicy for the metrics port";
+        }
+    }
 
     public V1NetworkPolicy Annotate(V1NetworkPolicy policy)
     {
-        policy.SetAnnotation(Annotation, KeptPorts is null ? "true" : null);
+        var requestedScope = ClosesMetrics ? MetricsOnly : null;
+        policy.SetAnnotation(Annotation, KeepsPortsOpen ? requestedScope : AllPorts);
         return policy;
     }
 

@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using GitOpsOperator.EndToEnd.Tests.Valkey;
 using k8s;
@@ -29,18 +30,23 @@ public sealed class ExposureTests
         await database.KubectlAsync("delete", "networkpolicy", "deny");
         await WaitForOpenPortsAsync(ports);
 
-        // Earlier releases wrote the same policy without this annotation.
-        await database.KubectlAsync("annotate", "networkpolicy", name, "gitops-operator.dev/follows-namespace-");
+        // Earlier releases wrote the same record without this field.
+        var recordName = $"{database.Prefix}-record";
+        var record = await database.KubectlAsync("get", "configmap", recordName, "-o", @"jsonpath={.data.record\.json}");
+        var releasedRecord = Regex.Replace(record, @",\s*""FollowsNamespace"":\s*true", "");
+        var patch = new JsonObject { ["data"] = new JsonObject { ["record.json"] = releasedRecord } };
+        await database.KubectlAsync("patch", "configmap", recordName, "--type", "merge", "-p", patch.ToJsonString());
         await DenyAsync();
         await database.CommitAsync([], "example.com/note: unrelated");
         await database.WaitAsync("the report", status => status.Conditions.Any(condition => condition.Type == "Isolated"));
-        Assert.Equal(ports, await ListOpenPortsAsync());
+        await database.KubectlAsync("delete", "networkpolicy", name);
+        await WaitForOpenPortsAsync(ports);
 
         const string Clients = "networkPolicy: {clients: [{podSelector: {matchLabels: {app: shop}}}]}";
-        await database.CommitAsync([Clients]);
-        Assert.Equal(database.IsEtcd ? "2381" : "", await ListOpenPortsAsync());
-        await database.KubectlAsync("annotate", "networkpolicy", name, "gitops-operator.dev/follows-namespace=true");
+        await WaitForOpenPortsAsync(database.IsEtcd ? "2381" : "", Clients);
+        await database.KubectlAsync("annotate", "networkpolicy", name, "gitops-operator.dev/follows-namespace=metrics");
         await WaitForOpenPortsAsync("", Clients);
+        await WaitForOpenPortsAsync(database.IsEtcd ? "2379" : ports);
 
         Task DenyAsync() => ApplyPolicyAsync(database, "deny", "{podSelector: {}, policyTypes: [Ingress]}");
 

@@ -53,7 +53,11 @@ public sealed record EtcdLive : LiveState
     /// <summary>The state of the members' NetworkPolicy, or null if the operator does not manage NetworkPolicies.</summary>
     public NetworkPolicyLive? NetworkPolicy { get; init; }
 
-    public NamespaceIsolation Isolation { get; init; } = NamespaceIsolation.None;
+    public NamespaceIsolation Isolation
+    {
+        get => Record is null ? field : field with { KeepsPortsOpen = !Record.FollowsNamespace };
+        init;
+    } = NamespaceIsolation.None;
 
     /// <summary>etcd's member list from a linearizable read, or null if no such read succeeded.</summary>
     public MembershipLive? Membership { get; init; }

@@ -29,7 +29,7 @@ public static partial class EtcdRendering
             .. ListSnapshotPeers(desired),
             .. ParsePeers(desired.Spec.Clients ?? "[]"),
         ];
-        V1NetworkPolicyPeer[]? ChooseSources(int port) => desired.Isolation.Restricts(port, desired.Spec.Pods) ? knownSources : null;
+        var importSources = desired.Isolation.Restricts(desired.Spec.Pods) ? knownSources : null;
 
         return new()
         {
@@ -42,9 +42,9 @@ public static partial class EtcdRendering
                 PolicyTypes = ["Ingress"],
                 Ingress =
                 [
-                    AllowPort(EtcdNames.PeerPort, desired.HasForeignPeers ? ChooseSources(EtcdNames.PeerPort) : [clusterPods]),
+                    AllowPort(EtcdNames.PeerPort, desired.HasForeignPeers ? importSources : [clusterPods]),
                     AllowPort(EtcdNames.ClientPort, desired.AdmittedClients is null ? null : knownSources),
-                    AllowPort(EtcdNames.MetricsPort, ChooseSources(EtcdNames.MetricsPort)),
+                    AllowPort(EtcdNames.MetricsPort, desired.Isolation.RestrictsMetrics(desired.Spec.Pods) ? knownSources : null),
                 ],
             },
         };

@@ -24,7 +24,14 @@ internal static class EtcdConditions
             .. dataRiskConditions,
             .. PlacementConditions.ReportSpread(context),
             .. ReportMissingDisruptionBudget(context.Live),
-            .. context.Live.Isolation.ReportKeptPorts(context.Names.NetworkPolicy, context.Accepted.Spec.Pods),
+            .. context.Live.NetworkPolicy?.Hash is null
+                ? []
+                : context.Live.Isolation.ReportOpenPorts(
+                    context.Names.NetworkPolicy,
+                    context.Accepted.Spec.Clients,
+                    context.Accepted.Spec.Pods,
+                    hasMetrics: true
+                ),
             .. EtcdBackupStatus.ListConditions(context),
             .. ReportCaOverlap(context),
             .. ReportImport(context),

@@ -47,6 +47,7 @@ internal sealed record ValkeyDesired(ValkeyManifest Manifest, ManifestRevision M
             Path = Manifest.Entry.Path,
             Size = 1,
             Primary = 0,
+            FollowsNamespace = true,
             AdditionalService = Spec.AdditionalService,
             Operation = new Operation.Bootstrap(Spec.Import),
         };

@@ -25,17 +25,24 @@ internal sealed record ValkeyLive(ClusterKey Cluster) : LiveState
 
     public ImmutableArray<ObjectId> Terminating { get; init; } = [];
 
-    public NamespaceIsolation Isolation { get; init; } = NamespaceIsolation.None;
+    public NamespaceIsolation Isolation
+    {
+        get => Record is null ? field : field with { KeepsPortsOpen = !Record.FollowsNamespace };
+        init;
+    } = NamespaceIsolation.None;
 
     public Protections? AcceptedProtections => Record is null ? null : GetProtections(Record.Spec);
 
     public Protections GetProtections(ValkeySpec spec) =>
         new(
             spec.ClientService ?? ClientServiceSettings.Default,
-            Isolation.ResolveClients(spec.Clients, ValkeyNames.Port, spec.Pods),
+            Isolation.ResolveClients(spec.Clients, spec.Pods),
             spec.TlsMode,
             RequiresCredential: spec.DefaultUser?.Mode != LoginMode.NoPassword
-        );
+        )
+        {
+            ListsClients = spec.Clients is not null,
+        };
 
     /// <summary>One entry for each possible index, including those that are not members.</summary>
     public ImmutableArray<MemberLive> Slots { get; init; } =

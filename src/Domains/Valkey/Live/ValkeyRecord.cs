@@ -134,6 +134,11 @@ internal sealed record ValkeyRecord
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool ReadsForeignFiles { get; init; }
 
+    /// <summary>False for a cluster from an earlier release, whose NetworkPolicy overrules the other policies of the namespace.</summary>
+    [JsonPropertyName("FollowsNamespace")]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool FollowsNamespace { get; init; }
+
     /// <summary>The settings that all members run and start with.</summary>
     [JsonIgnore]
     public ServerSettings Settings

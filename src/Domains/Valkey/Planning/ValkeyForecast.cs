@@ -51,6 +51,7 @@ internal static class ValkeyForecast
             [
                 .. ClientEffects.ListLostPermissions(baselineSpec, desired.Spec, areIncidental: true),
                 .. ListWarnings(desired, initialLive),
+                .. isCreated ? forecast.End.Isolation.ListCreationWarnings(desired.Spec.Clients, desired.Spec.Pods) : [],
                 .. ImportRules.ListWarnings(desired, initialLive),
                 .. RestoreRules.ListWarnings(desired, initialLive),
             ],

@@ -179,7 +179,7 @@ internal sealed class ValkeyRendering(ValkeyDesired desired, ValkeyRecord record
             IngressRules.CreateOperatorPeer(desired.OperatorNamespace),
             .. IngressRules.ParsePeers(record.Spec.Clients ?? "[]"),
         ];
-        var sources = Isolation.ResolveClients(record.Spec.Clients, ValkeyNames.Port, record.Spec.Pods) is null ? null : knownSources;
+        var sources = Isolation.ResolveClients(record.Spec.Clients, record.Spec.Pods) is null ? null : knownSources;
 
         // The members still replicate over TLS during the rollout that disables it.
         var tlsSources = record.Spec.Tls is null ? [IngressRules.SelectPods(Selector)] : sources;
@@ -190,7 +190,7 @@ internal sealed class ValkeyRendering(ValkeyDesired desired, ValkeyRecord record
         ];
         if (record.Spec.Metrics is not null)
         {
-            var isRestricted = Isolation.Restricts(ValkeyNames.MetricsPort, record.Spec.Pods);
+            var isRestricted = Isolation.RestrictsMetrics(record.Spec.Pods);
             rules.Add(IngressRules.AllowPort(ValkeyNames.MetricsPort, isRestricted ? knownSources : null));
         }
 

@@ -65,7 +65,14 @@ internal static class ValkeyReport
                 new("Progressing", phase == ClusterPhase.Progressing, $"{phase}", currentStep ?? "No changes are in progress"),
                 .. Condition.CreateOutageConditions(readyCondition, shouldServe),
                 .. ReportSharedNode(live),
-                .. live.Isolation.ReportKeptPorts(live.Names.ClientService, live.Record?.Spec.Pods),
+                .. live.Record is { IsDeleted: false, Spec: var accepted }
+                    ? live.Isolation.ReportOpenPorts(
+                        live.Names.ClientService,
+                        accepted.Clients,
+                        accepted.Pods,
+                        accepted.Metrics is not null
+                    )
+                    : [],
                 .. ReportTakenServiceName(live),
                 .. ReportSkippedCommands(live),
                 .. ReportPreviousCertificate(live),

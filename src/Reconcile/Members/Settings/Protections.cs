@@ -10,9 +10,12 @@ public sealed record Protections(ClientServiceSettings Service, string? Clients,
     /// <summary>True if a member accepts clients without a credential until it restarts. The Service changes before that restart.</summary>
     public bool HasUnprotectedMember { get; init; }
 
+    /// <summary>True if the manifest lists clients. Unlike <see cref="Clients"/>, this does not depend on other policies.</summary>
+    public required bool ListsClients { get; init; }
+
     /// <summary>Users commit this digest, so its inputs must never be reworded. It needs no UID, because a new cluster has none.</summary>
     public string ComputeApprovalDigest(ClusterKey cluster) =>
-        ContentDigest.Compute([$"{cluster}", "publish", Service.Type, $"{Service.IsInternal} {Service.HasSourceRanges} {Clients is null}"]);
+        ContentDigest.Compute([$"{cluster}", "publish", Service.Type, $"{Service.IsInternal} {Service.HasSourceRanges} {!ListsClients}"]);
 
     /// <param name="previous">Null for a new cluster.</param>
     public Blocker? FindApprovalBlocker(Protections? previous, ClusterKey cluster, ImmutableArray<string> approvals, string path)

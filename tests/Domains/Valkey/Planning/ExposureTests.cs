@@ -15,6 +15,7 @@ public sealed class ExposureTests
     private const string Listed = "networkPolicy: {clients: [{podSelector: {}}]}";
 
     private static readonly ValkeyDesired Published = Desire(NoPassword, Balancer);
+    private static readonly ValkeyLive Denied = new(Published.Cluster) { Isolation = new(["{}"], "{}") };
 
     [Theory]
     [InlineData(Plain, NoPassword, "clients can access the data without a credential")]
@@ -58,9 +59,29 @@ public sealed class ExposureTests
     }
 
     [Fact]
+    public void Reverting_the_clients_of_a_released_cluster_admits_all_sources_again()
+    {
+        var live = Converge(Desire(Listed), Denied);
+        var released = live with { Record = live.Record! with { FollowsNamespace = false } };
+
+        Assert.Equal("at risk: the NetworkPolicy admits all sources", $"{Assert.Single(ComputePlan(Desire(), released).Effects)}");
+    }
+
+    [Fact]
+    public void Approval_stays_valid_if_a_default_deny_is_applied_first()
+    {
+        var approval = ComputePlan(Published, new(Published.Cluster)).Stop!.Approval!;
+
+        var plan = ComputePlan(Published.Approve(approval), Denied);
+
+        Assert.Null(plan.Stop);
+        Assert.Contains(plan.Warnings, warning => warning.Contains("admits no client", StringComparison.Ordinal));
+    }
+
+    [Fact]
     public void Removing_the_clients_in_a_denying_namespace_is_an_outage()
     {
-        var live = Converge(Desire(Listed)) with { Isolation = new(["{}"], "{}", KeptPorts: null) };
+        var live = Converge(Desire(Listed)) with { Isolation = new(["{}"], "{}") };
 
         var effect = Assert.Single(ComputePlan(Desire(), live).Effects);
 

@@ -58,6 +58,10 @@ public sealed record EtcdRecord
     [JsonPropertyName("FitsQuota")]
     public bool FitsQuota { get; init; }
 
+    /// <summary>False for a cluster from an earlier release, whose NetworkPolicy overrules the other policies of the namespace.</summary>
+    [JsonPropertyName("FollowsNamespace")]
+    public bool FollowsNamespace { get; init; }
+
     [AlwaysStored]
     [JsonPropertyName("Accepted")]
     public AcceptedSpec? Accepted { get; init; }

@@ -71,6 +71,7 @@ public static class EtcdForecast
                 .. steps.Where(step => step is { Minor: true, Risk: RiskClass.Outage }).Select(step => step.ClientImpact),
                 .. RestoreRequest.ListWarnings(EtcdPlanner.CreateContext(desired, start)),
                 .. ListPlacementWarnings(start, forecast),
+                .. start.Record is null ? start.Isolation.ListCreationWarnings(desired.Spec.Clients, desired.Spec.Pods) : [],
                 .. ListRunningOverlapWarnings(desired, start, forecast.End),
             ],
             Outline = EtcdOutline.Summarize(steps, forecast.Actions),

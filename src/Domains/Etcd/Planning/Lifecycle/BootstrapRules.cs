@@ -68,6 +68,7 @@ internal static class BootstrapRules
             NextIndex = Math.Max(bootstrap.Index + 1, reservedIndexCount),
             Accepted = accepted,
             FitsQuota = fitsQuota,
+            FollowsNamespace = !context.Live.Isolation.KeepsPortsOpen,
             Intent = bootstrap,
             IsPartlyApplied = context.Desired.Mode == DriftMode.Report,
             Snapshot = isNewestSnapshotAvailable ? oldRecord?.Snapshot : null,

@@ -29,11 +29,12 @@ internal static class ExposureRules
     public static Protections GetProtections(EtcdSpec spec, EtcdLive live) =>
         new(
             spec.ClientService ?? ClientServiceSettings.Default,
-            live.Isolation.ResolveClients(spec.Clients, EtcdNames.ClientPort, spec.Pods),
+            live.Isolation.ResolveClients(spec.Clients, spec.Pods),
             spec.Tls?.Clients ?? TlsMode.Disabled,
             RequiresCredential: spec.Tls?.Clients == TlsMode.Required
         )
         {
+            ListsClients = spec.Clients is not null,
             HasUnprotectedMember = live.Members.Any(member => member.StatefulSet is { ClientTlsMode: not TlsMode.Required }),
         };
 

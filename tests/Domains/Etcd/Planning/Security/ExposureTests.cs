@@ -2,11 +2,14 @@ using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Planning;
 using GitOpsOperator.Domains.Etcd.Rendering;
 using GitOpsOperator.Domains.Etcd.Spec;
+using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Reconcile.Members;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Reviews;
+using GitOpsOperator.Reconcile.Status;
 using GitOpsOperator.Specs;
 using GitOpsOperator.TestKit;
+using k8s.Models;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Planning;
 
@@ -22,6 +25,7 @@ public sealed class ExposureTests
     private const string Listed = "networkPolicy: {clients: [{podSelector: {}}]}";
 
     private static readonly EtcdLive Empty = EtcdTestStates.Nothing with { Certificates = new(), NetworkPolicy = new(null) };
+    private static readonly EtcdLive Denied = Empty with { Isolation = new(["{}"], "{}") };
 
     [Theory]
     [InlineData(Tls + ", auth: {users: [{name: client, roles: [root]}]}", Tls, "without authentication")]
@@ -102,7 +106,7 @@ public sealed class ExposureTests
     public void Change_that_leaves_clients_to_a_denying_policy_is_an_outage(string before, string after)
     {
         var selector = before == Listed ? "{}" : """{"matchLabels":{"tier":"db"}}""";
-        var live = Run(before, Empty with { Isolation = new([selector], "{}", KeptPorts: null) });
+        var live = Run(before, Empty with { Isolation = new([selector], "{}") });
 
         var plan = EtcdForecast.ComputePlan(Desire(after), live);
 
@@ -111,12 +115,78 @@ public sealed class ExposureTests
     }
 
     [Fact]
-    public void Plan_shows_the_clients_that_lose_access_when_a_kept_port_is_closed()
+    public void Reverting_the_clients_of_a_released_cluster_admits_all_sources_again()
     {
-        var live = Run("", Empty with { Isolation = new(["{}"], "{}", KeptPorts: [2379, 2381]) });
+        var released = RunReleased();
+        var restricted = Run(Listed, released);
 
-        Assert.Equal(Run("").NetworkPolicy!.Hash, live.NetworkPolicy!.Hash);
-        Assert.Equal(ReviewVerdict.Outage, GetVerdict(EtcdForecast.ComputePlan(Desire(Listed), live)));
+        Assert.Equal(ReviewVerdict.Outage, GetVerdict(EtcdForecast.ComputePlan(Desire(Listed), released)));
+        Assert.Equal("2381", ListOpenPorts(restricted));
+        Assert.Equal("2379 2381", ListOpenPorts(Run("", restricted with { Isolation = Observe(Render(restricted)) })));
+    }
+
+    [Theory]
+    [InlineData(true, null, "2379 2381")]
+    [InlineData(false, null, "2379 2381")]
+    [InlineData(false, "true", "2379 2381")]
+    [InlineData(false, "metrics", "2379")]
+    public void Deleted_or_edited_policy_of_a_released_cluster_keeps_its_client_port_open(bool isDeleted, string? scope, string ports)
+    {
+        var released = RunReleased();
+        var edited = Render(Run(Listed, released));
+        edited.SetAnnotation("gitops-operator.dev/follows-namespace", scope);
+
+        var live = released with { Isolation = Observe(isDeleted ? null : edited) };
+
+        Assert.Equal(ports, ListOpenPorts(live));
+        var condition = Assert.Single(live.Isolation.ReportOpenPorts("orders-members", null, Desire("").Spec.Pods, hasMetrics: true));
+        Assert.Equal(scope != "metrics", condition.Message.Contains("separate NetworkPolicy", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void Removing_the_annotation_opens_no_port_of_a_new_cluster()
+    {
+        var live = Run("", Denied);
+
+        Assert.Equal("", ListOpenPorts(live with { Isolation = Observe(new()) }));
+    }
+
+    [Theory]
+    [InlineData(true, "2379 2381")]
+    [InlineData(false, "")]
+    public void Restored_or_rebuilt_record_keeps_the_open_ports(bool isReleased, string ports)
+    {
+        var live = isReleased ? RunReleased() : Run("", Denied);
+        var members = live.Members.Select(member => member with { Boot = member.Boot! with { Token = live.Record!.Incarnation } });
+        var withoutRecord = live with { Record = null, Auth = AuthLive.Untouched, Members = [.. members] };
+        var context = EtcdPlanner.CreateContext(Desire(""), live);
+
+        var successor = BootstrapRules.CreateInitialRecord(context, Desire("").Source, "successor", new(3), formerVolumes: null);
+
+        Assert.Equal(ports, ListOpenPorts(live with { Record = successor }));
+        Assert.Equal(ports, ListOpenPorts(Run("", withoutRecord with { Isolation = Observe(Render(live)) })));
+    }
+
+    [Fact]
+    public void Approval_stays_valid_if_a_default_deny_is_applied_first()
+    {
+        var approval = EtcdForecast.ComputePlan(Desire(Balancer), Empty).Stop!.Approval!;
+
+        Assert.Null(EtcdForecast.ComputePlan(Desire(Balancer) with { Approvals = [approval] }, Denied).Stop);
+    }
+
+    [Fact]
+    public void Only_a_new_cluster_that_admits_no_client_gets_a_warning()
+    {
+        static bool Warns(string fields, EtcdLive live) =>
+            EtcdForecast
+                .ComputePlan(Desire(fields), live)
+                .Warnings.Any(text => text.Contains("admits no client", StringComparison.Ordinal));
+
+        Assert.True(Warns("", Denied));
+        Assert.False(Warns("", Empty));
+        Assert.False(Warns(Listed, Denied));
+        Assert.False(Warns("grace: 30s", Run("", Denied)));
     }
 
     [Fact]
@@ -126,6 +196,24 @@ public sealed class ExposureTests
 
         Assert.All(EtcdRendering.RenderNetworkPolicy(target).Spec.Ingress, rule => Assert.NotEmpty(rule.FromProperty));
     }
+
+    private static EtcdLive RunReleased()
+    {
+        var live = Run("");
+        return live with { Record = live.Record! with { FollowsNamespace = false }, Isolation = Denied.Isolation };
+    }
+
+    private static NamespaceIsolation Observe(V1NetworkPolicy? ownPolicy)
+    {
+        var ownKey = new ObjectKey("default", "orders-members");
+        var policies = ObjectsByName<V1NetworkPolicy>.Empty.With(new("default", "deny"), new());
+        return NamespaceIsolation.Observe(ownPolicy is null ? policies : policies.With(ownKey, ownPolicy), ownKey, []);
+    }
+
+    private static V1NetworkPolicy Render(EtcdLive live) => EtcdRendering.RenderNetworkPolicy(Desire("").GetEffectiveTarget(live));
+
+    private static string ListOpenPorts(EtcdLive live) =>
+        string.Join(' ', Render(live).Spec.Ingress.Where(rule => rule.FromProperty is null).Select(rule => rule.Ports[0].Port.Value));
 
     private static ReviewVerdict GetVerdict(PlanForecast plan) =>
         new ClusterReview(plan.Cluster, ManifestChangeKind.Changed, [], new PlanDraft(plan, []).Conclude()).Verdict;
