@@ -24,7 +24,8 @@ public sealed class BotUpgradeTests
 
         Assert.Equal(state, Assert.Single(repository.Forge.Statuses).State);
         Assert.StartsWith($"{symbol} **default/clusters**", repository.Comment(7), StringComparison.Ordinal);
-        Assert.Equal(state == "success", repository.Comment(7).Contains("To apply the change, merge", StringComparison.Ordinal));
+        var advice = size == 1 ? "Merge only if the loss" : "To apply the change, merge";
+        Assert.Equal(state == "success", repository.Comment(7).Contains(advice, StringComparison.Ordinal));
     }
 
     [GitHubTheory]
