@@ -178,6 +178,8 @@ public sealed class KubeServer : IApiServer
             "--kubeconfig",
             At("kubeconfig"),
             "--leader-elect=false",
+            // The quota controller can miss a pod that replaces a deleted one, and by default it recounts only after five minutes.
+            "--resource-quota-sync-period=10s",
             "--controllers",
             string.Join(',', _options.Controllers),
             "--bind-address",
