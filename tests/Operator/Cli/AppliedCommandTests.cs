@@ -46,7 +46,16 @@ public sealed class AppliedCommandTests : IAsyncLifetime
 
         var text = await ExpectAsync(1, ["etcd/cache", "1 member to add", "for 1 of 1 cluster"], "plan", file);
         Assert.DoesNotMatch("absent|ommit|Git", text);
-        await ExpectAsync(1, ["etcd/shop/cache", "\"verdict\": \"", "for 1 of 1 cluster\""], "plan", file, "-n", "shop", "-o", "json");
+        await ExpectAsync(
+            1,
+            ["etcd/shop/cache", "\"verdict\": \"Safe: 1 step for 1 of 1 cluster"],
+            "plan",
+            file,
+            "-n",
+            "shop",
+            "-o",
+            "json"
+        );
         Assert.DoesNotContain("merge", await ExpectAsync(1, ["for 1 of 1 cluster"], "plan", file, "-o", "markdown"));
         await ExpectAsync(4, ["Invalid", "appliedObjects.allow"], "plan", file, "-n", "other");
         await ExpectAsync(4, ["input.yaml:11", "spec.sise"], "plan", Write($"{OtherObjects}---\n{Format("a", $"{Spec}, sise: 3")}"));
