@@ -63,7 +63,9 @@ internal static class SnapshotCommand
                 if (outcome.Error is { } error)
                 {
                     var action = deletedName is null ? "take a snapshot" : $"delete {deletedName}";
-                    throw new CommandException($"Cannot {action} of {target.Cluster}: {error}{recorded.Catalog.SuggestMakingRoom(error)}");
+                    throw new CommandException(
+                        $"Cannot {action} of {target.Cluster}: {error}{recorded.Catalog.SuggestFreeingSpace(error)}"
+                    );
                 }
 
                 terminal.Warn($"Kubernetes API: {target.Connection.Client.BaseUri}");

@@ -34,7 +34,7 @@ public static partial class EtcdRendering
     /// Returns whether the PVC may be too small for the listed snapshots, the file to overwrite and its replacement. etcd writes the new
     /// file next to the old one, so the old one must then be deleted first.
     /// </summary>
-    public static bool LacksRoomToOverwrite(EtcdTarget desired, EtcdLive live)
+    public static bool LacksSpaceToOverwrite(EtcdTarget desired, EtcdLive live)
     {
         var fileBytes = EstimateSnapshotBytes(desired, live);
         var listedBytes = KeptSnapshot.ListAll(live.Record!).Sum(snapshot => Math.Max(snapshot.Bytes ?? 0, fileBytes));

@@ -87,7 +87,7 @@ public sealed class BackupCatalog(IEnumerable<StoredBackup> newestFirst)
     }
 
     /// <summary>Returns a sentence to append to the error of a backup, or empty text if no snapshot can be deleted.</summary>
-    public string SuggestMakingRoom(string error) =>
+    public string SuggestFreeingSpace(string error) =>
         error.Contains("no space left", StringComparison.OrdinalIgnoreCase) && Deletable.Any(backup => backup.File is not null)
             ? ". The operator deletes no manual or safety snapshot to make room. Expand the PVC, or use gitops-operator snapshot --delete"
             : "";

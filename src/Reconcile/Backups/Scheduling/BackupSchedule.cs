@@ -67,7 +67,7 @@ public sealed record BackupSchedule(BackupSettings Settings, string ClusterUid, 
         var summary = string.Join(". ", catalog.ListNotes().Prepend(DescribeLatestBackup(catalog, claimName)));
         if (Error is not null)
         {
-            var failure = $"The backup attempt at {FormatTime(attemptedAt)} failed: {Error}{catalog.SuggestMakingRoom(Error)}";
+            var failure = $"The backup attempt at {FormatTime(attemptedAt)} failed: {Error}{catalog.SuggestFreeingSpace(Error)}";
             return new(ConditionType, false, "Failed", $"{summary}. {failure}");
         }
 

@@ -89,7 +89,7 @@ internal static class KeptSnapshots
         var newClaimHint = SuggestNewClaim(context, pod.Error, pod.IsVolumeUnreachable);
         if (pod.State == ToolPodState.Failed)
         {
-            var note = Note + ReadCatalog(context).SuggestMakingRoom(pod.Error ?? "");
+            var note = Note + ReadCatalog(context).SuggestFreeingSpace(pod.Error ?? "");
             return pod.CreateBlocker(EtcdBlockers.SnapshotFailed, $"take or verify {description}", alternativeFix + newClaimHint, note);
         }
 

@@ -69,7 +69,7 @@ public abstract partial record EtcdStep
                 : new(operatorImage, ServedBy ?? Image, execution.Incarnation)
                 {
                     IsTrial = ServedBy is not null,
-                    DeletesFileFirst = EtcdRendering.LacksRoomToOverwrite(desired, execution.Live),
+                    DeletesFileFirst = EtcdRendering.LacksSpaceToOverwrite(desired, execution.Live),
                     SparedObjects = [.. survivors.Backups.Select(backup => backup.Object).Append(RestoredName).OfType<string>()],
                     ExpiredFiles = [.. catalog.ListFilesExcept(survivors).Where(file => file != Location)],
                 };

@@ -29,8 +29,8 @@ internal sealed class MetricRelabeling
         _isUnpredictable =
             (isReordered && keptRules.Exists(rule => !rule.IsFilter))
             || _removed.Any(rule => rule is { IsFilter: false, SetsTargetLabel: false, Action: "labelmap" or "replace" })
-            || keptRules.Exists(rule => ReadsLabelOf(rule, _removed))
-            || _added.Any(rule => ReadsLabelOf(rule, _newRules.SkipWhile(other => other != rule).Intersect(keptRules)));
+            || keptRules.Exists(rule => DependsOnAny(rule, _removed))
+            || _added.Any(rule => DependsOnAny(rule, _newRules.SkipWhile(other => other != rule).Intersect(keptRules)));
     }
 
     public bool AddsFilter => _added.Any(rule => rule.IsFilter);
@@ -61,7 +61,7 @@ internal sealed class MetricRelabeling
 
         foreach (var rule in _removed.Where(rule => rule.SetsTargetLabel && stored.Labels.Find(rule.TargetLabel) != ""))
         {
-            var hasLostInput = ReadsLabelOf(rule, _oldRules.SkipWhile(other => other != rule));
+            var hasLostInput = DependsOnAny(rule, _oldRules.SkipWhile(other => other != rule));
             var hasSetLabel =
                 rule.Apply(stored.Labels.Without([rule.TargetLabel]))!.Find(rule.TargetLabel) == stored.Labels.Find(rule.TargetLabel);
             result = hasLostInput || hasSetLabel ? result.CopyFrom(targetLabels, rule.TargetLabel) : result;
@@ -106,6 +106,6 @@ internal sealed class MetricRelabeling
 
     private static bool Drops(RelabelRule rule, string metric) => rule.Apply(AlertLabels.None.With(Selector.NameLabel, metric)) is null;
 
-    private static bool ReadsLabelOf(RelabelRule reader, IEnumerable<RelabelRule> writers) =>
+    private static bool DependsOnAny(RelabelRule reader, IEnumerable<RelabelRule> writers) =>
         writers.Any(writer => reader.SourceLabels.Any(writer.MayWrite));
 }

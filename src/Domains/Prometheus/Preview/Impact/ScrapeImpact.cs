@@ -10,7 +10,7 @@ internal sealed class ScrapeImpact
     /// <summary>One target for each combination of a job and the kind of its change, by the label <c>job</c>.</summary>
     private readonly ILookup<string, TargetChange> _samplesByJob;
     private readonly List<TargetChange> _rewrittenSamples;
-    private readonly TimeSpan _longestNewInterval;
+    private readonly TimeSpan _maxNewInterval;
 
     /// <summary>The metrics of the rewritten jobs.</summary>
     private HashSet<string> _metrics = [];
@@ -24,7 +24,7 @@ internal sealed class ScrapeImpact
         var samples = Targets.DistinctBy(target => (target.Job, target.Relabeling, target.AffectsAllSeries, target.NewInterval)).ToList();
         _samplesByJob = samples.ToLookup(target => target.Job);
         _rewrittenSamples = samples.FindAll(IsRewritten);
-        _longestNewInterval = Targets.Where(IsSlower).Select(target => target.NewInterval).DefaultIfEmpty().Max();
+        _maxNewInterval = Targets.Where(IsSlower).Select(target => target.NewInterval).DefaultIfEmpty().Max();
         OverridingTargets = Targets.FindAll(target => target.Before.MayOverride("job") || target.Before.MayOverride("instance"));
     }
 
@@ -59,7 +59,7 @@ internal sealed class ScrapeImpact
     public bool MayAffect(Selector selector)
     {
         var samples = selector.Job is { } job ? _samplesByJob[job] : _samplesByJob.SelectMany(targets => targets);
-        var isTooSlow = selector.MaxInterval < _longestNewInterval && samples.Concat(OverridingTargets).Any(IsSlower);
+        var isTooSlow = selector.MaxInterval < _maxNewInterval && samples.Concat(OverridingTargets).Any(IsSlower);
         var mayHaveSeries = selector.Metric is null || selector.Job is not null || ListPossibleJobs(selector.Metric).Any();
         var mayHaveRenamedSeries = selector.Metric is null ? _renamedJobMetrics.Count > 0 : _renamedJobMetrics.Contains(selector.Metric);
         var candidates = (mayHaveSeries ? samples : []).Concat(mayHaveRenamedSeries ? OverridingTargets : []);

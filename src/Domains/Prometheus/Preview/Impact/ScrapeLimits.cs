@@ -43,10 +43,10 @@ internal sealed class ScrapeLimits(ServerEvidence server)
             double? Count(string metric) => countsByLabels[target.Target.Labels.With(Selector.NameLabel, metric).ToKey()].Max();
 
             var isTooSlow = target.After.Timeout < target.Before.Timeout && target.Target.ScrapeTime > target.After.Timeout;
-            return Judge(target, "scrape_timeout", isTooSlow)
-                ?? Judge(target, "target_limit", targetCounts[target.After] > ReadLimit(target.After, "target_limit") * server.ShardCount)
-                ?? Judge(target, "sample_limit", NeedsSampleCheck(target) ? ExceedsSampleLimit(target, Count) : false)
-                ?? Judge(target, "body_size_limit", IsLowered(target, "body_size_limit") ? ExceedsBodySize(target, Count) : false)
+            return ToCause(target, "scrape_timeout", isTooSlow)
+                ?? ToCause(target, "target_limit", targetCounts[target.After] > ReadLimit(target.After, "target_limit") * server.ShardCount)
+                ?? ToCause(target, "sample_limit", NeedsSampleCheck(target) ? ExceedsSampleLimit(target, Count) : false)
+                ?? ToCause(target, "body_size_limit", IsLowered(target, "body_size_limit") ? ExceedsBodySize(target, Count) : false)
                 ?? CheckLabelLimits(target, seriesByTarget[target.Target.Labels.ToKey(["job", "instance"])]);
         }
 
@@ -56,7 +56,7 @@ internal sealed class ScrapeLimits(ServerEvidence server)
     }
 
     /// <param name="isExceeded">Null if the evidence cannot decide.</param>
-    private static LossCause? Judge(TargetChange target, string field, bool? isExceeded) =>
+    private static LossCause? ToCause(TargetChange target, string field, bool? isExceeded) =>
         isExceeded switch
         {
             true => new(Certainty.Certain, $"a target of {target.After.Title} exceeds {field}, so its scrapes fail"),
@@ -89,7 +89,7 @@ internal sealed class ScrapeLimits(ServerEvidence server)
             from limit in series is null ? [] : LabelLimits
             let max = ReadLimit(target.After, limit.Field)
             where max < double.MaxValue
-            select Judge(
+            select ToCause(
                 target,
                 limit.Field,
                 series!.Count == 0 ? null : series.Exists(item => item.NewLabels is { } labels && limit.Measure(labels) > max)

@@ -52,8 +52,8 @@ internal sealed class ServerEvidence(HistoryQueries queries, QueryBudget budget,
         if (pools is not { Count: <= MaxSeparatePools })
         {
             var allTargets = _allTargetsByState.GetValueOrDefault(state) ?? (_allTargetsByState[state] = await ListAsync(""));
-            var wantedPools = pools?.ToHashSet();
-            return allTargets.Where(target => wantedPools?.Contains(target.Pool) != false).ToLookup(target => target.Pool);
+            var desiredPools = pools?.ToHashSet();
+            return allTargets.Where(target => desiredPools?.Contains(target.Pool) != false).ToLookup(target => target.Pool);
         }
 
         // Old releases ignore the filter.

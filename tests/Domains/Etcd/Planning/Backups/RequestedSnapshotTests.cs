@@ -247,7 +247,7 @@ public sealed class RequestedSnapshotTests
         live = live with { SnapshotClaim = live.SnapshotClaim! with { Capacity = Quantity.FromMebibytes(((3 * target.Quota) >> 20) + 1) } };
         var verifier = new SnapshotVerifierSettings("operator", "etcd", "uid")
         {
-            DeletesFileFirst = EtcdRendering.LacksRoomToOverwrite(target, live),
+            DeletesFileFirst = EtcdRendering.LacksSpaceToOverwrite(target, live),
         };
 
         var pod = EtcdRendering.RenderSnapshotPod(
@@ -281,7 +281,7 @@ public sealed class RequestedSnapshotTests
 
         var record = CompleteSnapshot(Nightly, live with { RequestedSnapshot = request }).Record!;
 
-        Assert.Contains("--delete", catalog.SuggestMakingRoom("save: no space left on device"), StringComparison.Ordinal);
+        Assert.Contains("--delete", catalog.SuggestFreeingSpace("save: no space left on device"), StringComparison.Ordinal);
         Assert.Equal(["snapshot-1.db", "snapshot-2.db"], KeptSnapshot.ListAll(record).Select(snapshot => snapshot.File));
     }
 
