@@ -8,13 +8,25 @@ namespace GitOpsOperator.Domains.Etcd.Planning;
 internal static class FlagChanges
 {
     private const string Retention = "auto-compaction-retention";
+    private const string Revisions = "auto-compaction-revisions";
 
     private static readonly Dictionary<string, SettingRule> Rules = SettingRule.ReadTable(
         ManifestTemplate.ReadResource(typeof(FlagChanges), "flags.txt")
     );
 
     public static IEnumerable<SettingChange> List(EtcdOptions? accepted, EtcdOptions desired) =>
-        accepted is null || accepted == desired ? [] : SettingChange.List(ReadSettings(accepted), ReadSettings(desired), Rules);
+        accepted is null || accepted == desired
+            ? []
+            : SettingChange.List(ReadSettings(accepted), ReadSettings(desired), Rules).Select(TightenRule);
+
+    /// <summary>The table accepts any usual retention as the first one. Clients may rely on all of a retention that is already set.</summary>
+    private static SettingChange TightenRule(SettingChange change) =>
+        change is { Name: Retention or Revisions, Before: not null }
+            ? change with
+            {
+                Rule = change.Rule! with { Harmless = "limit" },
+            }
+            : change;
 
     private static Dictionary<string, string> ReadSettings(EtcdOptions options)
     {
@@ -28,7 +40,7 @@ internal static class FlagChanges
         if (options.AutoCompaction is var (mode, retention))
         {
             var unit = mode == "periodic" && retention.All(char.IsAsciiDigit) ? "h" : "";
-            settings[mode == "periodic" ? Retention : "auto-compaction-revisions"] = retention + unit;
+            settings[mode == "periodic" ? Retention : Revisions] = retention + unit;
         }
 
         foreach (var (flag, value) in options.ExtraFlags.Remove(EtcdFeatureGates.Flag))
