@@ -247,7 +247,7 @@ public abstract class ServerDomain<TDesired, TLive, TContext>(
     }
 
     /// <summary>Returns the accepted manifest, or null if the change keeps its spec and does not delete the cluster.</summary>
-    private TDesired? FindPreviousSpec(TDesired desired) =>
+    protected TDesired? FindPreviousSpec(TDesired desired) =>
         ReadStoredManifest(desired.Cluster) is { } stored && (desired.Tombstone is not null || $"{stored.ParsedSpec}" != $"{desired.Spec}")
             ? CreateDesired(RestoreManifest(desired.Cluster, stored), new(desired.Repository, stored.Commit, desired.RepositoryMode))
             : null;

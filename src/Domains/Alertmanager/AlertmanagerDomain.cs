@@ -180,6 +180,15 @@ public sealed class AlertmanagerDomain : ServerDomain<AlertmanagerDesired, Alert
     protected override PlanForecast Plan(AlertmanagerDesired desired, AlertmanagerLive live) =>
         AlertmanagerForecast.ForecastPlan(desired.WithLiveState(live), live);
 
+    protected override PlanForecast AddDetails(AlertmanagerDesired desired, AlertmanagerLive live, PlanForecast plan)
+    {
+        var previous = plan.Steps.IsEmpty || plan.DeletesCluster ? null : FindPreviousSpec(desired);
+        var risks =
+            from peer in previous?.Spec["additionalPeers"].Texts.Except(desired.Spec["additionalPeers"].Texts) ?? []
+            select PlanEffect.AtRisk($"peer {peer} is removed, so it can miss silences and repeat each notification");
+        return base.AddDetails(desired, live, plan with { ChangeEffects = [.. plan.ChangeEffects, .. risks] });
+    }
+
     protected override ProgramFlags? FindFlags(string containerName) =>
         containerName == "alertmanager" ? AdditionalArgsValidator.Flags : null;
 

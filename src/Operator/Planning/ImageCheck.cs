@@ -33,14 +33,8 @@ internal sealed class ImageCheck(PlanInput<ImageRegistries> registries, TimeProv
         }
     }
 
-    /// <summary>If the lookup is turned off, only a plan that restarts pods reports the skipped check.</summary>
     public async Task<PlanFindings> CheckAsync(PlanDraft draft, CancellationToken cancellationToken)
     {
-        if (registries.Value is null && draft.Simulation.Summary.Restart == 0)
-        {
-            return PlanFindings.None;
-        }
-
         await LookUpAsync([draft], cancellationToken);
         var results = draft
             .NewImages.Select(image => (Image: image, Lookup: _results.GetValueOrDefault(image) ?? new(null, registries.AbsenceReason!)))

@@ -100,6 +100,29 @@ public sealed class ClientOutcomeTests
         );
     }
 
+    [GitHubFact]
+    public async Task Removed_peer_is_at_risk_and_a_removed_previous_password_is_not_checked()
+    {
+        var alertmanager = new ClusterShape("alertmanager", Size: 2, Memory: 256, Volume: 1);
+        await using var forge = await FakeGitHub.StartAsync();
+        await using var run = await VerdictRun.StartAsync(forge);
+        await run.PrepareAsync([
+            NamespaceFile,
+            WriteSecret("reports", $"password: {NewPassword}, previous-password: {OldPassword}"),
+            WriteManifest(Valkey, "auth: {users: [{name: reports, password: {secret: reports}, rules: '~* +@all'}]}"),
+            WriteManifest(alertmanager, "additionalPeers: ['127.0.0.1:9095']"),
+        ]);
+        await WaitForConvergenceAsync(run, Valkey, head: null);
+        await WaitForConvergenceAsync(run, alertmanager, head: null);
+
+        var peer = await run.ReviewAsync(Namespace, [WriteManifest(alertmanager, "")]);
+        var password = await run.ReviewAsync(Namespace, [WriteSecret("reports", $"password: {NewPassword}")]);
+
+        Assert.StartsWith("At risk: peer 127.0.0.1:9095 is removed", peer.Review.Headline, StringComparison.Ordinal);
+        Assert.StartsWith("Partly checked", password.Review.Headline, StringComparison.Ordinal);
+        Assert.True(password.Review.Mentions("still use the previous password"), password.Review.Text);
+    }
+
     private static void AssertHidesPasswords(ReviewedPull pull)
     {
         var output = pull.Review.Text + string.Concat(pull.Plans.Select(plan => $"{plan.Json}"));

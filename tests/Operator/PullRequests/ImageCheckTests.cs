@@ -27,34 +27,30 @@ public sealed class ImageCheckTests
         await registries.LookUpAsync($"{app}:typo");
         var check = new ImageCheck(new(registries), _time);
 
-        var firstCheck = check.CheckAsync(Draft(restarts: 1, $"{app}:1", $"{app}:typo"), Token);
+        var firstCheck = check.CheckAsync(Draft($"{app}:1", $"{app}:typo"), Token);
         _time.Advance(TimeSpan.FromSeconds(2));
-        var (first, second) = (await firstCheck, await check.CheckAsync(Draft(restarts: 1, $"{app}:2"), Token));
+        var (first, second) = (await firstCheck, await check.CheckAsync(Draft($"{app}:2"), Token));
         response.SetResult();
 
         Assert.Equal(EffectKind.AtRisk, Assert.Single(first.Effects).Kind);
         Assert.Equal($"whether image {app}:1 exists: the registry did not respond within 2 s", Assert.Single(first.NotChecked));
         Assert.Single(second.NotChecked);
-        var nextReview = await new ImageCheck(new(registries), _time).CheckAsync(Draft(restarts: 1, $"{app}:1"), Token);
+        var nextReview = await new ImageCheck(new(registries), _time).CheckAsync(Draft($"{app}:1"), Token);
         Assert.Empty(nextReview.NotChecked);
     }
 
     [Fact]
-    public async Task Absent_lookup_is_a_skipped_check_if_pods_restart_with_a_new_image()
+    public async Task Absent_lookup_is_a_skipped_check_for_each_new_image()
     {
         var check = new ImageCheck(new(null, "turned off"), _time);
 
-        Assert.Equal(
-            "whether image a exists: turned off",
-            Assert.Single((await check.CheckAsync(Draft(restarts: 1, "a"), Token)).NotChecked)
-        );
-        Assert.Empty((await check.CheckAsync(Draft(restarts: 1), Token)).NotChecked);
-        Assert.Empty((await check.CheckAsync(Draft(restarts: 0, "a"), Token)).NotChecked);
+        Assert.Equal("whether image a exists: turned off", Assert.Single((await check.CheckAsync(Draft("a"), Token)).NotChecked));
+        Assert.Empty((await check.CheckAsync(Draft(), Token)).NotChecked);
     }
 
-    private static PlanDraft Draft(int restarts, params string[] images)
+    private static PlanDraft Draft(params string[] images)
     {
         var plan = PlanForecast.CreateEmpty(new("etcd", "shop", "main"), source: "", "c0ffee", noun: "pod");
-        return new(plan with { Summary = plan.Summary with { Restart = restarts } }, [new() { NewImages = [.. images] }]);
+        return new(plan, [new() { NewImages = [.. images] }]);
     }
 }

@@ -18,20 +18,31 @@ internal static class PasswordCheck
                 continue;
             }
 
-            var (user, secret, key, _) = password;
-            var (current, _) = await surroundings.ReadAsync(
-                $"whether the password in Secret {secret} changes",
-                $"read key {key} of Secret/{surroundings.Namespace}/{secret}",
-                () => surroundings.Client.CoreV1.ReadNamespacedSecretAsync(Uri.EscapeDataString(secret), surroundings.Namespace),
-                live => live.Data?.TryGetValue(key, out var bytes) == true ? Prerequisite.Fingerprint(Encoding.UTF8.GetString(bytes)) : ""
-            );
-            if (current is { Length: > 0 } && !accepted.Contains(current) && surroundings.TryAssume(V1Secret.KubeKind, secret))
+            var (user, secret, key, previousKey) = password;
+            if (await IsRemovedAsync(secret, key, accepted, surroundings))
             {
-                var advice = password.PreviousKey is { } previousKey ? $". To rotate it, keep it in the key {previousKey}" : "";
+                var advice = previousKey is null ? "" : $". To rotate it, keep it in the key {previousKey}";
                 lockouts.Add($"the current password of user {user} is rejected once Secret {secret} changes{advice}");
+            }
+            else if (previousKey is not null && await IsRemovedAsync(secret, previousKey, accepted, surroundings))
+            {
+                surroundings.Gaps.Add(
+                    PodProblem.Skip($"whether clients of user {user} still use the previous password", $"Secret {secret} loses it")
+                );
             }
         }
 
         return lockouts;
+    }
+
+    private static async Task<bool> IsRemovedAsync(string secret, string key, string?[] accepted, Surroundings surroundings)
+    {
+        var (current, _) = await surroundings.ReadAsync(
+            $"whether the password in Secret {secret} changes",
+            $"read key {key} of Secret/{surroundings.Namespace}/{secret}",
+            () => surroundings.Client.CoreV1.ReadNamespacedSecretAsync(Uri.EscapeDataString(secret), surroundings.Namespace),
+            live => live.Data?.TryGetValue(key, out var bytes) == true ? Prerequisite.Fingerprint(Encoding.UTF8.GetString(bytes)) : ""
+        );
+        return current is { Length: > 0 } && !accepted.Contains(current) && surroundings.TryAssume(V1Secret.KubeKind, secret);
     }
 }
