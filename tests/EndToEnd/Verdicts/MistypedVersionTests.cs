@@ -58,6 +58,39 @@ public sealed partial class MistypedVersionTests
         Assert.Equal(Enumerable.Repeat(correctTag, size), images);
     }
 
+    /// <summary>A trial without requests fits a quota on CPU and memory. A quota on the number of pods leaves no room for any trial.</summary>
+    [GitHubTheory]
+    [InlineData("limits.memory", "Partly checked", "cannot pull image")]
+    [InlineData("pods", "Needs approval", "cannot create a trial pod")]
+    public async Task Full_quota_lets_no_mistyped_version_stop_a_pod(string resource, string verdict, string cause)
+    {
+        await using var forge = await FakeGitHub.StartAsync();
+        await using var run = await VerdictRun.StartAsync(forge);
+        var shape = new ClusterShape("valkey", Size: 3, Memory: 512, Volume: 1);
+        var manifest = shape.WriteManifest(Namespace);
+        var quota = $$"""
+            apiVersion: v1
+            kind: Namespace
+            metadata: {name: {{Namespace}} }
+            ---
+            apiVersion: v1
+            kind: ResourceQuota
+            metadata: {name: budget, namespace: {{Namespace}} }
+            spec: {hard: { {{resource}}: "{{shape.ComputeUsage()[resource]}}" } }
+            """;
+        await run.PrepareAsync([new RepositoryFile("shop/namespace.yaml", quota, IsPrerequisite: true), new("shop/valkey.yaml", manifest)]);
+        await WaitForStatusAsync(run, shape, status => status.Phase == "Converged");
+        var runningPods = (await ListPodsAsync(run)).ConvertAll(pod => pod.Uid());
+
+        RepositoryFile[] mistyped = [new("shop/valkey.yaml", VersionField().Replace(manifest, "9.1.99"))];
+        var typo = await run.ReviewAndMergeAsync(Namespace, mistyped, PlanCommands.None);
+        var blocked = await WaitForStatusAsync(run, shape, status => status.Blocked is not null);
+
+        Assert.Equal(runningPods, (await ListPodsAsync(run)).ConvertAll(pod => pod.Uid()));
+        Assert.Contains(cause, blocked.Blocked!.Reason, StringComparison.Ordinal);
+        Assert.StartsWith(verdict, typo.Review.Headline, StringComparison.Ordinal);
+    }
+
     private static Task<StatusFile> WaitForStatusAsync(VerdictRun run, ClusterShape shape, Func<StatusFile, bool> holds) =>
         run.Sandbox.Watchdog.PollAsync(
             $"the status of {shape.Kind}",

@@ -323,33 +323,17 @@ public sealed class RestartGateTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Quota_without_room_for_a_trial_blocks_no_upgrade_while_other_pods_serve()
+    public async Task Quota_without_room_for_a_trial_holds_a_new_image_although_other_pods_serve()
     {
         const string Refusal = "pods \"db-check\" is forbidden: exceeded quota: team, requested: pods=1, used: pods=3, limited: pods=3";
         _api.Responses["PATCH db-check"] = (HttpStatusCode.Forbidden, new { message = Refusal });
         _replacement = _replacement with { IsLastServing = false };
         Template.Spec.Containers[0].Image = "db:3";
 
-        Assert.Null(await CheckAsync());
-        Assert.Contains("exceeded quota", Assert.Single(_events).Text, StringComparison.Ordinal);
-    }
+        var blocker = (await CheckAsync())?.Blocker;
 
-    [Fact]
-    public async Task Quota_that_refuses_the_repetition_of_a_failed_trial_does_not_release_the_restart()
-    {
-        _replacement = _replacement with { IsLastServing = false };
-        Template.Spec.Containers[0].Image = "db:3";
-        await CheckAsync();
-        await SetContainersAsync("{waiting: {reason: ErrImagePull}}", StartError);
-        Assert.NotNull((await CheckAsync())?.Blocker);
-
-        _api.Responses["PATCH db-check"] = (
-            HttpStatusCode.Forbidden,
-            new { message = "pods \"db-check\" is forbidden: exceeded quota: a" }
-        );
-        _gate.RequestRetry();
-
-        Assert.Contains("cannot create a trial pod", (await CheckAsync())?.Blocker?.Reason, StringComparison.Ordinal);
+        Assert.Contains("exceeded quota", blocker?.Reason, StringComparison.Ordinal);
+        Assert.Equal(_replacement.Approval, blocker?.Approval);
     }
 
     [Fact]

@@ -73,14 +73,7 @@ internal sealed class RestartGate
     )
     {
         var attempt = FindOrStartAttempt(replacement);
-        _checks ??= RunChecksAsync(
-            replacement with
-            {
-                HasFailedCheck = _failures.Contains(replacement),
-            },
-            findShortageAsync,
-            cancellationToken
-        );
+        _checks ??= RunChecksAsync(replacement, findShortageAsync, cancellationToken);
         var problems = await WaitForChecksAsync(_checks, cancellationToken);
 
         // Even an approved restart waits for the response, which may be a rejection.

@@ -87,7 +87,8 @@ internal sealed class CheckedSimulation<TDesired, TLive, TStep>(
         {
             _risks.AddRange(PodResources.ListSlashedMemoryLimits(currentPod?.Spec, replacement.Next.Set.Spec.Template.Spec));
             var problems = await new PodPreflight(surroundings).ListProblemsAsync(replacement, currentPod);
-            PodProblem?[] demandProblems = [rehearsal.RestartShortage, replacement.IsLastServing ? rehearsal.FindTrialProblem() : null];
+            var trialProblem = replacement.NeedsTrial(currentPod) ? rehearsal.FindTrialProblem() : null;
+            PodProblem?[] demandProblems = [rehearsal.RestartShortage, trialProblem];
             if (replacement.FindBlockingProblem(problems.Concat(demandProblems.OfType<PodProblem>())) is { } problem)
             {
                 return new(replacement.CheckKey, replacement.CreateBlocker(problem));

@@ -225,7 +225,7 @@ internal sealed class PlanRehearsal
         var currentPod = _writes.Objects.Find(V1Pod.KubeKind, replacement.PodName) as V1Pod;
         Restarts.Add((replacement, currentPod));
         _newTemplates.Add(replacement.Next.Set.Spec.Template.Spec);
-        if (replacement.IsLastServing && !replacement.IsApproved)
+        if (replacement.NeedsTrial(currentPod) && !replacement.IsApproved)
         {
             var trialPod = await new PodPreflight(surroundings).RenderTrialAsync(replacement, currentPod);
             foreach (var write in (ObjectWrite[])[new ObjectWrite.Apply(trialPod), new ObjectWrite.Delete(V1Pod.KubeKind, trialPod.Name())])

@@ -51,11 +51,11 @@ internal sealed class PodPreflight(Surroundings surroundings)
         return [.. problems.OfType<PodProblem>()];
     }
 
-    /// <summary>Renders the trial pod in the first size that admission accepts, or in the smallest size if it accepts none.</summary>
+    /// <summary>Renders the trial pod in the smallest size that admission accepts, because the gate tries every size.</summary>
     public async Task<V1Pod> RenderTrialAsync(PodReplacement replacement, V1Pod? currentPod)
     {
         V1Pod? smallestPod = null;
-        foreach (var size in TrialResources.Sizes)
+        foreach (var size in TrialResources.ListSizes(replacement).OrderBy(size => size != TrialResources.None))
         {
             // A pod that only the plan has created cannot own the trial.
             var pod = TrialPod.Render(replacement, currentPod?.Uid() is null ? null : currentPod);

@@ -27,9 +27,6 @@ public sealed record PodReplacement(ClusterKey Cluster, string PodName, NewPod N
     /// <summary>True if the restart needs an approval when the operator lacks the permission for the trial pod.</summary>
     public bool RequiresTrial { get; init; }
 
-    /// <summary>True if the same pod settings have failed a check before, so that a trial must not be skipped.</summary>
-    internal bool HasFailedCheck { get; init; }
-
     /// <summary>Users commit this digest, so its inputs must never change.</summary>
     public string Approval => ContentDigest.Compute(["unchecked restart", $"{Cluster}", SpecHash]);
 

@@ -152,7 +152,7 @@ internal sealed class PodTrial(IKubernetes client, KubernetesView view, OwnedObj
     )
     {
         string? firstRefusal = null;
-        foreach (var trialResources in TrialResources.Sizes)
+        foreach (var trialResources in TrialResources.ListSizes(replacement))
         {
             var pod = RenderTrialPod(replacement, currentPod, nodeChoice);
             var releasedPodSpec = nodeChoice.IsCurrentNode ? currentPod?.Spec : null;
@@ -167,11 +167,8 @@ internal sealed class PodTrial(IKubernetes client, KubernetesView view, OwnedObj
         }
 
         var purpose = nodeChoice.IsCurrentNode ? "" : " for another node, which the new pod's node labels or resources require";
-
-        // While other pods serve, a quota that fits the cluster exactly must not block every upgrade.
-        var isRuledOutOnCurrentNode = !nodeChoice.IsCurrentNode && currentPod?.Spec.NodeName is not null;
         return new(
-            replacement.IsLastServing || replacement.HasFailedCheck || isRuledOutOnCurrentNode ? PodVerdict.MayFail : PodVerdict.Skipped,
+            PodVerdict.MayFail,
             $"cannot create a trial pod{purpose}: {firstRefusal}",
             "Correct the manifest, or adjust the quota or policy that the message names"
         );

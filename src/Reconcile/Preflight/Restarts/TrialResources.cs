@@ -8,14 +8,21 @@ namespace GitOpsOperator.Reconcile.Preflight;
 internal sealed record TrialResources(string CpuRequest, string MemoryRequest, string MemoryLimit, string TestMemoryLimit)
 {
     /// <summary>The second size is for a LimitRange that sets a minimum, or a maximum ratio of limits to requests.</summary>
-    public static readonly ImmutableArray<TrialResources> Sizes =
+    private static readonly ImmutableArray<TrialResources> Sizes =
     [
         new("10m", "16Mi", "128Mi", "512Mi"),
         new(CpuLimit, "256Mi", "256Mi", "256Mi"),
     ];
 
+    /// <summary>Fits a quota whose CPU and memory are used up. It tests the images, but not whether the new pod fits a node.</summary>
+    public static readonly TrialResources None = new("0", "0", "0", "0");
+
     private const string CpuLimit = "250m";
     private const decimal Mebibyte = 1 << 20;
+
+    /// <summary>Lists the sizes in the order of preference.</summary>
+    public static ImmutableArray<TrialResources> ListSizes(PodReplacement replacement) =>
+        replacement.IsLastServing ? Sizes : [.. Sizes, None];
 
     /// <summary>
     /// Requests only the resources that the replacement needs beyond those that the current pod releases. If the trial fits the node and
@@ -25,8 +32,10 @@ internal sealed record TrialResources(string CpuRequest, string MemoryRequest, s
     public void ApplyTo(V1PodSpec trialPodSpec, V1PodSpec newPodSpec, V1PodSpec? releasedPodSpec)
     {
         SetMinimumResources(trialPodSpec);
-        var serverResources = trialPodSpec.Containers[0].Resources;
-        RaiseToCoverIncrease(serverResources, newPodSpec, releasedPodSpec);
+        if (this != None)
+        {
+            RaiseToCoverIncrease(trialPodSpec.Containers[0].Resources, newPodSpec, releasedPodSpec);
+        }
     }
 
     private void SetMinimumResources(V1PodSpec trialPodSpec)
@@ -38,7 +47,7 @@ internal sealed record TrialResources(string CpuRequest, string MemoryRequest, s
             container.Resources = new()
             {
                 Requests = CreateAmounts(CpuRequest, MemoryRequest),
-                Limits = CreateAmounts(CpuLimit, memoryLimit),
+                Limits = CreateAmounts(this == None ? CpuRequest : CpuLimit, memoryLimit),
             };
         }
     }

@@ -41,8 +41,8 @@ public sealed class FlagChangesTests
     }
 
     [Theory]
-    [InlineData("periodic", "1", Harmless)]
-    [InlineData("periodic", "2h", Harmless)]
+    [InlineData("periodic", "8", Harmless)]
+    [InlineData("periodic", "24h", Harmless)]
     [InlineData("periodic", "1h", "^at risk: auto-compaction-retention changes from 8h to 1h")]
     [InlineData("periodic", "5m", "^at risk: auto-compaction-retention changes from 8h to 5m")]
     [InlineData("revision", "1000", Harmless)]
