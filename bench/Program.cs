@@ -22,6 +22,7 @@ if (args is [GitServerProcess.Command, var root])
 [
     ("fleet", FleetBench.RunAsync),
     ("calibration", CalibrationBench.RunAsync),
+    ("applied", AppliedBench.RunAsync),
     ("commit", CommitBench.RunAsync),
     ("change", ChangeBench.RunAsync),
     ("switchover", SwitchoverBench.RunAsync),
