@@ -1,30 +1,59 @@
-# Argo CD health checks for EtcdCluster and Valkey objects. Without them, Argo CD starts the next sync wave at once. To install them, run:
+# Argo CD health checks for the operator's kinds. Without them, Argo CD starts the next sync wave at once. To install them, run:
 #   kubectl -n argocd patch configmap argocd-cm --patch-file deploy/argocd/health.yaml
-# With Argo CD's Helm chart, copy both entries to the value configs.cm.
+# With Argo CD's Helm chart, copy the entries to the value configs.cm. The entries for monitoring.coreos.com also apply to the objects of
+# prometheus-operator. Omit them if this operator manages no Prometheus or Alertmanager.
 data:
   resource.customizations.health.gitops-operator.dev_EtcdCluster: &check |
-    local status = obj.status
-    if status == nil or status.observedGeneration ~= obj.metadata.generation then
-      return {status = "Progressing", message = "Waiting for the operator to evaluate this generation"}
-    end
-
+    local os = require("os")
     local conditions = {}
-    for _, condition in ipairs(status.conditions or {}) do
-      conditions[condition.type] = condition
+    for _, condition in ipairs((obj.status or {}).conditions or {}) do
+      if condition.observedGeneration == obj.metadata.generation then
+        conditions[condition.type] = condition
+      end
     end
     local function isTrue(name)
       return conditions[name] ~= nil and conditions[name].status == "True"
     end
+    local function report(health, condition)
+      return {status = health, message = condition.message}
+    end
+    local function waitSince(time, condition)
+      local isOverdue = time ~= nil and time < os.date("!%Y-%m-%dT%H:%M:%SZ", os.time() - 15 * 60)
+      return report(isOverdue and "Degraded" or "Progressing", condition)
+    end
 
+    -- A suspended cluster is Ready, because the health "Suspended" would hold the next wave.
     if isTrue("Stalled") then
-      return {status = "Degraded", message = conditions.Stalled.message}
+      return report("Degraded", conditions.Stalled)
+    elseif conditions.Reconciling ~= nil then
+      return report(isTrue("Ready") and "Healthy" or "Progressing", conditions.Ready)
+    elseif conditions.Ready ~= nil and (obj.status.phase == "Unmanaged" or conditions.Reconciled ~= nil) then
+      -- The operator ignores the object, but may still find its manifest in Git.
+      return waitSince(conditions.Ready.lastTransitionTime, conditions.Ready)
     end
 
-    -- The status of a cluster in Git has neither Reconciling nor Stalled, and its Ready condition stays true during a change.
-    local health = isTrue("Ready") and "Healthy" or "Progressing"
-    if conditions.Reconciling == nil and conditions.Stalled == nil then
-      local healthByPhase = {Converged = health, Orphaned = health, Blocked = "Degraded", Refused = "Degraded", Suspended = "Suspended"}
-      health = healthByPhase[status.phase] or "Progressing"
+    -- A server that follows a chart, or that Git defines, has the conditions of prometheus-operator.
+    local reconciled, available = conditions.Reconciled, conditions.Available
+    if reconciled ~= nil and available ~= nil then
+      local reason = reconciled.reason
+      if isTrue("Reconciled") or reason == "Suspended" then
+        return isTrue("Available") and report("Healthy", available) or waitSince(available.lastTransitionTime, available)
+      elseif reason == "Progressing" or reason == "MaintenanceWindow" or reason == "TooManyAtOnce" or reason == "WaveNotBegun" then
+        return report("Progressing", reconciled)
+      elseif reason == "Waiting" or reason == "SpecIgnored" then
+        return waitSince(reconciled.lastTransitionTime, reconciled)
+      end
+      return report("Degraded", reconciled)
     end
-    return {status = health, message = status.summary}
+
+    local changedAt
+    for _, entry in ipairs(obj.metadata.managedFields or {}) do
+      if entry.subresource ~= "status" and entry.time ~= nil and (changedAt == nil or entry.time > changedAt) then
+        changedAt = entry.time
+      end
+    end
+    return waitSince(changedAt, {message = "No operator has reported on this spec yet. If this lasts, run gitops-operator check"})
   resource.customizations.health.gitops-operator.dev_Valkey: *check
+  resource.customizations.health.monitoring.coreos.com_Prometheus: *check
+  resource.customizations.health.monitoring.coreos.com_PrometheusAgent: *check
+  resource.customizations.health.monitoring.coreos.com_Alertmanager: *check

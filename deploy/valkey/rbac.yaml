@@ -16,9 +16,6 @@ rules:
   - apiGroups: [gitops-operator.dev]
     resources: [valkeys]
     verbs: [list, watch, create, patch, delete]
-  - apiGroups: [gitops-operator.dev]
-    resources: [valkeys/status]
-    verbs: [patch]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding

@@ -10,7 +10,6 @@ using GitOpsOperator.Operator.PullRequests;
 using GitOpsOperator.Operator.State;
 using GitOpsOperator.Reconcile.Commands;
 using GitOpsOperator.Reconcile.Objects;
-using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Status;
 using GitOpsOperator.Specs.Charts;
 using GitOpsOperator.Specs.Kubernetes;
@@ -92,11 +91,6 @@ internal sealed class AppliedPlan(LocalManifests input, string? namespaceOption,
         }
 
         result.Add(review);
-        result.Problems.AddRange(
-            from cluster in review.Clusters
-            where cluster.Plan?.Verdict == PlanVerdict.Suspended
-            select new Problem(Verdict.Waiting, $"{cluster.Cluster} will not become ready until it is resumed")
-        );
     }
 
     /// <inheritdoc cref="AppliedChange.DescribeError"/>

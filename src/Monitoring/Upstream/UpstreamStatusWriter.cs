@@ -41,6 +41,7 @@ internal sealed partial class UpstreamStatusWriter(DomainServices services, Mani
         var cluster = desired.Cluster;
         var mayHaveObject =
             desired.Source.Annotations.ContainsKey(ClusterManifest.SpecFromAnnotation)
+            || desired.Source.Annotations.ContainsKey(UpstreamKinds.ControllerAnnotation)
             || context is { Live.UsesSeparateFileNames: true }
             || _lastWritesByCluster.ContainsKey(cluster);
 

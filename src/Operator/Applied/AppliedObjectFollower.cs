@@ -3,6 +3,7 @@ using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Operator.Records;
 using GitOpsOperator.Reconcile.Decisions;
 using GitOpsOperator.Reconcile.Objects;
+using k8s;
 using k8s.Autorest;
 using k8s.Models;
 
@@ -18,6 +19,7 @@ internal sealed partial class AppliedObjectFollower(
     ChangeSignal changes,
     AppliedContext context,
     RepositoryRecords operatorRecords,
+    IKubernetes client,
     ILogger<AppliedObjectFollower> logger
 )
 {
@@ -27,6 +29,8 @@ internal sealed partial class AppliedObjectFollower(
     private static readonly TimeSpan MinInterval = TimeSpan.FromMilliseconds(200);
 
     private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(10);
+
+    private static readonly TimeSpan UnservedRetryInterval = TimeSpan.FromMinutes(1);
 
     private readonly Dictionary<ClusterKey, Tracker> _trackers = [];
 
@@ -58,6 +62,33 @@ internal sealed partial class AppliedObjectFollower(
             await using var registration = resync.Token.Register(changes.Notify);
             await changes.WaitAsync(changeCount, cancellationToken);
         }
+    }
+
+    /// <summary>Marks the recorded objects of the kinds that are no longer enabled, and retries until all of them are marked.</summary>
+    public async Task MarkUnservedObjectsAsync(CancellationToken cancellationToken)
+    {
+        var pending = context.Records.ReadAll().Values.Where(record => kinds.All(kind => kind.Kind.Domain != record.Domain)).ToList();
+        for (var attempt = 0; pending.Count > 0; attempt++)
+        {
+            await Task.Delay(attempt == 0 ? TimeSpan.Zero : UnservedRetryInterval, context.Time, cancellationToken);
+            foreach (var record in pending.ToList())
+            {
+                var error = await TryAsync(
+                    token => UnservedObjects.MarkAsync(client, record, context.Time.GetUtcNow(), token),
+                    cancellationToken
+                );
+                if (error is null)
+                {
+                    pending.Remove(record);
+                }
+                else if (attempt == 0)
+                {
+                    LogFailed($"{record.Cluster}", $"cannot report on its object that the cluster is no longer managed: {Describe(error)}");
+                }
+            }
+        }
+
+        await Task.Delay(Timeout.InfiniteTimeSpan, cancellationToken);
     }
 
     /// <summary>Records since when each kind has been enabled. This also runs if none is, so that enabling one later starts anew.</summary>

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using GitOpsOperator.Drift.Cache;
+using GitOpsOperator.Operator.Outputs.CustomResources;
 using GitOpsOperator.Reconcile.Applied;
 using GitOpsOperator.Reconcile.Decisions;
 using GitOpsOperator.Reconcile.Status;
@@ -10,8 +11,6 @@ namespace GitOpsOperator.Operator.Applied;
 /// <summary>Writes the status of one applied object. This class is not thread-safe.</summary>
 internal sealed class AppliedStatus(AppliedKind kind, ClusterKey key, TimeProvider time)
 {
-    private static readonly string[] WaitedConditions = ["Ready", "Available", "Reconciling", "Stalled"];
-
     private readonly AppliedConditions _conditions = new(hasApproveField: kind.Kind.ApiGroup == ManifestKind.Group);
 
     private (BlockerRule Rule, DateTimeOffset At)? _holdStart;
@@ -24,7 +23,7 @@ internal sealed class AppliedStatus(AppliedKind kind, ClusterKey key, TimeProvid
     /// <param name="report">The cluster's report, or null if it has none for this version.</param>
     public async Task WriteAsync(CustomObject resource, AppliedCluster cluster, ClusterReport? report, CancellationToken cancellationToken)
     {
-        if (CreateReport(cluster, report) is not { } statusReport)
+        if (CreateReport(resource, cluster, report) is not { } statusReport)
         {
             return;
         }
@@ -43,7 +42,7 @@ internal sealed class AppliedStatus(AppliedKind kind, ClusterKey key, TimeProvid
         var status = cluster.Claim is Claim.Ignored ignored
             ? CustomResourceRenderer.RenderUnmanagedStatus(live, ignored.Reason, ignored.Message, isStalled: true, time.GetUtcNow())
             : CustomResourceRenderer.RenderStatus(statusReport, live, time.GetUtcNow());
-        status = kind.Kind.ApiGroup == ManifestKind.Group ? status : ToUpstreamFormat(status, statusReport);
+        status = FormatForKind(kind.Kind, status, statusReport);
         if (!JsonNode.DeepEquals(JsonNode.Parse(status.ToJsonString()), live.Status))
         {
             await kind.WriteStatusAsync(resource, status, cancellationToken);
@@ -52,7 +51,7 @@ internal sealed class AppliedStatus(AppliedKind kind, ClusterKey key, TimeProvid
         _lastWrite = (resource.ResourceVersion(), statusReport);
     }
 
-    private ClusterReport? CreateReport(AppliedCluster cluster, ClusterReport? report)
+    private ClusterReport? CreateReport(CustomObject resource, AppliedCluster cluster, ClusterReport? report)
     {
         var now = time.GetUtcNow();
         _holdStart = cluster.Hold is { Kind: var rule } ? (rule, _holdStart?.Rule == rule ? _holdStart.Value.At : now) : null;
@@ -68,14 +67,12 @@ internal sealed class AppliedStatus(AppliedKind kind, ClusterKey key, TimeProvid
         report = cluster.Hold is { } hold ? (report ?? unobserved).WithBlocker(hold) with { BlockedSince = _holdStart?.At } : report;
         if (report is null)
         {
-            _conditions.ForgetCompletion();
             return null;
         }
 
-        var conditions = _conditions.TrackAndCreate(report, now);
-        var otherConditions = report.Conditions.Where(condition => !WaitedConditions.Contains(condition.Type));
+        var conditions = _conditions.TrackAndCreate(report, resource, now);
         var backupConditions = Backups.TrackAndCreateConditions(cluster.Manifest?.Manifest, report);
-        return report with { Conditions = [.. conditions, .. otherConditions, .. CreateWarningConditions(cluster), .. backupConditions] };
+        return report with { Conditions = [.. conditions, .. CreateWarningConditions(cluster), .. backupConditions] };
     }
 
     /// <summary>An applied object has no pull request that would show its warnings.</summary>
@@ -87,8 +84,13 @@ internal sealed class AppliedStatus(AppliedKind kind, ClusterKey key, TimeProvid
     }
 
     /// <summary>The schema of another project's kind has different fields, and requires its replica counts.</summary>
-    private static JsonObject ToUpstreamFormat(JsonObject status, ClusterReport report)
+    public static JsonObject FormatForKind(ManifestKind kind, JsonObject status, ClusterReport report)
     {
+        if (kind.ApiGroup == ManifestKind.Group)
+        {
+            return status;
+        }
+
         var conditions = status["conditions"]!.DeepClone().AsArray();
         var reconciled = conditions[0]!.DeepClone();
         reconciled["type"] = "Reconciled";

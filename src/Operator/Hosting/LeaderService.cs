@@ -70,6 +70,7 @@ internal sealed partial class LeaderService(
             RunOrShutDownAsync(reconcileRequests.RunAsync, cancellationToken),
             RunOrShutDownAsync(rolloutWaker.RunAsync, cancellationToken),
             RunOrShutDownAsync(orphanRenewal.RunAsync, cancellationToken),
+            RunOrShutDownAsync(appliedObjects.MarkUnservedObjectsAsync, cancellationToken),
             RunOrShutDownAsync(appliedObjects.RunAsync, cancellationToken)
         );
     }

@@ -60,7 +60,7 @@ internal static class OutputServices
                 new(
                     provider.GetRequiredService<ApiConnection>().Client,
                     provider.GetRequiredService<KubernetesCache>(),
-                    kind.Projected!,
+                    kind,
                     new(kind, repositories),
                     provider.GetRequiredService<OperatorState>(),
                     provider.GetRequiredService<EventWriter>().Write,

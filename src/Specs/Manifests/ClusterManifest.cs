@@ -180,6 +180,9 @@ public abstract record ClusterManifest(
 
     public virtual bool DeletesVolumes => false;
 
+    /// <summary>Returns whether two specs have the same meaning. A kind with mirrors compares parsed values.</summary>
+    public virtual bool HasSameSpec(ClusterManifest other) => DesiredFields.SequenceEqual(other.DesiredFields);
+
     /// <summary>The name prefix of the cluster's Kubernetes objects. The prefix has no trailing hyphen.</summary>
     public virtual string ObjectName => Key.Name;
 

@@ -1,3 +1,6 @@
+using GitOpsOperator.Demo.Environments;
+using GitOpsOperator.TestKit.Manifests;
+
 namespace GitOpsOperator.EndToEnd.Tests.Applied;
 
 /// <summary>Delivers clusters with a real Argo CD, and compares its results with the plans and with the servers.</summary>
@@ -27,10 +30,75 @@ public sealed class ArgoCdTests
         var misspelled = valkey.WriteManifest("size: 2", "bakup: {schedule: '0 3 * * *'}");
         await AssertPlanAsync(run, misspelled, exitCode: 4, "spec.bakup");
         await application.StartSyncAsync(await CommitWavesAsync(run, misspelled, release: "3"));
-        await application.WaitForSyncAsync("Failed");
+        Assert.Contains("unknown field spec.bakup", await application.WaitForSyncAsync("Failed"), StringComparison.Ordinal);
         Assert.Equal("2", await ReadReleaseAsync(run));
         Assert.Equal(pods, await valkey.ListPodsAsync());
         Assert.Equal("full", await valkey.SendAsync("GET", "cart"));
+
+        await application.SyncAsync(await CommitWavesAsync(run, valkey.WriteManifest("size: 2", "suspend: true"), release: "4"));
+        Assert.Equal(("Suspended", "4"), (await valkey.ReadAsync("{.status.phase}"), await ReadReleaseAsync(run)));
+    }
+
+    [Fact]
+    public async Task Next_wave_waits_until_the_operator_has_read_and_run_the_same_spec_from_Git()
+    {
+        await using var run = await AppliedRun.StartWithoutOperatorAsync();
+        var etcd = new AppliedEtcd(run, "orders");
+        var first = await CommitWavesAsync(run, etcd.WriteManifest(), release: "1", "clusters");
+        await run.InstallOperatorAsync(run.WithRepository);
+        await using var argo = await ArgoCd.StartAsync(run);
+        var application = await argo.CreateApplicationAsync("shop", "clusters");
+        await application.SyncAsync(first);
+        await etcd.AssertAppliedAsync(1);
+
+        // The operator does not read this branch, so Argo CD is ahead until the merge.
+        const string Memory = "resources: {limits: {memory: 320Mi}}";
+        await run.Sandbox.Clone.BranchAsync("next", AppliedRun.Token);
+        await application.StartSyncAsync(await CommitWavesAsync(run, etcd.WriteManifest(Memory), release: "2", "clusters"));
+        await application.WaitForHealthAsync("orders", "Progressing", "differs from clusters/shop.yaml");
+        Assert.Equal("1", await ReadReleaseAsync(run));
+        await run.Sandbox.Clone.PushAsAsync("refs/heads/main", AppliedRun.Token);
+        await application.WaitForSyncAsync("Succeeded");
+        await etcd.AssertAppliedAsync(1, "320Mi");
+
+        await application.StartSyncAsync(await MergeAsync(etcd.WriteManifest(Memory, "backup: {schedule: nightly}"), release: "3"));
+        await application.WaitForSyncAsync("Failed");
+        await application.WaitForHealthAsync("orders", "Degraded", "spec.backup.schedule");
+        Assert.Equal("2", await ReadReleaseAsync(run));
+
+        await application.SyncAsync(await MergeAsync(etcd.WriteManifest(Memory, "hibernate: true"), release: "4"));
+        Assert.Empty(await etcd.ListPodsAsync());
+
+        async Task<string> MergeAsync(string manifest, string release)
+        {
+            var commit = await CommitWavesAsync(run, manifest, release, "clusters");
+            await run.Sandbox.Clone.PushAsAsync("refs/heads/main", AppliedRun.Token);
+            return commit;
+        }
+    }
+
+    [Fact]
+    public async Task Prometheus_that_needs_an_approval_is_degraded_and_holds_the_next_wave()
+    {
+        await using var run = await AppliedRun.StartWithoutOperatorAsync();
+        await run.ApplyAsync(MonitoringCrds.Of("Prometheus", "prometheuses").GetRawText());
+        await run.ApplyAsync(MonitoringCrds.Of("ServiceMonitor").GetRawText());
+        await PrometheusAccess.GrantAsync(run.Sandbox.Environment, AppliedRun.Token);
+        await run.InstallOperatorAsync(
+            "--set=config.appliedObjects.kinds={Prometheus}",
+            "--set=config.prometheus.enabled=true,config.prometheus.objectsFromCluster=true"
+        );
+        await using var argo = await ArgoCd.StartAsync(run);
+        var application = await argo.CreateApplicationAsync("shop", "shop");
+        var prometheus = new AppliedPrometheus(run, "main");
+        await application.SyncAsync(await CommitWavesAsync(run, prometheus.WriteManifest("retention: 10d"), release: "1"));
+        await prometheus.AssertAppliedAsync(1);
+
+        await application.StartSyncAsync(await CommitWavesAsync(run, prometheus.WriteManifest("retention: 2d"), release: "2"));
+
+        await application.WaitForSyncAsync("Failed");
+        await application.WaitForHealthAsync("main", "Degraded", "retention");
+        Assert.Equal("1", await ReadReleaseAsync(run));
     }
 
     private static async Task AssertPlanAsync(AppliedRun run, string manifest, int exitCode, string text)

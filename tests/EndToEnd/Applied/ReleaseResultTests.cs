@@ -78,7 +78,7 @@ public sealed class ReleaseResultTests
     }
 
     [Fact]
-    public async Task Release_that_empties_a_mapping_succeeds()
+    public async Task Emptied_mapping_and_suspension_succeed_and_a_disabled_kind_is_no_longer_ready()
     {
         await using var run = await AppliedRun.StartWithoutOperatorAsync();
         await run.InstallOperatorAsync();
@@ -87,6 +87,44 @@ public sealed class ReleaseResultTests
         await DeployAsync(run, valkey.WriteManifest("tls: {client: {mode: Required}}"));
         await DeployAsync(run, valkey.WriteManifest("tls: {}"));
         Assert.Equal("{}", await valkey.ReadAsync("{.spec.tls}"));
+
+        var suspended = valkey.WriteManifest("tls: {}", "suspend: true");
+        Assert.InRange((await run.PlanApplyAsync(suspended)).ExitCode, 0, 1);
+        await DeployAsync(run, suspended);
+        Assert.Equal("Suspended", await valkey.ReadAsync("{.status.phase}"));
+        await DeployAsync(run, valkey.WriteManifest("tls: {}"));
+
+        var pods = await valkey.ListPodsAsync();
+        await run.InstallOperatorAsync("--set=config.valkey.enabled=false");
+        await valkey.WaitForAsync("""{.status.conditions[?(@.type=="Ready")].status}""", "False");
+        Assert.Contains("not enabled", await valkey.ReadStalledAsync(), StringComparison.Ordinal);
+
+        await run.InstallOperatorAsync();
+        await valkey.WaitForReadyAsync();
+        Assert.Equal("", await valkey.ReadStalledAsync());
+        Assert.Equal(pods, await valkey.ListPodsAsync());
+    }
+
+    [Fact]
+    public async Task Release_of_only_the_application_succeeds_while_the_node_of_a_replica_is_down()
+    {
+        await using var run = await AppliedRun.StartWithoutOperatorAsync();
+        await run.InstallOperatorAsync();
+        var valkey = new AppliedValkey(run, "carts");
+        await DeployAsync(run, valkey.WriteManifest("size: 3"));
+        var operatorNode = await run.KubectlAsync("-n", OperatorAccess.Namespace, "get", "pods", "-o", "jsonpath={..nodeName}");
+        var replicas = (await valkey.ReadAsync("""{.status.members[?(@.role=="replica")].name}""")).Split(' ');
+        var nodes = await Task.WhenAll(
+            replicas.Select(name => run.KubectlAsync("get", $"pod/{name}-0", "-o", "jsonpath={.spec.nodeName}"))
+        );
+
+        await run.Sandbox.Environment.InjectFaultAsync("node-down", nodes.First(node => node != operatorNode), AppliedRun.Token);
+        await valkey.WaitForAsync("{.status.phase} {.status.ready}", "Blocked 2");
+        await run.WhileOperatorIsDownAsync(() => Task.CompletedTask);
+
+        await DeployAsync(run, $"{valkey.WriteManifest("size: 3")}---\napiVersion: v1\nkind: ConfigMap\nmetadata: {{name: application}}\n");
+        Assert.Equal("OK", await valkey.SendAsync("SET", "cart", "full"));
+        Assert.Equal("2 True", await valkey.ReadAsync("""{.status.ready} {.status.conditions[?(@.type=="Ready")].status}"""));
     }
 
     private static async Task DeployAsync(AppliedRun run, string manifests) =>

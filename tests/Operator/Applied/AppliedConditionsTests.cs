@@ -1,5 +1,6 @@
-using GitOpsOperator.Operator.Applied;
+using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Operator.ChangeControl;
+using GitOpsOperator.Operator.Outputs.CustomResources;
 using GitOpsOperator.Reconcile.Decisions;
 using GitOpsOperator.Reconcile.Engine;
 using GitOpsOperator.Reconcile.Status;
@@ -54,12 +55,49 @@ public sealed class AppliedConditionsTests
     [Fact]
     public void Rollback_to_a_completed_revision_is_not_ready_before_it_is_applied()
     {
-        var conditions = new AppliedConditions(hasApproveField: true);
+        var live = CreateObject();
         bool IsReady(ClusterReport report, string revision) =>
-            conditions.TrackAndCreate(report with { Revision = revision }, Now)[0].Status == true;
+            Write(new(hasApproveField: true), report with { Revision = revision }, live, Now)[0].Status == true;
 
         Assert.Equal((true, true), (IsReady(Serving, "a"), IsReady(Changing, "a")));
         Assert.Equal((false, false), (IsReady(Changing, "b"), IsReady(Changing, "a")));
+    }
+
+    [Fact]
+    public void Lost_member_fails_only_a_release_that_changes_the_cluster()
+    {
+        var report = Block(ReconcileBlockers.ReplicaUnreachable) with
+        {
+            Members = [.. Serving.Members, new("orders-1", "follower", "3.6.17", false, "its node is not ready")],
+        };
+
+        Assert.Equal("Ready Available", ListTrue(report, wasCompleted: true, minutes: 60));
+        Assert.Equal("Available Stalled", ListTrue(report, minutes: 60));
+        Assert.Equal(
+            "Stalled",
+            ListTrue(report with { Conditions = [new("Ready", false, "NoQuorum", "")] }, wasCompleted: true, minutes: 60)
+        );
+    }
+
+    [Fact]
+    public void Completion_of_an_earlier_generation_does_not_count()
+    {
+        var live = CreateObject();
+        Write(new(hasApproveField: true), Serving, live, Now);
+
+        live.Metadata.Generation++;
+
+        Assert.False(Write(new(hasApproveField: true), Changing, live, Now)[0].Status);
+    }
+
+    [Fact]
+    public void Suspended_cluster_is_ready_even_during_an_outage_unless_its_spec_is_invalid()
+    {
+        var report = Serving with { Phase = ClusterPhase.Suspended, Conditions = [new("Ready", false, "NoQuorum", "")] };
+        var rejection = new Blocker(ReconcileBlockers.ManifestUnusable, "typo", "Fix") { RefusesManifest = true };
+
+        Assert.Equal("Ready", ListTrue(report));
+        Assert.Equal("Stalled", ListTrue(report.WithPendingCommit(rejection)));
     }
 
     [Fact]
@@ -74,7 +112,7 @@ public sealed class AppliedConditionsTests
         Assert.Equal("Available Stalled", ListTrue(report));
         Assert.Contains(
             "spec.approve: \"17f1\"",
-            new AppliedConditions(hasApproveField: true).TrackAndCreate(report, Now)[0].Message,
+            new AppliedConditions(hasApproveField: true).TrackAndCreate(report, CreateObject(), Now)[0].Message,
             StringComparison.Ordinal
         );
     }
@@ -119,8 +157,24 @@ public sealed class AppliedConditionsTests
     private static string ListTrue(ClusterReport report, bool wasCompleted = false, int minutes = 0)
     {
         var tracker = new AppliedConditions(hasApproveField: true);
-        tracker.TrackAndCreate(wasCompleted ? Serving : report, Now);
-        var conditions = tracker.TrackAndCreate(report, Now.AddMinutes(minutes));
+        var live = CreateObject();
+        if (wasCompleted)
+        {
+            // The completion survives a restart of the operator.
+            Write(new(hasApproveField: true), Serving, live, Now);
+        }
+
+        Write(tracker, report, live, Now);
+        var conditions = Write(tracker, report, live, Now.AddMinutes(minutes)).Take(4);
         return string.Join(' ', conditions.Where(condition => condition.Status == true).Select(condition => condition.Type));
+    }
+
+    private static CustomObject CreateObject() => new() { Metadata = new() { Generation = 1 } };
+
+    private static Condition[] Write(AppliedConditions tracker, ClusterReport report, CustomObject live, DateTimeOffset now)
+    {
+        var conditions = tracker.TrackAndCreate(report, live, now);
+        live.Status = CustomResourceRenderer.RenderStatus(report with { Conditions = conditions }, live, now);
+        return [.. conditions];
     }
 }

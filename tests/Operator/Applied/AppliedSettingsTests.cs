@@ -113,6 +113,20 @@ public sealed class AppliedSettingsTests
         Task<string> ReadStatusAsync(string name) => world.KubectlAsync("get", $"prometheus/{name}", "-o", "jsonpath={.status}");
     }
 
+    [Fact]
+    [Tier(Tier.Long)]
+    public async Task Delivered_object_without_a_manifest_is_stalled_if_the_feature_is_disabled()
+    {
+        await using var world = await AppliedWorld.CreateAsync();
+        await world.StartAsync(withGit: true, configuration => configuration.AppliedObjects.Enabled = false);
+
+        await world.ApplyAsync("carts", manager: "argocd-controller");
+        await world.WaitForConditionAsync("carts", "Ready", "False", "not enabled");
+        await world.EvaluateAsync();
+
+        await world.WaitForConditionAsync("carts", "Stalled", "True", "commit a manifest");
+    }
+
     private static PrometheusOptions GetPrometheusOptions(OperatorConfiguration configuration) =>
         configuration.Modules.Select(module => module.Options?.Values).OfType<PrometheusOptions>().Single();
 }

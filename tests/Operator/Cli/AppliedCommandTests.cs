@@ -118,7 +118,7 @@ public sealed class AppliedCommandTests : IAsyncLifetime
 
         Assert.True(code > 2);
         Assert.DoesNotMatch("No changes needed|Safe|change completes", await ExpectAsync(code, [], "plan", file));
-        await ExpectAsync(3, ["Suspended", "not become ready"], "plan", Write(FormatServer("paused: true")));
+        await ExpectAsync(0, ["Suspended"], "plan", Write(FormatServer("paused: true")));
     }
 
     [Fact]

@@ -19,9 +19,6 @@ rules:
   - apiGroups: [gitops-operator.dev]
     resources: [valkeys]
     verbs: [list, watch, create, patch, delete]
-  - apiGroups: [gitops-operator.dev]
-    resources: [valkeys/status]
-    verbs: [patch]
 ---
 {{- if not $.Values.config.namespaces }}
 apiVersion: rbac.authorization.k8s.io/v1

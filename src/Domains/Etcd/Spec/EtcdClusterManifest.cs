@@ -28,6 +28,9 @@ public sealed record EtcdClusterManifest(
 
     public override bool DeletesVolumes => Spec.DeleteVolumes;
 
+    public override bool HasSameSpec(ClusterManifest other) =>
+        other is EtcdClusterManifest etcd && EtcdSpecFields.Write(Spec) == EtcdSpecFields.Write(etcd.Spec);
+
     /// <summary>
     /// Returns a match if one of the cluster's StatefulSets or certificate Secrets is named <c>NAME-SUFFIX</c>, where <c>NAME</c> is the
     /// cluster name. Returns null otherwise.

@@ -20,6 +20,9 @@ internal sealed record ValkeyManifest(
 
     public bool DeleteVolumes { get; init; }
 
+    public override bool HasSameSpec(ClusterManifest other) =>
+        other is ValkeyManifest valkey && (Spec, Suspend, DeleteVolumes) == (valkey.Spec, valkey.Suspend, valkey.DeleteVolumes);
+
     /// <summary>The UID of the cluster to delete. Null if the annotation is missing or the deletion policy forbids deletion.</summary>
     public string? Tombstone { get; init; }
 

@@ -22,6 +22,7 @@ internal sealed partial class CustomResourceMirror
 
     private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(10);
 
+    private readonly ManifestKind _manifestKind;
     private readonly ProjectedKind _kind;
     private readonly UserCreatedObjects _userObjects;
     private readonly OwnerId _owner;
@@ -33,6 +34,7 @@ internal sealed partial class CustomResourceMirror
     private readonly CachedKind<CustomObject> _cache;
     private readonly ClusterDebouncer _debouncer;
     private readonly ConcurrentDictionary<ClusterKey, MirroredObject> _mirrorsByCluster = [];
+    private readonly Dictionary<ClusterKey, DeliveredObject> _deliveriesByCluster = [];
     private readonly HashSet<ClusterKey> _foreignClusters = [];
     private readonly Dictionary<ClusterKey, string> _rejectedGenerationsByCluster = [];
     private readonly ChangeSignal _cacheChanged = new();
@@ -47,7 +49,7 @@ internal sealed partial class CustomResourceMirror
     public CustomResourceMirror(
         IKubernetes client,
         KubernetesCache cache,
-        ProjectedKind kind,
+        ManifestKind kind,
         UserCreatedObjects userObjects,
         OperatorState state,
         Action<ClusterEvent> notify,
@@ -55,7 +57,7 @@ internal sealed partial class CustomResourceMirror
         ILogger<CustomResourceMirror> logger
     )
     {
-        _kind = kind;
+        (_manifestKind, _kind) = (kind, kind.Projected!);
         _userObjects = userObjects;
         _owner = cache.Owner;
         _state = state;
@@ -63,9 +65,9 @@ internal sealed partial class CustomResourceMirror
         _time = time;
         _logger = logger;
         _debouncer = new(DebounceWindow, time);
-        _calls = new(client, kind);
+        _calls = new(client, _kind);
         _cache = cache.RegisterOnDemandWatch<CustomObject>(
-            state.Applied.FindResource(kind.Name) ?? _calls.Resource,
+            state.Applied.FindResource(_kind.Name) ?? _calls.Resource,
             PruneForCache,
             resource =>
             {
@@ -75,7 +77,7 @@ internal sealed partial class CustomResourceMirror
         );
         state.Clusters.Changed += change =>
         {
-            if (change.Cluster.Domain == kind.Domain)
+            if (change.Cluster.Domain == _kind.Domain)
             {
                 _debouncer.Notify(change.Cluster);
             }
@@ -215,6 +217,11 @@ internal sealed partial class CustomResourceMirror
     private async Task SyncResourceAsync(ClusterKey cluster, CancellationToken cancellationToken)
     {
         var resource = _cache.Find(cluster.Namespace, cluster.Name);
+        if (resource is null)
+        {
+            _deliveriesByCluster.Remove(cluster);
+        }
+
         if (IsLeftToAppliedSource(cluster, resource))
         {
             _mirrorsByCluster.TryRemove(cluster, out _);
@@ -267,8 +274,15 @@ internal sealed partial class CustomResourceMirror
     /// </summary>
     private async Task WriteRejectionAsync(ClusterKey cluster, CustomObject resource, CancellationToken cancellationToken)
     {
-        var uidAndGeneration = $"{resource.Metadata.Uid} {resource.Metadata.Generation}";
-        var isAlreadyRejected = _rejectedGenerationsByCluster.GetValueOrDefault(cluster) == uidAndGeneration;
+        // Flux or Argo CD may have read a new manifest before the operator.
+        var mayBeInGit =
+            DeliveryTools.IsManagedByFluxOrArgo(resource)
+            && (
+                _state.Clusters.FindRepository(cluster) is not null
+                || !_state.Repositories.All.All(repository => GetDelivery(cluster).IsPolled(resource, repository))
+            );
+        var rejection = $"{resource.Metadata.Uid} {resource.Metadata.Generation} {mayBeInGit}";
+        var isAlreadyRejected = _rejectedGenerationsByCluster.GetValueOrDefault(cluster) == rejection;
         if (isAlreadyRejected || !AreClusterListsComplete(_state.Repositories.All))
         {
             return;
@@ -278,12 +292,15 @@ internal sealed partial class CustomResourceMirror
             resource,
             CustomResourceRenderer.NotFromGitReason,
             _userObjects.DescribeRejection(cluster.Namespace, isAppliedKind: _state.Applied.FindResource(_kind.Name) is not null),
-            isStalled: !DeliveryTools.IsManagedByFluxOrArgo(resource),
+            isStalled: !mayBeInGit,
             _time.GetUtcNow()
         );
         await _calls.ApplyStatusAsync(cluster, status, cancellationToken);
-        _rejectedGenerationsByCluster[cluster] = uidAndGeneration;
+        _rejectedGenerationsByCluster[cluster] = rejection;
     }
+
+    private DeliveredObject GetDelivery(ClusterKey cluster) =>
+        _deliveriesByCluster.GetValueOrDefault(cluster) ?? (_deliveriesByCluster[cluster] = new(_manifestKind, _state, _time));
 
     private bool AreClusterListsComplete(IReadOnlyCollection<RepositorySnapshot> repositories) =>
         repositories.Count > 0 && repositories.All(repository => _state.Clusters.IsFullyListed(repository.Name));
@@ -322,6 +339,11 @@ internal sealed partial class CustomResourceMirror
             }
 
             return;
+        }
+
+        if (live is not null && DeliveryTools.IsFromFluxOrArgo(live))
+        {
+            report = GetDelivery(report.Cluster).AddConditions(report, live, _state.Repositories[repository]);
         }
 
         var mirror = _mirrorsByCluster.GetOrAdd(report.Cluster, _ => new(_kind, _owner, _calls, _notify, _time));

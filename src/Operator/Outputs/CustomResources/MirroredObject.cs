@@ -58,7 +58,10 @@ internal sealed class MirroredObject(
         }
 
         var updatedResource = await SyncSpecAndMetadataAsync(report, repositoryUrl, live, cancellationToken);
-        if (updatedResource is not null)
+
+        // The conditions of a delivered object describe the generation that was read. The watch reports a newer one.
+        var isOutdated = live is not null && DeliveryTools.IsFromFluxOrArgo(live) && updatedResource?.Generation() != live.Generation();
+        if (updatedResource is not null && !isOutdated)
         {
             await WriteStatusAsync(report, updatedResource, cancellationToken);
         }
