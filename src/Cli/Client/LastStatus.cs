@@ -5,8 +5,6 @@ using GitOpsOperator.Drift.Owners;
 using GitOpsOperator.Operator;
 using GitOpsOperator.Reconcile.Commands;
 using GitOpsOperator.Reconcile.Status;
-using k8s;
-using k8s.Autorest;
 using k8s.Models;
 
 namespace GitOpsOperator.Cli.Running;
@@ -77,34 +75,33 @@ internal sealed class LastStatus(OperatorClient client, ClusterSelection selecti
     /// <summary>Lists the operator's custom resources of one kind. Returns an empty list if the CRD is not installed.</summary>
     private async Task<IList<CustomObject>> ListResourcesAsync(ProjectedKind kind, CancellationToken cancellationToken)
     {
-        var objects = client.KubernetesClient.CustomObjects;
-        var selector = $"{ObjectLabels.Owner}={new OwnerId(client.Id).Label}";
+        var resource = ApiResources.CreateCustom(kind.Name, ProjectedKind.Group, ProjectedKind.Version, kind.Plural);
+        var collection = new ApiCollection(resource, selection.Cluster?.Namespace ?? selection.Namespace).WithOwner(new(client.Id));
+        List<CustomObject> resources = [];
+        try
+        {
+            // Unlike the generated client, the reader still returns the other objects if one object cannot be parsed.
+            string? continueToken = null;
+            do
+            {
+                var page = await client.ApiReader.ListAsync<CustomObject>(collection, continueToken, cancellationToken);
+                resources.AddRange(page.Items);
+                continueToken = page.Continue;
+            } while (continueToken is not null);
 
-        var namespaceName = selection.Cluster?.Namespace ?? selection.Namespace;
-        var listing = namespaceName is not null
-            ? objects.ListNamespacedCustomObjectAsync<CustomObjectList>(
-                ProjectedKind.Group,
-                ProjectedKind.Version,
-                namespaceName,
-                kind.Plural,
-                labelSelector: selector,
-                cancellationToken: cancellationToken
-            )
-            : objects.ListClusterCustomObjectAsync<CustomObjectList>(
-                ProjectedKind.Group,
-                ProjectedKind.Version,
-                kind.Plural,
-                labelSelector: selector,
-                cancellationToken: cancellationToken
-            );
-        return (await listing.ReturnNullOnStatusAsync(HttpStatusCode.NotFound))?.Items ?? [];
+            return resources;
+        }
+        catch (ApiResponseException error) when (error.Code == HttpStatusCode.NotFound)
+        {
+            return [];
+        }
     }
 
     /// <summary>Describes a failed request to the API server. Returns null for unrelated exceptions.</summary>
     private static string? DescribeFailure(Exception error) =>
         error switch
         {
-            HttpOperationException failure => $"the API server returned {(int)failure.Response.StatusCode} {failure.Response.ReasonPhrase}",
+            ApiResponseException failure => $"the API server returned {(int)failure.Code} {failure.Code}",
             OperationCanceledException => "the request to the API server timed out",
             HttpRequestException or IOException => error.Message,
             _ => null,

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Text.Json;
 using System.Text.RegularExpressions;
+using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Operator.Clusters;
 using GitOpsOperator.Operator.Configuration;
 using GitOpsOperator.Operator.Hosting;
@@ -95,7 +96,11 @@ internal sealed partial class OperatorClient(string operatorName, Uri? server, s
         return null;
     }
 
-    public Kubernetes KubernetesClient => _client ??= new(KubernetesAccess.LoadConfiguration(kubeconfig, context));
+    public Kubernetes KubernetesClient => _client ??= new(KubernetesConfiguration);
+
+    public ApiReader ApiReader => new(KubernetesClient, KubernetesConfiguration.TlsServerName, new(time));
+
+    private KubernetesClientConfiguration KubernetesConfiguration => field ??= KubernetesAccess.LoadConfiguration(kubeconfig, context);
 
     private OperatorConnection Connection =>
         _connection ??= new(this, server, () => KubernetesAccess.CreatePodConnections(KubernetesClient, kubeconfig, context, time), time);

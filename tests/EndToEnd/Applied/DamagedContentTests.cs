@@ -53,7 +53,11 @@ public sealed class DamagedContentTests
         await run.KubectlAsync("delete", "validatingadmissionpolicybindings", "--all");
         await DamageRecordsAsync(run);
         var deepField = $$"""{"spec": {"deep": {{DeepValue}} } }""";
-        await Task.WhenAll(applied.Append(fromGit).Select(cluster => cluster.KubectlAsync("patch", "--type=merge", "-p", deepField)));
+        TestedCluster[] victims = [.. applied, fromGit, prometheus];
+        await Task.WhenAll(victims.Select(cluster => cluster.KubectlAsync("patch", "--type=merge", "-p", deepField)));
+        await run.ApplyAsync(
+            $"---\n{{apiVersion: monitoring.coreos.com/v1, kind: ServiceMonitor, metadata: {{name: deep}}, spec: {DeepValue}}}"
+        );
 
         await run.WaitUntilAsync(
             "the report of the deep field",
@@ -66,6 +70,9 @@ public sealed class DamagedContentTests
             await DamageRecordsAsync(run);
             const string Record = """{"data": {"record.json": "{\"enabledAt\": null}"}}""";
             await run.KubectlAsync("patch", "configmap/valkey-sessions-applied", "--type=merge", "-p", Record);
+
+            var status = await run.Sandbox.Environment.RunAsync([SandboxRun.OperatorProgram, "status"], AppliedRun.Token);
+            Assert.Matches(@"(?m)^valkey/carts +Converged", status.Output + status.Error);
         });
         await FailOverAsync(run, witness);
 

@@ -22,7 +22,7 @@ public sealed record ApiCollection(ApiResource Resource, string? Namespace = nul
     /// <summary>True if only the metadata of the objects is requested, as PartialObjectMetadata.</summary>
     public bool MetadataOnly { get; init; }
 
-    internal ApiCollection WithOwner(OwnerId owner) => this with { LabelSelector = $"{ObjectLabels.Owner}={owner.Label}" };
+    public ApiCollection WithOwner(OwnerId owner) => this with { LabelSelector = $"{ObjectLabels.Owner}={owner.Label}" };
 
     internal string BuildListPath(string? continueToken) =>
         BuildPath(("limit", FormatNumber(MetadataOnly ? MetadataPageSize : PageSize)), ("continue", continueToken));
