@@ -58,7 +58,11 @@ internal sealed record RolloutHold(Blocker Blocker, bool NeedsPerson)
             ? this
             : this with
             {
-                Blocker = Blocker with { Reason = $"{waveLabel} is waiting for {Blocker.Reason}" },
+                Blocker = Blocker with
+                {
+                    Kind = NeedsPerson ? ChangeControlBlockers.RolloutStopped : Blocker.Kind,
+                    Reason = $"{waveLabel} is waiting for {Blocker.Reason}",
+                },
             };
 
     /// <summary>Adds the approval that lets a broken cluster receive its fix, unless the hold already offers an approval.</summary>

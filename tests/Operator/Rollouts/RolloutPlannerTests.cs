@@ -181,6 +181,7 @@ public sealed class RolloutPlannerTests
 
         Assert.Empty(waits.StartingClusters);
         Assert.Matches(@"^wave 2 of 3 \(second\) .* \(canary\).* etcd/c00 .* invalid manifest$", waits.Holds[Key(6)].Blocker.Reason);
+        Assert.Equal("rollout-stopped", waits.Holds[Key(6)].Blocker.Rule);
         _fleet.Invalid.Clear();
         Assert.Equal(Keys(0), _fleet.Commit().Pass().StartingClusters);
         Assert.Equal(18, _fleet.CompleteWave().StartingClusters.Count());
