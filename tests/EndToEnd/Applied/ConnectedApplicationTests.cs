@@ -17,17 +17,27 @@ public sealed class ConnectedApplicationTests
 
         await DeployAsync(run, AllowedMode);
         await AssertServesAsync("6379");
+        var duringSwitch = await run.ReadSecretAsync("default", Connection);
 
         // Helm waits for the application's new pod, which is ready only if it can connect.
         await DeployAsync(run, AllowedMode, "useTls=true");
         await DeployAsync(run, RequiredMode, "useTls=true");
         await AssertServesAsync("6380");
 
+        // A pod that does not restart keeps the URI that it read while both ports were open.
+        var authority = await run.WriteFileAsync("switch-ca.crt", duringSwitch["ca.crt"]);
+        Assert.Equal("full", await GetCartAsync(duringSwitch["tlsUri"], "--cacert", authority));
+
         await DeployAsync(run, AllowedMode);
         await AssertServesAsync("6380");
+        duringSwitch = await run.ReadSecretAsync("default", Connection);
 
         await DeployAsync(run);
         await AssertServesAsync("6379");
+        Assert.Equal("full", await GetCartAsync(duringSwitch["plainUri"]));
+
+        Task<string> GetCartAsync(string uri, params string[] options) =>
+            run.ExecuteAsync([run.Sandbox.Environment.ValkeyCli!, "-u", uri, "--no-auth-warning", .. options, "GET", "cart"]);
 
         async Task AssertServesAsync(string port)
         {
@@ -99,8 +109,15 @@ public sealed class ConnectedApplicationTests
         await DeployAsync(run);
         Assert.Equal("OK", await valkey.SendAsync("SET", "cart", "full"));
 
+        // The object has no finalizer, so Helm can return while the Valkey is still stopping.
         await run.HelmAsync("uninstall", "shop", "--wait");
-        await valkey.WaitForStopAsync();
+        await DeployAsync(run);
+        await valkey.AssertAppliedAsync(1);
+        Assert.Equal("full", await valkey.SendAsync("GET", "cart"));
+
+        await run.HelmAsync("uninstall", "shop", "--wait");
+        await run.KubectlAsync("wait", "--for=delete", "pod", "-l", "app.kubernetes.io/instance=shop", TestWaitLimit.Argument);
+        Assert.Empty(await valkey.ListPodsAsync());
         await DeployAsync(run, "valkey.resources.limits.memory=192Mi");
         await valkey.AssertAppliedAsync(1, "192Mi");
         Assert.DoesNotContain("NeedsApproval", await run.KubectlAsync("get", "events"), StringComparison.Ordinal);

@@ -45,6 +45,8 @@ internal static class ConnectionDetails
             ["username"] = username,
             ["password"] = password,
             ["uri"] = $"{scheme}://{credentials}{host}:{port}",
+            ["plainUri"] = $"redis://{credentials}{host}:{ValkeyNames.Port}",
+            ["tlsUri"] = $"rediss://{credentials}{host}:{ValkeyNames.TlsPort}",
             ["tls"] = usesTls ? "true" : "false",
             ["ca.crt"] = hasTls ? secrets.TrustBundle : "",
         };
