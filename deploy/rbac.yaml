@@ -104,9 +104,12 @@ rules:
   - apiGroups: [gitops-operator.dev]
     resources: [etcdclusters]
     verbs: [list, watch, create, patch, delete]
-  # After Valkey has been disabled, the operator still reports on its applied objects that they are no longer managed.
+  # After a kind has been disabled, the operator still reports on its applied objects that they are no longer managed.
   - apiGroups: [gitops-operator.dev]
     resources: [etcdclusters/status, valkeys/status]
+    verbs: [patch]
+  - apiGroups: [monitoring.coreos.com]
+    resources: [prometheuses/status, prometheusagents/status, alertmanagers/status]
     verbs: [patch]
 
   # The operator creates PVCs for snapshots. It also deletes the PVC of a removed member if the manifest allows that.

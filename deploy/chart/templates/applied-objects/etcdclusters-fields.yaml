@@ -1,6 +1,7 @@
 {{- /* A test generates this file from the field tables. See CONTRIBUTING.md. */}}
 {{- $isServed := has "EtcdCluster" (include "gitops-operator.appliedKinds" $ | fromJsonArray) }}
-{{- if and $isServed ($.Capabilities.APIVersions.Has "admissionregistration.k8s.io/v1/ValidatingAdmissionPolicy") }}
+{{- $hasApi := $.Capabilities.APIVersions.Has "admissionregistration.k8s.io/v1/ValidatingAdmissionPolicy" }}
+{{- if and $isServed (or $hasApi (semverCompare ">=1.30.0-0" $.Capabilities.KubeVersion.Version)) }}
 # Rejects a misspelled field. A CRD can only keep or drop an unknown field, and Helm 3 succeeds in both cases.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy

@@ -114,12 +114,15 @@ public sealed partial class ChartTests : IDisposable
         await Helm.RunAsync(Token, [.. upgrade, "--set=config.appliedObjects.enabled=true"]);
     }
 
-    [Fact]
-    public async Task Field_policies_are_omitted_if_Kubernetes_has_no_admission_policies()
+    [Theory]
+    [InlineData("1.29.0", false)]
+    [InlineData("1.30.0", true)]
+    public async Task Field_policies_follow_the_Kubernetes_version(string version, bool hasPolicies)
     {
-        var text = await Helm.RunAsync(Token, "template", "gitops-operator", Chart, "--set=config.appliedObjects.enabled=true");
+        string[] options = ["--set=config.appliedObjects.enabled=true", $"--kube-version={version}"];
+        var text = await Helm.RunAsync(Token, ["template", "gitops-operator", Chart, .. options]);
 
-        Assert.DoesNotContain("ValidatingAdmissionPolicy", text, StringComparison.Ordinal);
+        Assert.Equal(hasPolicies, text.Contains("ValidatingAdmissionPolicy", StringComparison.Ordinal));
     }
 
     [Fact]
