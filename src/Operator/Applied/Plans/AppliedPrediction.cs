@@ -219,9 +219,20 @@ internal sealed class AppliedPrediction(
 
         if (objects.After is null)
         {
-            return isInstalled != false && FindOwner(key) == AppliedSource.Name
-                ? PredictDeletion(candidate, await FindStoppingRecordAsync(candidate, live!, cancellationToken))
+            // Helm deletes what its release no longer renders, even if another release has adopted the object.
+            return live is not null && (isInstalled != false || release.IsInstalledByHelm) && FindOwner(key) == AppliedSource.Name
+                ? PredictDeletion(candidate, await FindStoppingRecordAsync(candidate, live, cancellationToken))
                 : null;
+        }
+
+        // Helm may adopt an object without writing to it, so the operator would see the rollback as a deliberate deletion.
+        var isAdoptedByHelm = IsPullRequest && release.IsInstalledByHelm && objects.Before is null && isInstalled != true;
+        if (isAdoptedByHelm && live is not null && await FindStoppingRecordAsync(candidate, live, cancellationToken) is not null)
+        {
+            return candidate.Fail(
+                $"{release.Source} adopts its object, and deletes it if the release fails, which stops all pods. "
+                    + "Set deletionPolicy: Retain on the live object first"
+            );
         }
 
         var merge = new LiveMerge();

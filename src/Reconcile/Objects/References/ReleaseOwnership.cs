@@ -9,6 +9,7 @@ public static class ReleaseOwnership
     private const string HelmName = "meta.helm.sh/release-name";
     private const string HelmNamespace = "meta.helm.sh/release-namespace";
     private const string ArgoTrackingId = "argocd.argoproj.io/tracking-id";
+    private const string FluxName = "kustomize.toolkit.fluxcd.io/name";
 
     /// <summary>The annotations that a cached object must keep.</summary>
     public static readonly string[] Annotations = [HelmName, HelmNamespace, ArgoTrackingId];
@@ -20,6 +21,12 @@ public static class ReleaseOwnership
     {
         string? GetAnnotation(string name) => metadata.Annotations?.TryGetValue(name, out var value) == true ? value : null;
         if (GetAnnotation(HelmName) == release.Name && release.MayBeIn(GetAnnotation(HelmNamespace) ?? metadata.NamespaceProperty))
+        {
+            return true;
+        }
+
+        // Flux prunes by its own label, and leaves the marks of a previous tool on an object that it adopts.
+        if (release.IsKustomization && metadata.Labels?.Contains(new(FluxName, release.SourceName)) == true)
         {
             return true;
         }

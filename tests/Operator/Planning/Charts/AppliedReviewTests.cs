@@ -122,6 +122,37 @@ public sealed class AppliedReviewTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Release_deletes_an_object_that_another_release_has_adopted()
+    {
+        await InstallReleaseAsync();
+        await _world.ApplyAsync("cache", metadata: MarkRelease("other"));
+
+        await ExpectAsync(["Stops managing 1"], ("flux/cache.yaml", Define("cache", "removed: true")));
+    }
+
+    [Fact]
+    public async Task Release_adopts_an_object_only_if_its_failure_would_stop_no_pod()
+    {
+        CommitChart();
+        await _world.CreateClusterAsync("cache");
+
+        await ExpectAsync(["Unknown", "deletes it if the release fails"], ("flux/cache.yaml", Define("cache", "")));
+        await _world.ApplyAsync("cache", $"{Spec}, deletionPolicy: Retain");
+        Assert.DoesNotContain("Unknown", await ExpectAsync([], ("flux/cache.yaml", Define("cache", ""))));
+    }
+
+    [Fact]
+    public async Task Kustomization_prunes_an_object_that_has_the_marks_of_an_earlier_release()
+    {
+        const string Deleting = $"{Spec}, deletionPolicy: Delete";
+        _world.Git.Commit("flux/apps.yaml", _ => DefineKustomization("apps"));
+        _world.Git.Commit("apps/cache.yaml", _ => Format("cache", Deleting));
+        await _world.CreateClusterAsync("cache", Deleting, FluxKustomization.Labels + MarkRelease("earlier"));
+
+        await ExpectAsync(["Outage"], ("flux/apps.yaml", ""));
+    }
+
+    [Fact]
     public async Task One_pull_request_moves_a_cluster_to_Git()
     {
         _world.Git.Commit("flux/apps.yaml", _ => DefineKustomization("apps"));
