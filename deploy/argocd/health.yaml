@@ -17,42 +17,49 @@ data:
     local function report(health, condition)
       return {status = health, message = condition.message}
     end
-    local function waitSince(time, condition)
-      local isOverdue = time ~= nil and time < os.date("!%Y-%m-%dT%H:%M:%SZ", os.time() - 15 * 60)
+
+    local changedAt = ""
+    for _, entry in ipairs(obj.metadata.managedFields or {}) do
+      if entry.subresource ~= "status" and (entry.time or "") > changedAt then
+        changedAt = entry.time
+      end
+    end
+    -- Argo CD formats a given time in its local zone, even with "!", so the limit starts from the UTC clock reading.
+    local function waitFor(minutes, condition)
+      local limit = os.date("%Y-%m-%dT%H:%M:%SZ", os.time(os.date("!*t")) - minutes * 60)
+      local isOverdue = changedAt < limit and (condition.lastTransitionTime or "") < limit
       return report(isOverdue and "Degraded" or "Progressing", condition)
     end
 
     -- A suspended cluster is Ready, because the health "Suspended" would hold the next wave.
     if isTrue("Stalled") then
       return report("Degraded", conditions.Stalled)
+    elseif isTrue("RepairBlocked") then
+      return report("Degraded", conditions.RepairBlocked)
     elseif conditions.Reconciling ~= nil then
       return report(isTrue("Ready") and "Healthy" or "Progressing", conditions.Ready)
     elseif conditions.Ready ~= nil and (obj.status.phase == "Unmanaged" or conditions.Reconciled ~= nil) then
       -- The operator ignores the object, but may still find its manifest in Git.
-      return waitSince(conditions.Ready.lastTransitionTime, conditions.Ready)
+      return waitFor(15, conditions.Ready)
     end
 
     -- A server that follows a chart, or that Git defines, has the conditions of prometheus-operator.
     local reconciled, available = conditions.Reconciled, conditions.Available
     if reconciled ~= nil and available ~= nil then
       local reason = reconciled.reason
-      if isTrue("Reconciled") or reason == "Suspended" then
-        return isTrue("Available") and report("Healthy", available) or waitSince(available.lastTransitionTime, available)
+      if obj.status.paused and (obj.spec or {}).paused then
+        return report("Healthy", reconciled)
+      elseif isTrue("Reconciled") or reason == "ReportOnly" then
+        return isTrue("Available") and report("Healthy", available) or waitFor(15, available)
       elseif reason == "Progressing" or reason == "MaintenanceWindow" or reason == "TooManyAtOnce" or reason == "WaveNotBegun" then
         return report("Progressing", reconciled)
-      elseif reason == "Waiting" or reason == "SpecIgnored" then
-        return waitSince(reconciled.lastTransitionTime, reconciled)
       end
-      return report("Degraded", reconciled)
+      -- A blocker may describe the previous commit until the operator's next poll.
+      return waitFor((reason == "Waiting" or reason == "SpecIgnored") and 15 or 3, reconciled)
     end
 
-    local changedAt
-    for _, entry in ipairs(obj.metadata.managedFields or {}) do
-      if entry.subresource ~= "status" and entry.time ~= nil and (changedAt == nil or entry.time > changedAt) then
-        changedAt = entry.time
-      end
-    end
-    return waitSince(changedAt, {message = "No operator has reported on this spec yet. If this lasts, run gitops-operator check"})
+    local message = "No operator has reported on this spec yet. If this lasts, run gitops-operator check"
+    return waitFor(15, {message = message, lastTransitionTime = obj.metadata.creationTimestamp})
   resource.customizations.health.gitops-operator.dev_Valkey: *check
   resource.customizations.health.monitoring.coreos.com_Prometheus: *check
   resource.customizations.health.monitoring.coreos.com_PrometheusAgent: *check

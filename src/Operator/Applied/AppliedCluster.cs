@@ -181,6 +181,16 @@ internal sealed class AppliedCluster(AppliedKind kind, ClusterKey key, AppliedCo
     private async Task FollowAbsenceAsync(AppliedFacts facts, CancellationToken cancellationToken)
     {
         var isOwned = IsManaged || (facts.Owners.FindManager(key) is null && facts.Owners.FindOrigin(key)?.Repository == AppliedSource.Url);
+        if (isOwned && facts.Record is { IsDeleted: false, IsRestored: false } stored && kind.LastSeen.TryGetValue(key, out var lastSeen))
+        {
+            // The deletion may wait until after a restart, which must not lose the object's last edit.
+            facts = facts with
+            {
+                Record = stored.Follow(lastSeen, Read(lastSeen).Manifest is not null),
+            };
+            await context.Records.WriteIfChangedAsync(facts.Record, cancellationToken);
+        }
+
         if (isOwned && facts.Record is { IsDeleted: false } accepted && await HoldForGitAsync(accepted, facts, cancellationToken))
         {
             return;
@@ -190,11 +200,7 @@ internal sealed class AppliedCluster(AppliedKind kind, ClusterKey key, AppliedCo
         doubt ??= facts.Record is null ? context.Records.FindDamage(key) : null;
         if (isOwned && doubt is null && facts.Record is { } record)
         {
-            await DeleteClusterAsync(
-                record.IsDeleted ? record : FollowLastSeen(record) with { IsDeleted = true },
-                facts,
-                cancellationToken
-            );
+            await DeleteClusterAsync(record with { IsDeleted = true }, facts, cancellationToken);
         }
         else if (isOwned && doubt is not null && facts.IsRunning)
         {
@@ -260,9 +266,6 @@ internal sealed class AppliedCluster(AppliedKind kind, ClusterKey key, AppliedCo
             _ => "the API server has not confirmed its deletion",
         };
     }
-
-    private AppliedRecord FollowLastSeen(AppliedRecord record) =>
-        kind.LastSeen.GetValueOrDefault(key) is { } lastSeen ? record.Follow(lastSeen, Read(lastSeen).Manifest is not null) : record;
 
     private async Task DeleteClusterAsync(AppliedRecord record, AppliedFacts facts, CancellationToken cancellationToken)
     {

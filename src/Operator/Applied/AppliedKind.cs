@@ -11,7 +11,7 @@ using k8s.Models;
 
 namespace GitOpsOperator.Operator.Applied;
 
-/// <summary>Watches the objects of one kind that users apply, and makes the API calls for them. It never writes a spec.</summary>
+/// <summary>Watches the objects of one kind that users apply, and makes the API calls for them.</summary>
 internal sealed class AppliedKind
 {
     private readonly IKubernetes _client;
@@ -84,8 +84,8 @@ internal sealed class AppliedKind
             : (resource.GetLabel(ObjectLabels.Owner) ?? owner.Label) == owner.Label;
 
     /// <summary>
-    /// Labels the object, so that other instances of this operator ignore it. A former mirror also loses its annotations and the operator's
-    /// ownership of its fields, which would conflict with the user's next server-side apply.
+    /// Labels the object, so that other instances of this operator ignore it. A former mirror also loses its annotations, the fields that
+    /// only Git has set, and the operator's ownership of the others, which would conflict with the user's next server-side apply.
     /// </summary>
     public async Task ClaimAsync(CustomObject resource, CancellationToken cancellationToken)
     {
@@ -93,6 +93,24 @@ internal sealed class AppliedKind
         if (Kind.ControllerAnnotation is not null || (isClaimed && resource.Metadata.ManagedFields?.Any(IsMirrorWrite) != true))
         {
             return;
+        }
+
+        if (DeliveryTools.ListSpecAppliers(resource).Contains(ObjectLabels.FieldManager))
+        {
+            var release = new CustomObject
+            {
+                ApiVersion = Kind.ApiVersion,
+                Kind = Kind.Name,
+                Metadata = new()
+                {
+                    Name = resource.Name(),
+                    NamespaceProperty = resource.Namespace(),
+                    Uid = resource.Uid(),
+                    ResourceVersion = resource.ResourceVersion(),
+                },
+                Spec = DeliveryTools.FindSpecToKeep(resource),
+            };
+            resource = await new CustomResourceCalls(_client, Kind.Projected!).ApplyAsync(release, cancellationToken);
         }
 
         var metadata = new JsonObject

@@ -17,9 +17,7 @@ internal static class UnservedObjects
     public static async Task MarkAsync(IKubernetes client, AppliedRecord record, DateTimeOffset now, CancellationToken cancellationToken)
     {
         var kind = Modules.AllKinds.First(kind => kind.Domain == record.Domain && kind.AppliedResource is not null);
-        var message =
-            $"Nothing repairs this cluster or fails it over, because appliedObjects is not enabled for the kind {kind.Name}. "
-            + "Enable it again in the operator's configuration";
+        var message = UserCreatedObjects.DescribeDisabledKind(kind);
         try
         {
             var live = await PatchStatusAsync(new("{}", V1Patch.PatchType.MergePatch), force: null);

@@ -81,6 +81,9 @@ public sealed class AppliedDeletionTests
         await run.CommitAsync("pages.yaml", fromGit.WriteManifest());
         await run.InstallOperatorAsync("--take-ownership", "--set=config.appliedObjects.enabled=false", run.WithRepository);
         await fromGit.WaitForAsync("{.status.phase}", "Converged");
+        const string Conditions = """{.status.conditions[?(@.type=="Ready")].status} {.status.conditions[?(@.type=="Stalled")].status}""";
+        await Task.WhenAll(valkey.WaitForAsync(Conditions, "False True"), etcd.WaitForAsync(Conditions, "False True"));
+        Assert.StartsWith("Nothing repairs", await valkey.ReadStalledAsync(), StringComparison.Ordinal);
         await run.UninstallOperatorAsync();
         Assert.Equal("carts orders", $"{await valkey.ReadAsync("{.metadata.name}")} {await etcd.ReadAsync("{.metadata.name}")}");
         await run.InstallOperatorAsync();

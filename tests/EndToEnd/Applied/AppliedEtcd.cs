@@ -27,8 +27,11 @@ internal sealed class AppliedEtcd(AppliedRun run, string name) : TestedCluster(r
     {
         await base.AssertAppliedAsync(size, memory);
 
+        // A cluster in Git has no connection Secret.
+        var table = await Run.ExecuteAsync(Binaries.Etcdctl(Version), $"--endpoints={Name}-client.{Namespace}.svc:2379", "member", "list");
+
         // The second column is the member's state, and the last column reports whether it is a learner.
-        var members = (await SendAsync("member", "list")).Split('\n').Select(line => line.Split(", "));
+        var members = table.Split('\n').Select(line => line.Split(", "));
         Assert.Equal(Enumerable.Repeat("started false", size), members.Select(columns => $"{columns[1]} {columns[^1]}"));
     }
 }

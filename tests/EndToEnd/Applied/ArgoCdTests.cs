@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using GitOpsOperator.Demo.Environments;
 using GitOpsOperator.TestKit.Manifests;
 
@@ -48,7 +49,11 @@ public sealed class ArgoCdTests
         await run.InstallOperatorAsync(run.WithRepository);
         await using var argo = await ArgoCd.StartAsync(run);
         var application = await argo.CreateApplicationAsync("shop", "clusters");
+
+        // Argo CD applies on the client side over the mirror. The mirror's default values disappear, and the manifest's fields remain.
+        await etcd.WaitForAsync("{.spec.suspend}", "false");
         await application.SyncAsync(first);
+        await etcd.WaitForAsync("{.spec.size},{.spec.resources.limits.memory},{.spec.suspend}", "1,256Mi,");
         await etcd.AssertAppliedAsync(1);
 
         // The operator does not read this branch, so Argo CD is ahead until the merge.
@@ -57,6 +62,7 @@ public sealed class ArgoCdTests
         await application.StartSyncAsync(await CommitWavesAsync(run, etcd.WriteManifest(Memory), release: "2", "clusters"));
         await application.WaitForHealthAsync("orders", "Progressing", "differs from clusters/shop.yaml");
         Assert.Equal("1", await ReadReleaseAsync(run));
+        Assert.Contains("1 member to restart", (await run.PlanAsync("--revision", "refs/heads/next")).Output, StringComparison.Ordinal);
         await run.Sandbox.Clone.PushAsAsync("refs/heads/main", AppliedRun.Token);
         await application.WaitForSyncAsync("Succeeded");
         await etcd.AssertAppliedAsync(1, "320Mi");
@@ -68,6 +74,12 @@ public sealed class ArgoCdTests
 
         await application.SyncAsync(await MergeAsync(etcd.WriteManifest(Memory, "hibernate: true"), release: "4"));
         Assert.Empty(await etcd.ListPodsAsync());
+
+        var record = JsonNode.Parse(await run.KubectlAsync("get", "configmap/orders-record", "-o", @"jsonpath={.data.record\.json}"))!;
+        var tombstone = $"gitops-operator.dev/tombstone: '{record["Record"]!["Incarnation"]}'";
+        var deletion = TestedCluster.Annotate(etcd.WriteManifest(Memory, "deletionPolicy: Delete"), tombstone);
+        await application.SyncAsync(await MergeAsync(deletion, release: "5"));
+        Assert.Equal("", await run.KubectlAsync("get", "service/orders-client", "--ignore-not-found"));
 
         async Task<string> MergeAsync(string manifest, string release)
         {
@@ -94,6 +106,7 @@ public sealed class ArgoCdTests
         await application.SyncAsync(await CommitWavesAsync(run, prometheus.WriteManifest("retention: 10d"), release: "1"));
         await prometheus.AssertAppliedAsync(1);
 
+        await AssertPlanAsync(run, prometheus.WriteManifest("retention: 2d"), exitCode: 4, "gitops-operator.dev/approve");
         await application.StartSyncAsync(await CommitWavesAsync(run, prometheus.WriteManifest("retention: 2d"), release: "2"));
 
         await application.WaitForSyncAsync("Failed");

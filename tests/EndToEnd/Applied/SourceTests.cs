@@ -108,6 +108,38 @@ public sealed class SourceTests
         await strays[0].AssertAppliedAsync(1);
     }
 
+    [Fact]
+    public async Task Cluster_moves_from_kubectl_to_Helm_3_and_to_another_release_although_an_upgrade_fails()
+    {
+        await using var run = await AppliedRun.StartWithoutOperatorAsync();
+        await run.InstallOperatorAsync();
+        var valkey = new AppliedValkey(run, "carts");
+        string[] fields = ["deletionPolicy: Delete", "deleteVolumes: true"];
+        var manifest = valkey.WriteManifest(fields);
+        await valkey.ApplyAndWaitAsync(fields);
+        Assert.Equal("OK", await valkey.SendAsync("SET", "cart", "full"));
+        var pods = await valkey.ListPodsAsync();
+        await run.Helm3Async("install", "shop", await run.WriteChartAsync(""));
+
+        // The rollback of the failed upgrade deletes the adopted object.
+        await valkey.KubectlAsync("annotate", "meta.helm.sh/release-name=shop", "meta.helm.sh/release-namespace=default");
+        await valkey.KubectlAsync("label", "app.kubernetes.io/managed-by=Helm");
+        const string Rejected = "---\napiVersion: v1\nkind: ConfigMap\nmetadata: {name: rejected}\ndata: {'not a key': a}\n";
+        await run.FailHelm3Async("upgrade", "shop", await run.WriteChartAsync(manifest + Rejected), "--atomic");
+        Assert.Equal("", await valkey.ReadAsync("{.metadata.name}"));
+        await run.KubectlAsync("wait", "--for=delete", "configmap/valkey-carts-applied", TestWaitLimit.Argument);
+
+        var kept = TestedCluster.Annotate(manifest, "helm.sh/resource-policy: keep");
+        await run.Helm3Async("upgrade", "shop", await run.WriteChartAsync(kept));
+        await valkey.WaitForReadyAsync();
+        await run.HelmAsync("install", "store", await run.WriteChartAsync(kept), "--take-ownership", "--wait");
+        await run.Helm3Async("upgrade", "shop", await run.WriteChartAsync(""));
+
+        Assert.Equal("store", await valkey.ReadAsync(@"{.metadata.annotations.meta\.helm\.sh/release-name}"));
+        Assert.Equal(pods, await valkey.ListPodsAsync());
+        Assert.Equal("full", await valkey.SendAsync("GET", "cart"));
+    }
+
     private static Task<string> CommitAsync(AppliedRun run, TestedCluster[] clusters, params string[] fields) =>
         run.CommitAsync("databases.yaml", string.Join("---\n", clusters.Select(cluster => cluster.WriteManifest(fields))));
 

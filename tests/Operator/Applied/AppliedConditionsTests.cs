@@ -80,6 +80,25 @@ public sealed class AppliedConditionsTests
     }
 
     [Fact]
+    public void Repair_that_needs_a_person_is_reported_although_the_cluster_stays_ready()
+    {
+        bool IsReported(ClusterReport report, int minutes)
+        {
+            var (tracker, live) = (new AppliedConditions(hasApproveField: true), CreateObject());
+            Write(tracker, Serving, live, Now);
+            report = report with { Members = [.. Serving.Members, new("orders-1", "follower", "3.6.17", false, "its node is not ready")] };
+            var conditions = Write(tracker, report, live, Now.AddMinutes(minutes));
+            Assert.True(conditions[0].Status);
+            return conditions.Any(condition => condition is { Type: "RepairBlocked", Status: true });
+        }
+
+        Assert.True(IsReported(Block(ReconcileBlockers.NeedsApproval), minutes: 0));
+        Assert.False(IsReported(Block(ReconcileBlockers.WriteForbidden), minutes: 14));
+        Assert.True(IsReported(Block(ReconcileBlockers.WriteForbidden), minutes: 15));
+        Assert.False(IsReported(Block(ChangeControlBlockers.MaintenanceWindow), minutes: 600));
+    }
+
+    [Fact]
     public void Completion_of_an_earlier_generation_does_not_count()
     {
         var live = CreateObject();
@@ -142,8 +161,11 @@ public sealed class AppliedConditionsTests
     }
 
     [Fact]
-    public void Closed_window_never_stalls() =>
-        Assert.Equal("Available Reconciling", ListTrue(Block(ChangeControlBlockers.MaintenanceWindow), minutes: 600));
+    public void Scheduled_wait_never_stalls() =>
+        Assert.All(
+            [ChangeControlBlockers.MaintenanceWindow, ChangeControlBlockers.TooManyAtOnce, ChangeControlBlockers.WaveNotStarted],
+            rule => Assert.Equal("Available Reconciling", ListTrue(Block(rule), minutes: 600))
+        );
 
     [Fact]
     public void Step_that_does_not_finish_stalls() => Assert.Equal("Available Stalled", ListTrue(Changing, minutes: 15));

@@ -1,5 +1,7 @@
 using GitOpsOperator.Reconcile.Status;
 using GitOpsOperator.Specs;
+using GitOpsOperator.TestKit;
+using k8s;
 using k8s.Models;
 using static GitOpsOperator.Operator.Tests.Applied.AppliedWorld;
 
@@ -158,6 +160,76 @@ public sealed class AppliedMoveTests : IAsyncLifetime
         await _world.EvaluateAsync();
         await _world.WaitUntilStoppedAsync("carts");
         Assert.False(await _world.HasVolumeAsync("carts"));
+    }
+
+    [Fact]
+    public async Task Last_edit_of_a_deleted_object_survives_a_restart_while_the_deletion_waits()
+    {
+        await CreateWithFluxAsync(DeletingSpec);
+        Directory.Move(_world.Git.RepositoryUrl, $"{_world.Git.RepositoryUrl}-gone");
+        await _world.Client.CustomObjects.PatchNamespacedCustomObjectAsync(
+            new V1Patch("""{"spec": {"deletionPolicy": "Retain", "deleteVolumes": null}}""", V1Patch.PatchType.MergePatch),
+            ManifestKind.Group,
+            "v1alpha1",
+            "default",
+            "etcdclusters",
+            "carts",
+            cancellationToken: TestContext.Current.CancellationToken
+        );
+        await _world.Client.CustomObjects.DeleteNamespacedCustomObjectAsync(
+            ManifestKind.Group,
+            "v1alpha1",
+            "default",
+            "etcdclusters",
+            "carts",
+            cancellationToken: TestContext.Current.CancellationToken
+        );
+        await _world.WaitForHoldAsync("carts", "because it has errors");
+        await _world.StopAsync();
+
+        Directory.Move($"{_world.Git.RepositoryUrl}-gone", _world.Git.RepositoryUrl);
+        await _world.StartAsync(withGit: true);
+
+        await AssertOrphanedAsync();
+    }
+
+    [Theory]
+    [InlineData(true, "--server-side", "--force-conflicts", "--field-manager=helm-controller")]
+    [InlineData(false, "--server-side", "--force-conflicts", "--field-manager=helm")]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Object_that_replaces_a_manifest_in_Git_has_exactly_its_own_spec(bool isAppliedFirst, params string[] options)
+    {
+        const string Changed = $"{Spec}, grace: 7m";
+        _world.Git.Commit("carts.yaml", _ => Format("carts", $"{Spec}, grace: 5m, keepHistory: true"));
+        await _world.EvaluateAsync();
+        await _world.WaitForMirrorAsync("carts");
+        string[] apply = ["apply", "-f", _world.Git.Write("object.yaml", Format("carts", Changed, ForObject)), .. options];
+        if (isAppliedFirst)
+        {
+            await _world.KubectlAsync(apply);
+            await _world.WaitForConditionAsync("carts", "Reconciling", "True", "");
+        }
+
+        _world.Git.Commit("carts.yaml", _ => "");
+        await _world.EvaluateAsync();
+        await (isAppliedFirst ? Task.CompletedTask : _world.KubectlAsync(apply));
+
+        await _world.WaitForOwnerAsync("carts", AppliedSource.Url);
+        await _world.WaitForReportAsync("carts", report => report.Spec?.Contains("7m") == true && !report.Spec.Contains("keepHistory"));
+        Assert.Equal(["grace", "size", "storage", "version"], (await _world.ReadAsync("carts")).Spec!.Select(field => field.Key).Order());
+    }
+
+    [Fact]
+    public async Task Object_that_returns_to_Git_follows_Git_again()
+    {
+        await _world.CreateClusterAsync("carts", metadata: ForObject);
+
+        _world.Git.Commit("carts.yaml", _ => Format("carts", $"{Spec}, grace: 5m", ForGit));
+        await _world.EvaluateAsync();
+
+        await _world.KubectlAsync("wait", "etcdcluster/carts", "--for=jsonpath={.spec.grace}=5m", TestWaitLimit.Argument);
+        Assert.Null((await _world.ReadAsync("carts")).GetAnnotation(AppliedSource.Annotation));
     }
 
     private async Task CreateWithFluxAsync(string spec)

@@ -16,6 +16,7 @@ public sealed class ArgoHealthTests : IDisposable
     /// <param name="conditions">Each is TYPE or TYPE:REASON. With a leading !, it is false. Its message is "about TYPE".</param>
     /// <param name="minutes">The age of the spec and of the conditions.</param>
     /// <param name="observed">The generation that the conditions describe. The object's generation is 2.</param>
+    /// <param name="specMinutes">The age of the spec, if it differs.</param>
     [Theory]
     [InlineData("EtcdCluster", "", "Progressing", "No operator")]
     [InlineData("EtcdCluster", "", "Degraded", "No operator", 20)]
@@ -29,9 +30,13 @@ public sealed class ArgoHealthTests : IDisposable
     [InlineData("Valkey", "!Ready:NotFromGit", "Degraded", "about Ready", 20)]
     [InlineData("Prometheus", "!Ready Available !Reconciling Stalled !Reconciled", "Degraded", "about Stalled")]
     [InlineData("Prometheus", "Available Reconciled", "Healthy", "about Available")]
-    [InlineData("Prometheus", "Available !Reconciled:NeedsApproval", "Degraded", "about Reconciled")]
+    [InlineData("Prometheus", "Available !Reconciled:NeedsApproval", "Progressing", "about Reconciled")]
+    [InlineData("Prometheus", "Available !Reconciled:NeedsApproval", "Degraded", "about Reconciled", 5)]
+    [InlineData("Prometheus", "Available !Reconciled:NeedsApproval", "Progressing", "about Reconciled", 60, 2, 0)]
+    [InlineData("Prometheus", "Available !Reconciled:ReportOnly", "Healthy", "about Available", 20)]
+    [InlineData("Valkey", "Ready !Reconciling !Stalled RepairBlocked", "Degraded", "about RepairBlocked")]
     [InlineData("PrometheusAgent", "Available !Reconciled:Progressing", "Progressing", "about Reconciled", 20)]
-    [InlineData("PrometheusAgent", "Available !Reconciled:Suspended", "Healthy", "about Available")]
+    [InlineData("PrometheusAgent", "Available !Reconciled:Paused", "Healthy", "about Reconciled", 20)]
     [InlineData("Alertmanager", "Available !Reconciled:SpecIgnored", "Progressing", "about Reconciled")]
     [InlineData("Alertmanager", "Available !Reconciled:SpecIgnored", "Degraded", "about Reconciled", 20)]
     [InlineData("Alertmanager", "!Available Reconciled", "Degraded", "about Available", 20)]
@@ -41,12 +46,15 @@ public sealed class ArgoHealthTests : IDisposable
         string health,
         string message,
         int minutes = 0,
-        int observed = 2
+        int observed = 2,
+        int? specMinutes = null
     )
     {
         var program = SandboxBinaries.FindInCache("argocd/argocd");
         Assert.SkipUnless(File.Exists(program), "Argo CD is missing. To download it, run scripts/binaries.sh argocd");
-        var time = TimeProvider.System.GetUtcNow().AddMinutes(-minutes).ToString("yyyy-MM-ddTHH:mm:ssZ", CultureInfo.InvariantCulture);
+        static string FormatAge(int age) =>
+            TimeProvider.System.GetUtcNow().AddMinutes(-age).ToString("yyyy-MM-ddTHH:mm:ssZ", CultureInfo.InvariantCulture);
+        var paused = conditions.Contains("Paused", StringComparison.Ordinal);
         var resource = new
         {
             apiVersion = kind is "EtcdCluster" or "Valkey" ? "gitops-operator.dev/v1alpha1" : "monitoring.coreos.com/v1",
@@ -55,10 +63,12 @@ public sealed class ArgoHealthTests : IDisposable
             {
                 name = "main",
                 generation = 2,
-                managedFields = new[] { new { time } },
+                managedFields = new[] { new { time = FormatAge(specMinutes ?? minutes) } },
             },
+            spec = new { paused },
             status = new
             {
+                paused,
                 phase = conditions.Contains("NotFromGit", StringComparison.Ordinal) ? "Unmanaged" : "",
                 conditions = from text in conditions.Split(' ', StringSplitOptions.RemoveEmptyEntries)
                 let parts = text.TrimStart('!').Split(':')
@@ -69,7 +79,7 @@ public sealed class ArgoHealthTests : IDisposable
                     reason = parts[^1],
                     message = $"about {parts[0]}",
                     observedGeneration = observed,
-                    lastTransitionTime = time,
+                    lastTransitionTime = FormatAge(minutes),
                 },
             },
         };
@@ -79,7 +89,10 @@ public sealed class ArgoHealthTests : IDisposable
         await File.WriteAllTextAsync(settingsFile, $"apiVersion: v1\nkind: ConfigMap\nmetadata: {{name: argocd-cm}}\n{checks}", Token);
 
         string[] command = ["admin", "settings", "resource-overrides", "health", objectFile, "--argocd-cm-path", settingsFile];
-        var (_, output) = await Programs.RunAsync(program, command, "", Token);
+
+        // A check that confused local time with UTC would be too early east of Greenwich, and too late west of it.
+        var zone = health == "Degraded" ? "TZ=America/New_York" : "TZ=Asia/Tokyo";
+        var (_, output) = await Programs.RunAsync("env", [zone, program, .. command], "", Token);
 
         Assert.Contains($"STATUS: {health}\nMESSAGE: {message}", output, StringComparison.Ordinal);
     }

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using GitOpsOperator.Drift.Cache;
+using GitOpsOperator.Operator.Outputs.CustomResources;
 using GitOpsOperator.Specs.Charts;
 using GitOpsOperator.Specs.Kubernetes;
 using k8s.Models;
@@ -10,8 +11,6 @@ namespace GitOpsOperator.Operator.Applied;
 /// <summary>Predicts the object that the API server stores after an apply.</summary>
 internal static class StoredObject
 {
-    private const string LastApplied = "kubectl.kubernetes.io/last-applied-configuration";
-
     /// <param name="live">Null if the object does not exist.</param>
     /// <param name="merge">Collects the fields whose result is uncertain.</param>
     public static CustomObject Predict(ObjectChange change, CustomObject? live, LiveMerge merge)
@@ -80,7 +79,7 @@ internal static class StoredObject
         (live?.Metadata.ManagedFields ?? [])
             .Where(entry => entry.Subresource is null && (entry.Operation == "Apply" || entry.Manager is "helm" or "argocd-controller"))
             .Select(entry => JsonSerializer.Serialize(entry.FieldsV1))
-            .Append(live?.GetAnnotation(LastApplied) is ['{', ..] json ? json : "{}")
+            .Append(live?.GetAnnotation(DeliveryTools.LastApplied) is ['{', ..] json ? json : "{}")
             .Select(SpecNode.Parse);
 
     private static SpecNode FindField(SpecNode node, string name) => node[name].Exists ? node[name] : node[$"f:{name}"];

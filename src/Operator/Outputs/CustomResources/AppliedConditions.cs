@@ -1,6 +1,5 @@
 using System.Text.Json.Nodes;
 using GitOpsOperator.Drift.Cache;
-using GitOpsOperator.Operator.ChangeControl;
 using GitOpsOperator.Reconcile.Decisions;
 using GitOpsOperator.Reconcile.Engine;
 using GitOpsOperator.Reconcile.Objects;
@@ -19,9 +18,11 @@ internal sealed class AppliedConditions(bool hasApproveField)
 
     private (string Reason, DateTimeOffset Since)? _wait;
 
+    private (JsonObject? Status, long? Generation, Condition? Condition) _lastCompletion;
+
     public static bool AreOn(CustomObject live) => ListConditions(live).Any(condition => $"{condition["type"]}" == "Reconciling");
 
-    public static bool HasEverCompleted(CustomObject live) => FindCompletion(live) is not null;
+    public bool HasEverCompleted(CustomObject live) => FindCompletion(live) is not null;
 
     /// <summary>Returns all conditions of the object, including the report's own.</summary>
     public ImmutableArray<Condition> TrackAndCreate(ClusterReport report, CustomObject live, DateTimeOffset now)
@@ -56,6 +57,7 @@ internal sealed class AppliedConditions(bool hasApproveField)
             new("Reconciling", isReconciling, reason, isReconciling ? message : ""),
             new("Stalled", isStalled, reason, isStalled ? message : ""),
             completion,
+            problem is null && NeedsPersonForRepair(report, now) ? new("RepairBlocked", true, report.Blocker!.Rule, message) : null,
         ];
         return [.. conditions.OfType<Condition>().UnionBy(report.Conditions, condition => condition.Type)];
     }
@@ -64,11 +66,27 @@ internal sealed class AppliedConditions(bool hasApproveField)
     private static IEnumerable<JsonObject> ListConditions(CustomObject live) =>
         (live.Status?.DeepClone()["conditions"] as JsonArray)?.OfType<JsonObject>() ?? [];
 
-    private static Condition? FindCompletion(CustomObject live) =>
-        ListConditions(live)
-            .Where(condition => $"{condition["type"]} {condition["observedGeneration"]}" == $"{Completed} {live.Metadata.Generation}")
-            .Select(condition => new Condition(Completed, $"{condition["status"]}" == "True", "Applied", $"{condition["message"]}"))
-            .FirstOrDefault();
+    /// <summary>Each evaluation visits every object, so an unchanged status is read only once.</summary>
+    private Condition? FindCompletion(CustomObject live)
+    {
+        var generation = live.Metadata.Generation;
+        if (_lastCompletion.Status != live.Status || _lastCompletion.Generation != generation)
+        {
+            var completions =
+                from condition in ListConditions(live)
+                where $"{condition["type"]} {condition["observedGeneration"]}" == $"{Completed} {generation}"
+                select new Condition(Completed, $"{condition["status"]}" == "True", "Applied", $"{condition["message"]}");
+            _lastCompletion = (live.Status, generation, completions.FirstOrDefault());
+        }
+
+        return _lastCompletion.Condition;
+    }
+
+    /// <summary>A node may return by itself, so a repair gets as much time as a new pod.</summary>
+    private static bool NeedsPersonForRepair(ClusterReport report, DateTimeOffset now) =>
+        report is { Phase: not ClusterPhase.Suspended, IsAtRest: false, Blocker: { } blocker }
+        && GetPatience(report, blocker.Rule) is { } patience
+        && (patience == TimeSpan.Zero || now - report.BlockedSince >= PodLimits.Provisioning);
 
     private static string DescribeReadyCluster(ClusterReport report) =>
         report.Blocker is { } blocker ? $"{report.Summary}: {blocker.Reason}. {blocker.Remediation}" : report.Summary;
@@ -107,10 +125,7 @@ internal sealed class AppliedConditions(bool hasApproveField)
     private static TimeSpan? GetPatience(ClusterReport report, string reason) =>
         report switch
         {
-            { Blocker.Kind: var rule }
-                when rule == ChangeControlBlockers.MaintenanceWindow
-                    || rule == ChangeControlBlockers.TooManyAtOnce
-                    || rule == ChangeControlBlockers.WaveNotStarted => null,
+            { Blocker.Rule: "maintenance-window" or "too-many-at-once" or "wave-not-begun" } => null,
             { Phase: ClusterPhase.Refused or ClusterPhase.Suspended } or { Blocker.RefusesManifest: true } => TimeSpan.Zero,
             { Blocker: { } blocker } when blocker.NeedsApproval() => TimeSpan.Zero,
             { Wait.IsLongTask: true } => null,

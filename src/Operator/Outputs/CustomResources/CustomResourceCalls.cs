@@ -28,9 +28,16 @@ internal sealed class CustomResourceCalls(IKubernetes client, ProjectedKind kind
             cancellationToken: cancellationToken
         );
 
-    /// <summary>Replaces the whole spec to remove fields that a user added. Server-side apply would keep those fields.</summary>
-    public Task ReplaceSpecAsync(CustomObject desired, CancellationToken cancellationToken)
+    /// <summary>
+    /// Replaces the whole spec to remove fields that a user added. Server-side apply would keep those fields. Also removes the annotations
+    /// that could bring back the replaced spec.
+    /// </summary>
+    public Task ReplaceSpecAsync(CustomObject desired, CustomObject live, CancellationToken cancellationToken)
     {
+        var removals =
+            from name in (string[])[AppliedSource.Annotation, DeliveryTools.LastApplied]
+            where live.GetAnnotation(name) is not null
+            select new { op = "remove", path = $"/metadata/annotations/{name.Replace("/", "~1", StringComparison.Ordinal)}" };
         var replaceSpec = new
         {
             op = "replace",
@@ -38,7 +45,7 @@ internal sealed class CustomResourceCalls(IKubernetes client, ProjectedKind kind
             value = desired.Spec,
         };
         return client.CustomObjects.PatchNamespacedCustomObjectAsync<CustomObject>(
-            new V1Patch(new[] { replaceSpec }, V1Patch.PatchType.JsonPatch),
+            new V1Patch((object[])[replaceSpec, .. removals], V1Patch.PatchType.JsonPatch),
             ProjectedKind.Group,
             ProjectedKind.Version,
             desired.Metadata.NamespaceProperty,
@@ -49,22 +56,28 @@ internal sealed class CustomResourceCalls(IKubernetes client, ProjectedKind kind
         );
     }
 
-    public Task<CustomObject> ApplyStatusAsync(ClusterKey cluster, JsonObject status, CancellationToken cancellationToken) =>
+    /// <summary>The UID keeps the status off a new object with the same name, which would otherwise seem to be ready.</summary>
+    public Task<CustomObject> ApplyStatusAsync(CustomObject live, JsonObject status, CancellationToken cancellationToken) =>
         client.CustomObjects.PatchNamespacedCustomObjectStatusAsync<CustomObject>(
             ApplyPatch.Create(
                 new CustomObject
                 {
                     ApiVersion = ProjectedKind.ApiVersion,
                     Kind = kind.Name,
-                    Metadata = new() { Name = cluster.Name, NamespaceProperty = cluster.Namespace },
+                    Metadata = new()
+                    {
+                        Name = live.Name(),
+                        NamespaceProperty = live.Namespace(),
+                        Uid = live.Uid(),
+                    },
                     Status = status,
                 }
             ),
             ProjectedKind.Group,
             ProjectedKind.Version,
-            cluster.Namespace,
+            live.Namespace(),
             kind.Plural,
-            cluster.Name,
+            live.Name(),
             fieldManager: ObjectLabels.FieldManager,
             force: true,
             cancellationToken: cancellationToken

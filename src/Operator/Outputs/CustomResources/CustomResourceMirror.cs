@@ -291,11 +291,11 @@ internal sealed partial class CustomResourceMirror
         var status = CustomResourceRenderer.RenderUnmanagedStatus(
             resource,
             CustomResourceRenderer.NotFromGitReason,
-            _userObjects.DescribeRejection(cluster.Namespace, isAppliedKind: _state.Applied.FindResource(_kind.Name) is not null),
+            _userObjects.DescribeRejection(resource, isAppliedKind: _state.Applied.FindResource(_kind.Name) is not null),
             isStalled: !mayBeInGit,
             _time.GetUtcNow()
         );
-        await _calls.ApplyStatusAsync(cluster, status, cancellationToken);
+        await _calls.ApplyStatusAsync(resource, status, cancellationToken);
         _rejectedGenerationsByCluster[cluster] = rejection;
     }
 
@@ -341,7 +341,7 @@ internal sealed partial class CustomResourceMirror
             return;
         }
 
-        if (live is not null && DeliveryTools.IsFromFluxOrArgo(live))
+        if (live is not null && DeliveryTools.HasOwnSpec(live))
         {
             report = GetDelivery(report.Cluster).AddConditions(report, live, _state.Repositories[repository]);
         }

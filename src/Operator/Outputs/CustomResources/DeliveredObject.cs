@@ -38,7 +38,7 @@ internal sealed class DeliveredObject(ManifestKind kind, OperatorState state, Ti
         var isReportCurrent = IsPolled(live, repository) && !state.Clusters.IsPending(report.Cluster);
 
         // The answer stays true if the operator moves on to a commit that the tool has not applied yet.
-        _generation.IsInGit = _generation.IsInGit || AppliedConditions.HasEverCompleted(live) || HasReportedSpec(live, report);
+        _generation.IsInGit = _generation.IsInGit || _conditions.HasEverCompleted(live) || HasReportedSpec(live, report);
         var objectReport = _generation.IsInGit ? report : ExplainDifference(report, repository.Name, isReportCurrent);
         return report with { Conditions = _conditions.TrackAndCreate(objectReport, live, time.GetUtcNow()) };
     }

@@ -60,7 +60,7 @@ internal sealed class MirroredObject(
         var updatedResource = await SyncSpecAndMetadataAsync(report, repositoryUrl, live, cancellationToken);
 
         // The conditions of a delivered object describe the generation that was read. The watch reports a newer one.
-        var isOutdated = live is not null && DeliveryTools.IsFromFluxOrArgo(live) && updatedResource?.Generation() != live.Generation();
+        var isOutdated = live is not null && DeliveryTools.HasOwnSpec(live) && updatedResource?.Generation() != live.Generation();
         if (updatedResource is not null && !isOutdated)
         {
             await WriteStatusAsync(report, updatedResource, cancellationToken);
@@ -82,7 +82,7 @@ internal sealed class MirroredObject(
             return live;
         }
 
-        if (live is not null && DeliveryTools.IsManagedByFluxOrArgo(live))
+        if (live is not null && DeliveryTools.HasOwnSpec(live))
         {
             return await ApplyMetadataAndReleaseSpecAsync(desired, live, cancellationToken);
         }
@@ -103,23 +103,24 @@ internal sealed class MirroredObject(
     {
         _appliedSpec = null;
         _driftLedger.RecordObservation([]);
-        if (HasSameMetadata(desired, live) && !DoesOperatorOwnSpecFields(live))
+        var ownsSpecFields = DeliveryTools.ListSpecAppliers(live).Contains(ObjectLabels.FieldManager);
+        desired.Spec = ownsSpecFields ? DeliveryTools.FindSpecToKeep(live) : null;
+        if (HasSameMetadata(desired, live) && (!ownsSpecFields || JsonNode.DeepEquals(desired.Spec, live.Spec)))
         {
             return live;
         }
 
-        // A server-side apply without a spec removes the spec fields that have no other field manager. The UID prevents this request from
-        // recreating a resource that Flux or Argo CD has pruned.
-        desired.Spec = null;
+        // These preconditions keep the request from recreating a pruned resource, and from overwriting a newer apply.
+        desired.Metadata.ResourceVersion = desired.Spec is null ? null : live.ResourceVersion();
         desired.Metadata.Uid = live.Metadata.Uid;
         try
         {
             return await calls.ApplyAsync(desired, cancellationToken);
         }
-        catch (HttpOperationException error) when (error.Response.StatusCode == HttpStatusCode.UnprocessableEntity)
+        catch (HttpOperationException error)
+            when (error.Response.StatusCode is HttpStatusCode.UnprocessableEntity or HttpStatusCode.Conflict)
         {
-            // The API server rejected the removal of a required field that has no other field manager. Flux or Argo CD takes over the field
-            // on its next apply, and the operator then retries.
+            // The resource has changed, or a required field has no other field manager yet. The operator retries after the next change.
             return live;
         }
     }
@@ -141,7 +142,7 @@ internal sealed class MirroredObject(
         // from Git are not reported as manual edits.
         if (UserCreatedObjects.IsUserCreated(live, owner))
         {
-            await calls.ReplaceSpecAsync(desired, cancellationToken);
+            await calls.ReplaceSpecAsync(desired, live, cancellationToken);
             return await ApplyAndRecordSpecAsync(desired, desiredSpecJson, cancellationToken);
         }
 
@@ -212,19 +213,13 @@ internal sealed class MirroredObject(
             return;
         }
 
-        var response = await calls.ApplyStatusAsync(report.Cluster, desiredStatus, cancellationToken);
+        var response = await calls.ApplyStatusAsync(live, desiredStatus, cancellationToken);
         var wasStoredUnchanged = JsonNode.DeepEquals(desiredStatus, response.Status);
         _statusDigests = wasStoredUnchanged ? null : (Applied: ComputeDigest(desiredStatus), Stored: ComputeDigest(response.Status));
     }
 
     private static string ComputeDigest(JsonObject? status) =>
         ContentDigest.Compute([CanonicalJson.Serialize(JsonElement.Parse(status?.ToJsonString() ?? "null"))]);
-
-    private static bool DoesOperatorOwnSpecFields(CustomObject live) =>
-        live.Metadata.ManagedFields.Any(entry =>
-            entry is { Manager: ObjectLabels.FieldManager, Operation: "Apply", FieldsV1: JsonElement fields }
-            && fields.TryGetProperty("f:spec", out _)
-        );
 
     private static bool HasSameMetadata(CustomObject desired, CustomObject live) =>
         desired.Metadata.Labels.All(label => live.GetLabel(label.Key) == label.Value)

@@ -34,8 +34,12 @@ internal sealed class UserCreatedObjects(ManifestKind kind, ImmutableArray<(stri
     /// <summary>A restore from a backup loses the field managers, but keeps the annotation.</summary>
     public static bool IsMirror(CustomObject live) => live.GetAnnotation(ObjectLabels.RepositoryAnnotation) is not null;
 
+    public static string DescribeDisabledKind(ManifestKind kind) =>
+        $"Nothing repairs this cluster or fails it over, because appliedObjects is not enabled for the kind {kind.Name}. "
+        + "Enable it again in the operator's configuration";
+
     /// <param name="isAppliedKind">True if objects of this kind define clusters, unless they are mirrors.</param>
-    public string DescribeRejection(string @namespace, bool isAppliedKind)
+    public string DescribeRejection(CustomObject live, bool isAppliedKind)
     {
         if (isAppliedKind)
         {
@@ -43,8 +47,14 @@ internal sealed class UserCreatedObjects(ManifestKind kind, ImmutableArray<(stri
                 + $"a cluster in Git. To create a cluster from it, annotate it with {AppliedSource.Annotation}={AppliedSource.Applied}";
         }
 
+        // The operator labels an object when it accepts the object as the definition of a cluster.
+        if (live.GetLabel(ObjectLabels.Owner) is not null && !IsMirror(live))
+        {
+            return DescribeDisabledKind(kind);
+        }
+
         var allowedLocations = repositories
-            .Where(repository => repository.Policy.Allows(kind.Name, @namespace))
+            .Where(repository => repository.Policy.Allows(kind.Name, live.Namespace()))
             .Select(repository => repository.Location)
             .ToList();
         var advice =
