@@ -32,7 +32,7 @@ internal static class Modules
     public static ImmutableArray<IManifestConverter> CreateConverters() =>
         [new StackConverter(AllKinds, new SilenceApproval()), new EtcdConverter(new EtcdModule().ForeignKinds)];
 
-    public static (ICheckoutReader<RuleChange> Rules, ICheckoutReader<RouteChange> Routes) CreateCheckoutReaders() =>
+    public static (ICheckoutRuleReader Rules, ICheckoutReader<RouteChange> Routes) CreateCheckoutReaders() =>
         (PrometheusModule.CreateCheckoutReader(), AlertmanagerModule.CreateCheckoutReader());
 
     public static (CheckoutComparison, CheckoutReport) AddReleases(

@@ -13,3 +13,9 @@ public interface ICheckoutReader<TChange> : IDisposable
         CancellationToken cancellationToken
     );
 }
+
+public interface ICheckoutRuleReader : ICheckoutReader<RuleChange>
+{
+    /// <summary>Omits the monitors and routes of environments that the server does not belong to. It must precede all reads.</summary>
+    Task<CheckoutComparison> SelectEnvironmentAsync(CheckoutComparison checkout, ParseResult parsed, CancellationToken cancellationToken);
+}

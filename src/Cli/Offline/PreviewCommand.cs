@@ -82,6 +82,7 @@ internal static class PreviewCommand
                 ? CompareFolders(basePath, parsed.GetRequiredValue(path), ignored)
                 : await CompareWithBaseAsync(parsed, cancellationToken);
             checkout = checkout with { RequestTimeout = limits.QueryTimeout, IsOffline = parsed.GetValue(validateOnly) };
+            checkout = await ruleReader.SelectEnvironmentAsync(checkout, parsed, cancellationToken);
             var (routes, routeReport) = await routeReader.ReadAsync(checkout, parsed, cancellationToken);
             checkout = checkout with { ChangesRoutes = routeReport.ChangesRoutes };
             var (rules, ruleReport) = await ruleReader.ReadAsync(checkout, parsed, cancellationToken);

@@ -29,7 +29,8 @@ internal sealed class PreviewSummarizer(CheckoutComparison checkout, CheckoutRep
 
         // An outage of a server does not concern a change that needs no query.
         var changes = DescribeChanges(ruleChange).ToList();
-        if (changes.Count == 0)
+        var serverError = report.ServerErrors.FirstOrDefault() ?? preview.ServerError;
+        if (changes.Count == 0 && (serverError is null || !report.ChangesJobs))
         {
             return report.HasAlertingFiles || report.IgnoredPaths.Count > 0
                 ? new(
@@ -39,7 +40,6 @@ internal sealed class PreviewSummarizer(CheckoutComparison checkout, CheckoutRep
                 : new(Verdict.Unknown, "Cannot find any rule in the checkout or at the base commit. Check the path.");
         }
 
-        var serverError = report.ServerErrors.FirstOrDefault() ?? preview.ServerError;
         if (serverError is not null)
         {
             return new(Verdict.Unknown, $"The preview is incomplete, because {serverError}.");
@@ -133,6 +133,16 @@ internal sealed class PreviewSummarizer(CheckoutComparison checkout, CheckoutRep
             yield return "The receivers of some alerts change.";
         }
 
+        if (report.AssumedEnvironments.Count > 0 && (losses.Count > 0 || !preview.Rerouted.IsEmpty))
+        {
+            yield return $"This assumes that the server belongs to {AlertingText.FormatList(report.AssumedEnvironments)}.";
+        }
+
+        if (report.HasUnlistedRules)
+        {
+            yield return "The server does not list its rules, so only the alerts in this checkout were checked.";
+        }
+
         if (report.NotPreviewed.Count > 0)
         {
             yield return "Some changes were not previewed.";
@@ -155,7 +165,10 @@ internal sealed class PreviewSummarizer(CheckoutComparison checkout, CheckoutRep
     {
         var isIncomplete = hasUnknownFiringCount || enforcedPreview.HasSkippedChecks || HasChartNotes() || !preview.Losses.IsEmpty;
         var hasInputWarnings = report.Findings.Count > 0 || report.MissingTools.Count > 0 || report.NotPreviewed.Count > 0;
-        return hasInputWarnings || isIncomplete || PreviewMessages.ListWarnings(enforcedPreview, maxNames: 1).Any();
+        return hasInputWarnings
+            || isIncomplete
+            || report.HasUnlistedRules
+            || PreviewMessages.ListWarnings(enforcedPreview, maxNames: 1).Any();
     }
 
     private IEnumerable<string> ListViolations(PreviewPolicy policy)

@@ -40,5 +40,5 @@ public sealed class PrometheusModule : IDomainModule
     public IClusterDomain CreateDomain(ManifestKind clusterKind, DomainServices services) =>
         new PrometheusDomain(services, _options, clusterKind);
 
-    public static ICheckoutReader<RuleChange> CreateCheckoutReader() => new CheckoutRules(new PrometheusOptions().Promtool);
+    public static ICheckoutRuleReader CreateCheckoutReader() => new CheckoutRules(new PrometheusOptions().Promtool);
 }

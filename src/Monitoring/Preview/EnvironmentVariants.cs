@@ -27,31 +27,30 @@ public static class EnvironmentVariants
     /// Makes the keys of the resources unique. Environments with the same change share one resource. Otherwise, each gets its own copy of a
     /// rule manifest. The names of other kinds appear in the server's configuration, so only one of their changes can be compared.
     /// </summary>
-    internal static CheckoutComparison Separate(CheckoutComparison checkout, CheckoutReport report)
+    /// <param name="serverLabels">The values of the server's external labels, which often include the name of its environment.</param>
+    /// <param name="otherEnvironments">The environments that are known to have another server.</param>
+    public static CheckoutComparison Separate(
+        CheckoutComparison checkout,
+        CheckoutReport report,
+        HashSet<string> serverLabels,
+        IEnumerable<string> otherEnvironments
+    )
     {
         var before = checkout.Before.Manifests.Resources.ToLookup(resource => resource.Key);
         var after = checkout.After.Manifests.Resources.ToLookup(resource => resource.Key);
+        bool IsNamedByServer(ClusterManifest resource) => serverLabels.Overlaps(GetName(resource).Split('/', ',', ' '));
+        var rivals = before.Concat(after).Where(copies => copies.Any(IsNamedByServer)).SelectMany(copies => copies);
+        var foreignNames = rivals.Where(resource => !IsNamedByServer(resource)).Select(GetName).Concat(otherEnvironments).ToHashSet();
         var variants = new List<Variant>();
         foreach (var key in before.Concat(after).Select(resources => resources.Key).Distinct())
         {
-            var group = ListVariants([.. before[key]], [.. after[key]]);
-            if (group.Count > 1 && key.Domain == "prometheusrule")
-            {
-                variants.AddRange(group.Select(variant => variant.AddEnvironmentToName()));
-                continue;
-            }
-
-            variants.Add(group[0]);
-            if (group is [{ IsChanged: true } compared, _, ..])
-            {
-                report.Notes.Add($"the preview applies the change that {key} has in {compared.Environment} to the queried server");
-            }
-
-            foreach (var skipped in group.Skip(1).Where(variant => variant.IsChanged))
-            {
-                var reason = $"{key} changes differently in {skipped.Environment}. Preview the folder of that environment";
-                report.NotPreviewed.Add(((skipped.After ?? skipped.Before)!.Location.Path, reason));
-            }
+            var changes = EnvironmentChange.List([.. before[key]], [.. after[key]], GetName, JoinFields, checkout.After.LacksEnvironment);
+            var group = changes.ConvertAll(change => new Variant(change));
+            variants.AddRange(
+                key.Domain == "prometheusrule"
+                    ? group.Select(variant => group.Count > 1 ? variant.AddEnvironmentToName() : variant)
+                    : SelectForServer(key, group, foreignNames, report)
+            );
         }
 
         CheckoutVersion Replace(CheckoutVersion version, Func<Variant, ClusterManifest?> select) =>
@@ -68,31 +67,54 @@ public static class EnvironmentVariants
 
     private static string GetName(ManifestOrigin? origin, string path) => origin?.Environment ?? Path.GetDirectoryName(path)!;
 
-    /// <summary>The changed variants come first.</summary>
-    private static List<Variant> ListVariants(List<ClusterManifest> before, List<ClusterManifest> after)
+    /// <returns>At most one variant. A changed variant is preferred.</returns>
+    private static List<Variant> SelectForServer(
+        ClusterKey key,
+        List<Variant> variants,
+        HashSet<string> foreignNames,
+        CheckoutReport report
+    )
     {
-        if (before.Count <= 1 && after.Count <= 1)
+        var candidates = variants
+            .Where(variant => !foreignNames.IsSupersetOf(variant.Names))
+            .OrderBy(variant => !variant.IsChanged)
+            .ToList();
+        if (candidates is [{ IsChanged: true } assumed, _, ..])
         {
-            return [new("", before.FirstOrDefault(), after.FirstOrDefault())];
+            report.AssumedEnvironments.Add(assumed.Environment);
         }
 
-        var variants =
-            from name in before.Concat(after).Select(GetName).Distinct()
-            let variant = new Variant(name, before.Find(item => GetName(item) == name), after.Find(item => GetName(item) == name))
-            group variant by (JoinFields(variant.Before), JoinFields(variant.After)) into equal
-            orderby equal.First().IsChanged descending
-            select equal.First() with
-            {
-                Environment = AlertingText.FormatList([.. equal.Select(item => item.Environment)]),
-            };
-        return [.. variants];
+        foreach (var skipped in variants.Except(candidates.Take(1)).Where(variant => variant.IsChanged))
+        {
+            var cause = candidates.Contains(skipped)
+                ? $"differently in {skipped.Environment}"
+                : $"in {skipped.Environment}, which is not the environment of the server";
+            var reason = $"{key} changes {cause}. Preview that folder with its own server";
+            report.NotPreviewed.Add(((skipped.After ?? skipped.Before)!.Location.Path, reason));
+        }
+
+        return [.. candidates.Take(1)];
     }
 
     private static string JoinFields(ClusterManifest? manifest) =>
         manifest is null ? "" : string.Join('\n', manifest.DesiredFields.Concat(ManifestChanges.ListSelectableLabels(manifest)));
 
-    private sealed record Variant(string Environment, ClusterManifest? Before, ClusterManifest? After)
+    /// <summary>The first of several equal manifests takes over the inputs of the others, which thus count as compared.</summary>
+    private static ClusterManifest? Merge(List<ClusterManifest> copies) =>
+        copies is [{ Origin: { } origin } first, _, ..]
+            ? first with
+            {
+                Origin = origin with { Inputs = new(copies.SelectMany(ManifestChanges.ListFiles).Distinct()) },
+            }
+            : copies.FirstOrDefault();
+
+    private sealed record Variant(List<string> Names, ClusterManifest? Before, ClusterManifest? After)
     {
+        public Variant(EnvironmentChange<ClusterManifest> change)
+            : this(change.Names, Merge(change.Before), Merge(change.After)) { }
+
+        public string Environment => AlertingText.FormatList(Names);
+
         public bool IsChanged => JoinFields(Before) != JoinFields(After);
 
         public Variant AddEnvironmentToName() => this with { Before = Rename(Before), After = Rename(After) };

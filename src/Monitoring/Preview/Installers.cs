@@ -28,12 +28,19 @@ internal sealed partial class Installers(CheckoutComparison checkout)
     /// <summary>Returns the test for the values of a file whose purpose is unknown.</summary>
     public Predicate<FileValue> CreateUseTest(CheckoutFile file)
     {
+        // In YAML, the keys above a value show its purpose.
+        var unstructuredText = file.HasYamlName && !AlertingText.HasScrapeSettings(file.Text) ? "" : file.Text;
+
         // The lines of a heredoc can look like further blocks.
         var mayUseAll = IsTerraform(file)
             ? file.Text.Contains("<<", StringComparison.Ordinal) && ListParts(file).Any()
-            : ListParts(file).Any() || MonitoringWords.AreIn($"{file.Path}\n{file.Text}") || Mention(file) || MayBeValues(file);
+            : ListParts(file).Any() || MonitoringWords.AreIn($"{file.Path}\n{unstructuredText}") || Mention(file) || MayBeValues(file);
         var blocks = ListParts(file).Select(block => block.Split('{')[0].Trim()).ToHashSet();
-        return value => mayUseAll || blocks.Contains(value.Field.Split('.')[0]) || Variables.Overlaps(value.Field.Split('.'));
+        return value =>
+            mayUseAll
+            || (file.HasYamlName && MonitoringWords.AreIn(value))
+            || blocks.Contains(value.Field.Split('.')[0])
+            || Variables.Overlaps(value.Field.Split('.'));
     }
 
     /// <summary>A template often names only the folder of its values files, and a plugin of Argo CD can read any file.</summary>

@@ -23,9 +23,12 @@ public sealed class ManifestChanges(CheckoutComparison checkout, CheckoutReport 
         ReportSelectionChanges(knowsSelectors);
     }
 
+    public static IEnumerable<string> ListFiles(ClusterManifest manifest) =>
+        (manifest.Origin?.Inputs.Paths ?? []).Add(manifest.Location.Path);
+
     private void RecordComparedAlertingFiles(CheckoutVersion version)
     {
-        var paths = ListManifests(version).SelectMany(manifest => (manifest.Origin?.Inputs.Paths ?? []).Add(manifest.Location.Path));
+        var paths = ListManifests(version).SelectMany(ListFiles);
         report.HasAlertingFiles |= ListManifests(version).Any();
         report.ComparedKinds.UnionWith(paths.Where(version.Files.ContainsKey).Select(path => (version.Files[path], kind.Name)));
     }

@@ -34,7 +34,7 @@ internal sealed class NestedReleases(CheckoutComparison checkout, IReadOnlyList<
         if (change is { Before: { } before, After: { } after })
         {
             CheckoutFile[] versions = [ToFile(before), ToFile(after)];
-            return versions[0].Text != versions[1].Text && !ValueEdits.UpdateOnlyImages(versions);
+            return versions[0].Text != versions[1].Text && !ValueEdits.ChangeOnlyDeployment(versions);
         }
 
         // The manifests of a new or removed application are read as files. They hide a change only if they stay in the repository.

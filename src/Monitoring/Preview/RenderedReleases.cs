@@ -30,7 +30,7 @@ public sealed partial class RenderedReleases(
         }
 
         ReportRenderFailures(checkout, releases, report);
-        return (EnvironmentVariants.Separate(checkout, report) with { Releases = releases }, report);
+        return (checkout with { Releases = releases }, report);
     }
 
     /// <summary>Returns true if a reviewer gains nothing from learning that the release was not rendered.</summary>
@@ -48,7 +48,7 @@ public sealed partial class RenderedReleases(
                 == false
             && release.After.Version is not ""
             && !edits.Exists(ValueEdits.MentionMonitoring);
-        return !release.MayRenderAlerts || isRepairWithoutAlerts || (edits.Count > 0 && edits.TrueForAll(ValueEdits.UpdateOnlyImages));
+        return !release.MayRenderAlerts || isRepairWithoutAlerts || (edits.Count > 0 && edits.TrueForAll(ValueEdits.ChangeOnlyDeployment));
     }
 
     /// <summary>An ignored release counts as rendered without output, so its inputs are removed too.</summary>

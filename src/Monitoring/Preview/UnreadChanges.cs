@@ -108,10 +108,11 @@ public sealed class UnreadChanges
         var fileVersions = _checkout.ListVersions(path).ToList();
         if (fileVersions.Exists(file => !file.IsReadable))
         {
-            return $"the preview cannot read submodules, symbolic links, or binary and very large files. {Fix}";
+            var mayHoldRules = fileVersions[0].HasYamlName || Path.GetExtension(path) is "" or ".tgz" || MonitoringWords.AreIn(path);
+            return mayHoldRules ? $"the preview cannot read submodules, symbolic links, or binary and very large files. {Fix}" : null;
         }
 
-        if (ValueEdits.UpdateOnlyImages(fileVersions))
+        if (ValueEdits.UpdateOnlyImages(fileVersions) || MovesWithItsBuild(fileVersions))
         {
             return null;
         }
@@ -128,6 +129,15 @@ public sealed class UnreadChanges
         var changedValues = oldValues.Except(newValues).Concat(newValues.Except(oldValues));
         return $"{DescribeChange(fileVersions[0], changedValues)} can affect alerts, but {FindSkipReason(fileVersions[^1])}";
     }
+
+    /// <summary>A renamed folder has the same output, if a build includes its files before and after.</summary>
+    private bool MovesWithItsBuild(List<CheckoutFile> versions) =>
+        versions is [var file]
+        && _checkout.Versions.All(version =>
+            version.Files.Values.Any(copy =>
+                copy.OriginalText == file.OriginalText && version.BuildInputs.Contains(copy.Path) && !ExistsInBothVersions(copy.Path)
+            )
+        );
 
     /// <summary>A Service or a pod can leave a scrape job whose configuration stays the same.</summary>
     private string? FindLostTarget(string path)

@@ -76,7 +76,7 @@ internal sealed partial class UnrelatedValues(CheckoutComparison checkout, Check
         {
             var source = CheckoutFile.ListNodes(root!).Select(node => node.FindText("path") + node.FindText("repoURL"));
             var mayInstallRules = MonitoringWords.AreIn(string.Join('\n', source.Append(root.FindField("metadata").FindText("name"))));
-            return value => !mayInstallRules || RolloutSettingRegex().IsMatch(value.Field);
+            return value => !mayInstallRules || ValueEdits.IsRolloutSetting(value);
         }
 
         var isKnown = isManifest ? IsPlainOrRendered(file, root!) : IsBuilt(file) || HasKnownFormat(file, root);
@@ -87,8 +87,7 @@ internal sealed partial class UnrelatedValues(CheckoutComparison checkout, Check
 
         if (isManifest)
         {
-            var isApplication = !MonitoringWords.AreIn(file.Path);
-            return value => RolloutSettingRegex().IsMatch(value.Field) || (isApplication && PodSettingRegex().IsMatch(value.Field));
+            return ValueEdits.IsDeploymentSetting;
         }
 
         var mayBeBuildInput = !Installers.IsTerraform(file) && checkout.Versions.Any(version => version.MayBeUnbuiltInput(file.Path));
@@ -174,16 +173,6 @@ internal sealed partial class UnrelatedValues(CheckoutComparison checkout, Check
             + @"|rule\w*Selector|alertmanagerConfig\w*|externalLabels|evaluationInterval|enforcedNamespaceLabel))\b"
     )]
     private static partial Regex ServerSettingRegex();
-
-    /// <summary>Matches the fields that decide how Flux or Argo CD applies objects, but not which objects.</summary>
-    [GeneratedRegex(
-        @"\A(?:metadata\.(?:annotations|finalizers)|spec\.(?:interval|retryInterval|timeout|dependsOn|prune|wait|healthChecks|install"
-            + @"|upgrade|rollback|project|syncPolicy|ignoreDifferences))\b"
-    )]
-    private static partial Regex RolloutSettingRegex();
-
-    [GeneratedRegex(@"\.values\.(?:.*\.)?(?:env|resources|affinity|tolerations|nodeSelector|\w*[sS]ecurityContext|\w+Probe)\.")]
-    private static partial Regex PodSettingRegex();
 
     [GeneratedRegex(@"\A(?:chart|helm|values)")]
     private static partial Regex ChartFieldRegex();

@@ -7,14 +7,21 @@ namespace GitOpsOperator.Monitoring.Preview;
 internal static partial class ValueEdits
 {
     /// <summary>Returns true if only the image of an application changes. The image of a server or an exporter does not count.</summary>
-    public static bool UpdateOnlyImages(IEnumerable<CheckoutFile> versions)
+    public static bool UpdateOnlyImages(IEnumerable<CheckoutFile> versions) => CountImageUpdates(versions, isCompared: _ => true) > 0;
+
+    /// <summary>Returns true if an edit changes only the image of an application and how it is deployed.</summary>
+    public static bool ChangeOnlyDeployment(IEnumerable<CheckoutFile> versions) =>
+        CountImageUpdates(versions, isCompared: value => !IsDeploymentSetting(value)) is not null;
+
+    /// <returns>Null if anything else changes, or if the file may define a server or an exporter.</returns>
+    private static int? CountImageUpdates(IEnumerable<CheckoutFile> versions, Predicate<FileValue> isCompared)
     {
         if (versions.ToList() is not [{ HasYamlName: true } before, var after] || before.SyntaxErrors.Concat(after.SyntaxErrors).Any())
         {
-            return false;
+            return null;
         }
 
-        var (oldValues, newValues) = (ListValues(before), ListValues(after));
+        var (oldValues, newValues) = (ListValues(before).FindAll(isCompared), ListValues(after).FindAll(isCompared));
         var edits = oldValues.Zip(newValues).Where(pair => pair.First != pair.Second).ToList();
         var parents = edits.Select(edit => edit.Second.Field[..Math.Max(0, edit.Second.Field.LastIndexOf('.'))]).ToHashSet();
         bool NamesEditedImage(FileValue value) =>
@@ -23,17 +30,28 @@ internal static partial class ValueEdits
             .Where(value => NameRegex().IsMatch(value.Field) || NamesEditedImage(value))
             .Concat(edits.Select(edit => edit.Second))
             .Select(value => value.Text);
-        return oldValues.Count == newValues.Count
-            && edits.Count > 0
+        var updatesImages =
+            oldValues.Count == newValues.Count
             && edits.TrueForAll(edit => edit.First.Field == edit.Second.Field && IsImage(edit.Second))
             && !names.Append(Path.GetFileName(Path.GetDirectoryName(after.Path)) + after.Name).Any(ServerRegex().IsMatch);
+        return updatesImages ? edits.Count : null;
     }
+
+    /// <summary>Recognizes the settings of pods and their storage, and those that decide how Flux or Argo CD applies objects.</summary>
+    public static bool IsDeploymentSetting(FileValue value) =>
+        !value.IsAlerting
+        && (
+            IsRolloutSetting(value)
+            || (PodSettingRegex().Match(value.Field) is { Success: true } match && !MonitoringWords.AreIn(value.Field[..match.Index]))
+        );
+
+    public static bool IsRolloutSetting(FileValue value) => RolloutSettingRegex().IsMatch(value.Field);
 
     public static bool MentionMonitoring(IEnumerable<CheckoutFile> versions) =>
         versions
             .SelectMany(file => ListValues(file).Distinct())
             .CountBy(value => value)
-            .Any(value => value.Value == 1 && MonitoringWords.AreIn($"{value.Key.Field} {value.Key.Text}"));
+            .Any(value => value.Value == 1 && MonitoringWords.AreIn(value.Key));
 
     /// <summary>Lists the removed or changed labels, annotations and ports by which Prometheus may find a target.</summary>
     public static List<string> ListLostDiscoveryFields(List<CheckoutFile> versions) =>
@@ -50,6 +68,20 @@ internal static partial class ValueEdits
         @"(?:(?:\A|\.)images?|Image)(?:\.?(?:[tT]ag|repository|registry|digest|sha|newTag|newName))?(?:\.value)?\z|\AappVersion\z"
     )]
     private static partial Regex ImageRegex();
+
+    /// <summary>Matches the fields that decide how Flux or Argo CD applies objects, but not which objects.</summary>
+    [GeneratedRegex(
+        @"\A(?:metadata\.(?:annotations|finalizers)|spec\.(?:interval|retryInterval|timeout|dependsOn|prune|wait|healthChecks|install"
+            + @"|upgrade|rollback|project|syncPolicy|ignoreDifferences))\b"
+    )]
+    private static partial Regex RolloutSettingRegex();
+
+    [GeneratedRegex(
+        @"(?:\A|(?<![lL]abels)\.)(?:env(?=\.)|envFrom|extraEnv\w*|resources\.(?:requests|limits)|affinity|tolerations|nodeSelector|topologySpreadConstraints"
+            + @"|priorityClassName|\w*[sS]ecurityContext|probes|(?:liveness|readiness|startup)Probe|strategy|persistence|storage|ingress"
+            + @"|route\.\w+\.(?:hostnames|parentRefs|annotations))(?:\.|\z)"
+    )]
+    private static partial Regex PodSettingRegex();
 
     [GeneratedRegex(@"(?:chart|\Aname|(?:metadata|chartRef|dependencies)\.name)\z")]
     private static partial Regex NameRegex();

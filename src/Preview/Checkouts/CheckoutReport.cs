@@ -14,6 +14,12 @@ public sealed class CheckoutReport
     /// <summary>True if a rule that cannot be replayed, or one of its variables, has changed.</summary>
     public bool HasUnreadRules { get; set; }
 
+    /// <summary>True if the change can affect alerts that the server does not list.</summary>
+    public bool HasUnlistedRules { get; set; }
+
+    /// <summary>The environments whose own changes were applied to the server, although it may belong to another one.</summary>
+    public HashSet<string> AssumedEnvironments { get; private init; } = [];
+
     /// <summary>False if neither version has anything to do with alerting, which suggests a wrong path.</summary>
     public bool HasAlertingFiles { get; set; }
 
@@ -56,6 +62,8 @@ public sealed class CheckoutReport
             ChangesRoutes = ChangesRoutes || other.ChangesRoutes,
             ChangesJobs = ChangesJobs || other.ChangesJobs,
             HasUnreadRules = HasUnreadRules || other.HasUnreadRules,
+            HasUnlistedRules = HasUnlistedRules || other.HasUnlistedRules,
+            AssumedEnvironments = [.. AssumedEnvironments, .. other.AssumedEnvironments],
             HasAlertingFiles = HasAlertingFiles || other.HasAlertingFiles,
             Findings = [.. Findings, .. other.Findings.Where(finding => !Findings.Contains(finding))],
             Notes = [.. Notes, .. other.Notes],

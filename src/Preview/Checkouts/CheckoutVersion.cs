@@ -36,6 +36,11 @@ public sealed record CheckoutVersion(DesiredState Manifests, ImmutableSortedDict
             source.Location.Path.Split("kustomization.") is [var folder, _] && path.StartsWith(folder, StringComparison.Ordinal)
         );
 
+    /// <summary>An environment is named after its folder or its destination.</summary>
+    public bool LacksEnvironment(string name) =>
+        !Files.Keys.Any(path => $"{path}/".StartsWith($"{name}/", StringComparison.Ordinal))
+        && !Manifests.Resources.Concat(Manifests.Manifests).Any(manifest => manifest.Origin?.Environment == name);
+
     public bool IsInChart(string path) =>
         Files.Values.Any(file => file.Name == "Chart.yaml" && path.StartsWith(file.Path[..^file.Name.Length], StringComparison.Ordinal));
 }

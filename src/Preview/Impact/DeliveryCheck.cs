@@ -124,7 +124,8 @@ internal sealed class DeliveryCheck
             var sentBefore = hop.Send(alert.Before, out var error);
             var sentAfter = successor?.Send(alert.After, out _);
             var losesLabel = sentBefore?.KnownValues.Any(label => sentAfter?.Find(label.Key) != label.Value) ?? error is not null;
-            if (losesLabel && (hop.Routes is null || error is not null))
+            var gainsLabel = _changesSettings && sentAfter?.KnownValues.Count > sentBefore?.KnownValues.Count;
+            if ((losesLabel || gainsLabel) && (hop.Routes is null || error is not null))
             {
                 return $"{cause}, and {hop.Route(alert.Before).Caveats[0]}";
             }

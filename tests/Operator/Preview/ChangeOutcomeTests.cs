@@ -119,6 +119,21 @@ public sealed class ChangeOutcomeTests : IAsyncLifetime
         Assert.Equal(1, code);
     }
 
+    [Theory]
+    [InlineData("site/logo.webp", "\0 1", 0)]
+    [InlineData("app/charts/stack.tgz", "\0 1", 1)]
+    [InlineData("site.yaml", "monitoring: {enabled: true}\nworkers: 1", 0)]
+    [InlineData("site.yaml", "monitoring: {limit: 1}", 1)]
+    [InlineData("a.yaml", "apiVersion: monitoring.coreos.com/v1\nkind: ThanosRuler\nspec: {resources: {limits: {cpu: 1}}}", 0)]
+    [InlineData("a.yaml", "apiVersion: monitoring.coreos.com/v1\nkind: ThanosRuler\nspec: {queryEndpoints: [a1]}", 1)]
+    public async Task Unread_change_is_reported_only_if_it_plausibly_affects_monitoring(string path, string text, int expected)
+    {
+        _checkout.Git.Commit("Add", (path, text));
+        _checkout.Write(path, text.Remove(text.LastIndexOf('1'), 1).Insert(text.LastIndexOf('1'), "2"));
+
+        Assert.Equal(expected, (await _checkout.RunAsync("--base=HEAD")).Code);
+    }
+
     [Fact]
     public async Task Each_changed_file_has_one_outcome()
     {

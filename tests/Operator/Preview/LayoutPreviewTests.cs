@@ -80,6 +80,27 @@ public sealed class LayoutPreviewTests : IAsyncLifetime
         Assert.Equal(1, code);
     }
 
+    [Fact]
+    public async Task Release_in_a_renamed_overlay_is_no_change()
+    {
+        Commit(IndirectLayouts.ListFiles("overlays", _charts.Url, version: 1, limit: 1));
+        _checkout.Git.Git(_checkout.Git.Work, "mv", "cluster/staging", "cluster/test");
+
+        Assert.Equal((0, "No rule has changed.\n"), await RunAsync());
+    }
+
+    [Theory]
+    [InlineData("values: {image: {tag: v2}, env: {A: b}, persistence: {size: 1Gi}}", 0)]
+    [InlineData("values: {image: {tag: v2}, limit: 2}", 1)]
+    [InlineData("values: {image: {tag: v1}, alerts: {env: prod}}", 1)]
+    public async Task Release_that_is_not_rendered_is_reported_unless_only_its_deployment_changes(string values, int expected)
+    {
+        Commit(("app.yaml", Release("shop", 1, "values: {image: {tag: v1}}")));
+        _checkout.Write("app.yaml", Release("shop", 1, values));
+
+        Assert.Equal(expected, (await _checkout.RunAsync("--base=HEAD")).Code);
+    }
+
     [Theory]
     [InlineData(2, 2, "Slow")]
     [InlineData(1, 2, "Slow in staging")]

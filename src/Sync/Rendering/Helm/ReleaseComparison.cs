@@ -41,7 +41,7 @@ internal sealed class ReleaseComparison(ReleaseSearch before, ReleaseSearch afte
     {
         var scopes = ListScopes();
         var changedReleases = scopes
-            .SelectMany(scope => scope.ListReleases().Where(release => scope.Pair(release.Id).SplitByEnvironment().Exists(IsChanged)))
+            .SelectMany(scope => scope.ListReleases().Where(release => SplitByEnvironment(scope.Pair(release.Id)).Exists(IsChanged)))
             .ToList();
 
         // An unchanged definition in a narrower scope shows that the change belongs to another environment.
@@ -165,7 +165,21 @@ internal sealed class ReleaseComparison(ReleaseSearch before, ReleaseSearch afte
     private IEnumerable<ReleasePair> SelectPairs(List<Scope> scopes, ReleaseId id)
     {
         var scope = scopes.Find(candidate => !candidate.Pair(id).IsEmpty)!;
-        return scope.Pair(id).SplitByEnvironment().Select(versions => SelectPair(scopes, scope, versions));
+        return SplitByEnvironment(scope.Pair(id)).Select(versions => SelectPair(scopes, scope, versions));
+    }
+
+    private List<Versions> SplitByEnvironment(Versions versions)
+    {
+        var changes = EnvironmentChange.List(
+            versions.Before,
+            versions.After,
+            release => release.Source.Environment ?? "",
+            release => release.Digest,
+            isGone: name => before.Tree.Find(name) is not null && after.Tree.Find(name) is null
+        );
+        return changes.Count == 1
+            ? [versions]
+            : changes.ConvertAll(change => new Versions(change.Before, change.After) { Environment = string.Join(", ", change.Names) });
     }
 
     private ReleasePair SelectPair(List<Scope> scopes, Scope scope, Versions versions)
@@ -235,26 +249,7 @@ internal sealed class ReleaseComparison(ReleaseSearch before, ReleaseSearch afte
     {
         public bool IsEmpty => Before.Count + After.Count == 0;
 
-        public string? Environment { get; private init; }
-
-        /// <summary>Environments with the same change share a result.</summary>
-        public List<Versions> SplitByEnvironment()
-        {
-            var (before, after) = (Before.ToLookup(item => item.Source.Environment), After.ToLookup(item => item.Source.Environment));
-            static string JoinDigests(IEnumerable<ReleaseDefinition> releases) => string.Concat(releases.Select(release => release.Digest));
-            var groups = before
-                .Concat(after)
-                .Select(releases => releases.Key)
-                .Distinct()
-                .GroupBy(name => (JoinDigests(before[name]), JoinDigests(after[name])))
-                .ToList();
-            return groups.Count == 1 || (before.Count <= 1 && after.Count <= 1)
-                ? [this]
-                : groups.ConvertAll(names => new Versions([.. before[names.First()]], [.. after[names.First()]])
-                {
-                    Environment = string.Join(", ", names),
-                });
-        }
+        public string? Environment { get; init; }
     }
 
     /// <summary>The catalogs of the same part of the repository at both revisions.</summary>

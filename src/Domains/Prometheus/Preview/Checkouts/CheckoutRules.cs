@@ -1,26 +1,18 @@
 using System.CommandLine;
-using System.Text;
-using GitOpsOperator.Domains.Prometheus.Checking;
 using GitOpsOperator.Domains.Prometheus.Configuration;
 using GitOpsOperator.Domains.Prometheus.Spec;
-using GitOpsOperator.Monitoring.Checking;
 using GitOpsOperator.Monitoring.Live.Access;
 using GitOpsOperator.Monitoring.Preview;
 using GitOpsOperator.Preview;
 using GitOpsOperator.Reconcile.Commands;
-using GitOpsOperator.Specs.Kubernetes;
 
 namespace GitOpsOperator.Domains.Prometheus.Preview;
 
-/// <summary>Reads and validates the PrometheusRules and plain rule files for <c>preview</c>.</summary>
+/// <summary>Reads the PrometheusRules and plain rule files for <c>preview</c>.</summary>
 /// <param name="imageFolder">The folder of promtool in the container image.</param>
-internal sealed class CheckoutRules(string imageFolder) : ICheckoutReader<RuleChange>
+internal sealed class CheckoutRules(string imageFolder) : ICheckoutRuleReader
 {
     private const int MaxListedMetrics = 10;
-    private const int ToolIsOlder = -1;
-    private const int ToolIsSameRelease = 0;
-
-    private static readonly ParsingLimits Limits = new(TimeSpan.FromSeconds(20), 384L << 20);
 
     private readonly RemoteServerOptions _serverOptions = new(
         "prometheus",
@@ -33,12 +25,13 @@ internal sealed class CheckoutRules(string imageFolder) : ICheckoutReader<RuleCh
         HelpName = "PATH",
     };
     private RemoteServer? _server;
+    private (LoadedState State, LoadedConfiguration? Configuration, ServerSettings Settings) _loaded;
 
     private RemoteSettings Settings => field ??= new(_report);
 
     public IEnumerable<Option> Options => [.. _serverOptions.All, .. Settings.Options, _promtoolOption];
 
-    public async Task<(RuleChange, CheckoutReport)> ReadAsync(
+    public async Task<CheckoutComparison> SelectEnvironmentAsync(
         CheckoutComparison checkout,
         ParseResult parsed,
         CancellationToken cancellationToken
@@ -54,6 +47,18 @@ internal sealed class CheckoutRules(string imageFolder) : ICheckoutReader<RuleCh
         var server = new LoadedState(_server, checkout.RequestTimeout, _report);
         var loaded = await server.ReadConfigurationAsync(cancellationToken);
         var settings = Settings.Read(loaded, checkout.IsOffline, parsed);
+        _loaded = (server, loaded, settings);
+        var otherEnvironments = CheckoutServer.ListOtherEnvironments(checkout.Before, loaded);
+        return EnvironmentVariants.Separate(checkout, _report, [.. settings.ExternalLabels.Values], otherEnvironments);
+    }
+
+    public async Task<(RuleChange, CheckoutReport)> ReadAsync(
+        CheckoutComparison checkout,
+        ParseResult parsed,
+        CancellationToken cancellationToken
+    )
+    {
+        var (server, loaded, settings) = _loaded;
         var scraping = new ScrapeComparison(checkout, _report, loaded);
         foreach (var kind in MonitoringKind.InCluster)
         {
@@ -74,12 +79,11 @@ internal sealed class CheckoutRules(string imageFolder) : ICheckoutReader<RuleCh
         ];
 
         // Rules that can no longer be read are not removed.
-        baseFiles.RemoveAll(file => IsEntirelySkipped(checkout.After, LocateStart(file).Path));
-        var promtool = ConfigurationTool.FindProgram("promtool", parsed.GetValue(_promtoolOption), imageFolder);
-        var isServerNewer = new Lazy<Task<bool>>(() => IsServerNewerAsync(checkout, promtool!, cancellationToken));
+        baseFiles.RemoveAll(file => IsEntirelySkipped(checkout.After, RuleValidation.LocateStart(file).Path));
+        var validation = new RuleValidation(checkout, _report, server, parsed.GetValue(_promtoolOption), imageFolder);
         foreach (var file in proposedFiles.ExceptBy(baseFiles.Select(file => file.Text), file => file.Text))
         {
-            await ReportPromtoolErrorsAsync(file, promtool, isServerNewer, cancellationToken);
+            await validation.ReportErrorsAsync(file, cancellationToken);
         }
 
         var (oldSettings, newSettings) = scraping.Settings is var (before, after)
@@ -110,6 +114,8 @@ internal sealed class CheckoutRules(string imageFolder) : ICheckoutReader<RuleCh
             tracer
         );
         new MovedRules(checkout, _report).Report(change);
+        var mayAffectOtherRules = checkout.ChangesRoutes || scraping.Jobs is not null || change.ChangedMetrics.Count > 0;
+        _report.HasUnlistedRules = foreignRules is null && mayAffectOtherRules && !checkout.IsOffline;
         if (change.ChangedMetrics.Count > 0)
         {
             _report.Notes.Add($"affected recorded metrics: {PreviewMessages.JoinNames(change.ChangedMetrics, MaxListedMetrics)}");
@@ -191,113 +197,5 @@ internal sealed class CheckoutRules(string imageFolder) : ICheckoutReader<RuleCh
             var file = new RuleFileText(rule.Key, text, rule.ExpressionLocations);
             yield return checkout.IsRendered(rule.Location) ? file.Relocate(rule.Location, CheckoutServer.GetName(rule)) : file;
         }
-    }
-
-    private async Task ReportPromtoolErrorsAsync(
-        RuleFileText file,
-        string? promtool,
-        Lazy<Task<bool>> isServerNewer,
-        CancellationToken cancellationToken
-    )
-    {
-        if (promtool is null)
-        {
-            _report.MissingTools.Add(
-                "templates and recording rules were not validated, because promtool is not installed. "
-                    + "Install it from a Prometheus release, and add it to PATH or set --promtool"
-            );
-            return;
-        }
-
-        switch (await RunPromtoolAsync(promtool, file.Text, isServerNewer, cancellationToken))
-        {
-            case ToolResult.Invalid invalid:
-                _report.Findings.Add(CreateError(file, invalid.Error));
-                break;
-            case ToolResult.NotChecked skipped:
-                _report.NotPreviewed.Add((LocateStart(file).Path, $"some rules were not validated: {skipped.Reason}"));
-                break;
-        }
-    }
-
-    private static async Task<ToolResult> RunPromtoolAsync(
-        string promtool,
-        string ruleText,
-        Lazy<Task<bool>> isServerNewer,
-        CancellationToken cancellationToken
-    )
-    {
-        // The server may know newer fields than promtool, and may enable experimental functions.
-        var (hasToolFinished, error) = await ConfigurationTool.ValidateAsync(
-            promtool,
-            [ruleText],
-            PromtoolCheck.BuildRuleCheckArguments(["promql-experimental-functions"]),
-            Limits,
-            cancellationToken
-        );
-        var hasUnknownField = error?.Contains("not found in type", StringComparison.Ordinal) == true;
-        var hasUnknownFunction = error?.Contains("unknown function", StringComparison.Ordinal) == true;
-        var mayBeNewerThanTool = hasUnknownField || (hasUnknownFunction && await isServerNewer.Value);
-        var versionOrder = mayBeNewerThanTool ? ToolIsOlder : ToolIsSameRelease;
-        var needsFeature = error?.Contains("is not enabled", StringComparison.Ordinal) == true;
-        var errorWithoutPosition = error is null ? null : PromtoolError.RemovePosition(error);
-        var isConclusive = hasToolFinished && !needsFeature;
-        return ToolResult.Interpret("promtool", versionOrder, isConclusive, errorWithoutPosition);
-    }
-
-    /// <summary>Returns false if the server's release is unknown, so that a misspelled function remains an error.</summary>
-    private async Task<bool> IsServerNewerAsync(CheckoutComparison checkout, string promtool, CancellationToken cancellationToken)
-    {
-        if (await StandaloneTool.FindAsync("promtool", promtool, imageFolder, cancellationToken) is not { } tool)
-        {
-            return false;
-        }
-
-        var toolVersion = PrometheusVersion.Parse(tool.Version);
-        return checkout
-            .After.Manifests.Manifests.OfType<PrometheusManifest>()
-            .Select(manifest => manifest.Prometheus.Spec["version"].Text)
-            .Append(await QueryServerVersionAsync(checkout.RequestTimeout, cancellationToken))
-            .Any(text => PrometheusVersion.TryParse(text, out var version) && PromtoolCheck.CompareReleases(toolVersion, version) < 0);
-    }
-
-    private async Task<string?> QueryServerVersionAsync(TimeSpan timeout, CancellationToken cancellationToken)
-    {
-        static string? ParseVersion(ReadOnlyMemory<byte> json) =>
-            SpecNode.Parse(Encoding.UTF8.GetString(json.Span))["data"]["version"].Text;
-
-        try
-        {
-            return _server is null
-                ? null
-                : (await _server.QueryAsync("api/v1/status/buildinfo", ParseVersion, timeout, cancellationToken))[0];
-        }
-        catch (QueryException)
-        {
-            // Proxies often hide this endpoint.
-            return null;
-        }
-    }
-
-    private static SourceLocation LocateStart(RuleFileText file) =>
-        file.Locations!.Groups.SelectMany(group => group).FirstOrDefault(new SourceLocation($"{file.Resource}", 1, 1));
-
-    private static Finding CreateError(RuleFileText file, string error)
-    {
-        var groupNames = ConfigReader
-            .ListItems(ConfigReader.Read(file.Text), "groups")
-            .Select(group => ConfigReader.GetText(group["name"]))
-            .ToList();
-        var ruleLocation = PromtoolError.ParseRulePosition(error) is { } rulePosition
-            ? file.Locations!.Find(groupNames.IndexOf(rulePosition.Group), rulePosition.Index)
-            : null;
-        return new(
-            FindingSeverity.Error,
-            ruleLocation ?? LocateStart(file),
-            file.RenderedName ?? "",
-            $"promtool validation failed: {error}",
-            PrometheusValidationRules.RefusedByPrometheus.Id,
-            file.Resource
-        );
     }
 }

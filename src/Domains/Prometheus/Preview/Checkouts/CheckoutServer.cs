@@ -16,7 +16,7 @@ internal sealed partial class CheckoutServer(CheckoutVersion version, LoadedConf
     /// <summary>The server's manifest, or null if the checkout does not show which one it is.</summary>
     public MonitoringManifest? Manifest { get; } =
         predecessor?.Manifest is { } previous
-            ? ListServers(version).Find(server => IsSameServer(server, previous))
+            ? FindSuccessor(predecessor.Servers, previous, version)
             : FindQueriedServer(ListServers(version), loaded);
 
     /// <summary>See <see cref="AlertRuleSet.Selection"/>. Without the server's manifest, every resource counts as selected.</summary>
@@ -28,18 +28,26 @@ internal sealed partial class CheckoutServer(CheckoutVersion version, LoadedConf
     public IEnumerable<object> Inputs =>
         Monitors.Select(monitor => (object)(monitor.Key, monitor.Spec, IsSelected(monitor))).Append(Manifest?.Spec ?? default);
 
+    private CheckoutVersion Version => version;
+
     private List<MonitoringManifest> Servers => ListServers(version);
 
     private IEnumerable<MonitoringManifest> Monitors => Resources.Where(resource => resource.Kind != MonitoringKind.PrometheusRule.Name);
 
     public static string GetName(MonitoringManifest resource) => $"{resource.Kind} {resource.Key.Namespace}/{resource.Key.Name}";
 
+    /// <summary>Lists the environments whose copy of the queried server has other external labels.</summary>
+    public static IEnumerable<string> ListOtherEnvironments(CheckoutVersion version, LoadedConfiguration? loaded) =>
+        from server in ListServers(version)
+        where server.Key == FindQueriedServer(ListServers(version), loaded)?.Key && !MayBeQueried(server, loaded)
+        select EnvironmentVariants.GetName(server);
+
     /// <summary>Lists the changed fields of servers whose whole effect a comparison of the two renderings does not show.</summary>
     /// <param name="hasForeignResources">True if the queried server may load monitors or rules that the checkout lacks.</param>
     public IEnumerable<(string Path, string Field)> ListUncomparedFields(CheckoutServer after, bool hasForeignResources) =>
         from oldServer in Servers
-        from newServer in after.Servers
-        where IsSameServer(oldServer, newServer)
+        let newServer = FindSuccessor(Servers, oldServer, after.Version)
+        where newServer is not null
         let isQueried = newServer.Spec == after.Manifest?.Spec && oldServer.Spec == Manifest?.Spec
         from name in oldServer.Spec.Fields.Concat(newServer.Spec.Fields).Select(entry => entry.Key).Distinct()
         where oldServer.Spec[name] != newServer.Spec[name]
@@ -90,18 +98,32 @@ internal sealed partial class CheckoutServer(CheckoutVersion version, LoadedConf
                 .Where(server => server.Kind == MonitoringKind.Prometheus.Name && !server.AwaitsSpec),
         ];
 
-    private static bool IsSameServer(MonitoringManifest first, MonitoringManifest second) =>
-        first.Key == second.Key && first.Origin?.Environment == second.Origin?.Environment;
+    /// <summary>Follows a server to the next version, in which its environment can have another name.</summary>
+    private static MonitoringManifest? FindSuccessor(
+        List<MonitoringManifest> oldServers,
+        MonitoringManifest server,
+        CheckoutVersion after
+    ) =>
+        EnvironmentChange
+            .List(
+                oldServers.FindAll(item => item.Key == server.Key),
+                ListServers(after).FindAll(item => item.Key == server.Key),
+                EnvironmentVariants.GetName,
+                item => $"{item.Spec}",
+                after.LacksEnvironment
+            )
+            .Find(change => change.Before.Exists(item => EnvironmentVariants.GetName(item) == EnvironmentVariants.GetName(server)))
+            ?.After.FirstOrDefault();
+
+    private static MonitoringManifest? FindQueriedServer(List<MonitoringManifest> servers, LoadedConfiguration? loaded) =>
+        servers.Where(server => MayBeQueried(server, loaded)).DistinctBy(server => server.Key).ToList() is [var onlyServer]
+            ? onlyServer
+            : null;
 
     /// <summary>prometheus-operator puts the manifest's name into an external label. The other labels tell environments apart.</summary>
-    private static MonitoringManifest? FindQueriedServer(List<MonitoringManifest> servers, LoadedConfiguration? loaded)
-    {
-        var candidates = servers.FindAll(server =>
-            loaded?.HasOtherLabel("prometheus", $"{server.Key.Namespace}/{server.Key.Name}") != true
-            && !server.Spec["externalLabels"].Fields.Any(label => loaded?.HasOtherLabel(label.Key, label.Value.Text) == true)
-        );
-        return candidates.DistinctBy(server => server.Key).ToList() is [var onlyServer] ? onlyServer : null;
-    }
+    private static bool MayBeQueried(MonitoringManifest server, LoadedConfiguration? loaded) =>
+        loaded?.HasOtherLabel("prometheus", $"{server.Key.Namespace}/{server.Key.Name}") != true
+        && !server.Spec["externalLabels"].Fields.Any(label => loaded?.HasOtherLabel(label.Key, label.Value.Text) == true);
 
     private bool IsSelected(MonitoringManifest resource) => Manifest is null || MonitorSelection.MaySelect(Manifest, resource);
 
@@ -129,7 +151,7 @@ internal sealed partial class CheckoutServer(CheckoutVersion version, LoadedConf
 
     private void RecordComparedFields(CheckoutReport report) =>
         report.ComparedNodes.UnionWith(
-            from path in (Manifest!.Origin?.Inputs.Paths ?? []).Add(Manifest.Location.Path)
+            from path in ManifestChanges.ListFiles(Manifest!)
             where version.Files.ContainsKey(path)
             let file = version.Files[path]
             from root in file.Roots

@@ -11,8 +11,6 @@ namespace GitOpsOperator.Domains.Prometheus.Preview;
 /// <param name="report">Receives the errors.</param>
 internal sealed class LoadedState(RemoteServer? server, TimeSpan timeout, CheckoutReport report)
 {
-    public bool IsOffline => server is null;
-
     public Task<LoadedConfiguration?> ReadConfigurationAsync(CancellationToken cancellationToken) =>
         QueryAsync(
             "status/config",
@@ -20,6 +18,9 @@ internal sealed class LoadedState(RemoteServer? server, TimeSpan timeout, Checko
             yaml => ReadSection($"{yaml}", "global") is { } global ? new LoadedConfiguration($"{yaml}", global) : null,
             cancellationToken
         );
+
+    public Task<string?> ReadVersionAsync(CancellationToken cancellationToken) =>
+        QueryAsync("status/buildinfo", "version", version => $"{version}", cancellationToken);
 
     /// <summary>The reported configuration omits the jobs of <c>scrape_config_files</c>, but this list has them.</summary>
     public Task<List<string>?> ListJobNamesAsync(CancellationToken cancellationToken) =>

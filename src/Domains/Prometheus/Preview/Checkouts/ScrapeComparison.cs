@@ -40,8 +40,8 @@ internal sealed class ScrapeComparison(CheckoutComparison checkout, CheckoutRepo
         report.HasAlertingFiles |= oldSources.Count + newSources.Count > 0;
         if (loaded is null)
         {
-            var reason = server.IsOffline ? "--validate-only is set" : "the server reports no configuration. Set the URL of a Prometheus";
-            Skip(_before, _ => $"the effect on alerts is unknown, because {reason}");
+            var reason = checkout.IsOffline ? "--validate-only is set" : "the server reports no configuration. Set the URL of a Prometheus";
+            Skip(_before.Concat(_after), _ => $"the effect on alerts is unknown, because {reason}");
             return;
         }
 
@@ -64,8 +64,6 @@ internal sealed class ScrapeComparison(CheckoutComparison checkout, CheckoutRepo
     /// <param name="foreignRules">The server's rules that the checkout lacks, or null if they are unknown.</param>
     public void ReportUnknownAlerts(AlertRuleSet? foreignRules)
     {
-        const string HiddenRules = "the server does not list its rules, so only the alerts in this checkout were checked";
-        report.NotPreviewed.UnionWith(_before.Where(_ => foreignRules is null).Select(source => (source.Path, HiddenRules)));
         var hasForeignResources = loaded is null || _hasForeignJobs || foreignRules is not { Rules.IsEmpty: true };
         foreach (
             var fields in OldServer.ListUncomparedFields(NewServer, hasForeignResources).GroupBy(item => item.Path, item => item.Field)

@@ -1,0 +1,108 @@
+using GitOpsOperator.Domains.Prometheus.Checking;
+using GitOpsOperator.Domains.Prometheus.Configuration;
+using GitOpsOperator.Domains.Prometheus.Spec;
+using GitOpsOperator.Monitoring.Checking;
+using GitOpsOperator.Preview;
+
+namespace GitOpsOperator.Domains.Prometheus.Preview;
+
+/// <summary>Validates the changed rule files of a checkout with promtool.</summary>
+/// <param name="promtoolFlag">The program or folder that the user has specified, or null.</param>
+/// <param name="imageFolder">The folder of promtool in the container image.</param>
+internal sealed class RuleValidation(
+    CheckoutComparison checkout,
+    CheckoutReport report,
+    LoadedState server,
+    string? promtoolFlag,
+    string imageFolder
+)
+{
+    private const int ToolIsOlder = -1;
+    private const int ToolIsSameRelease = 0;
+
+    private static readonly ParsingLimits Limits = new(TimeSpan.FromSeconds(20), 384L << 20);
+
+    private readonly string? _promtool = ConfigurationTool.FindProgram("promtool", promtoolFlag, imageFolder);
+    private bool? _isServerNewer;
+
+    public static SourceLocation LocateStart(RuleFileText file) =>
+        file.Locations!.Groups.SelectMany(group => group).FirstOrDefault(new SourceLocation($"{file.Resource}", 1, 1));
+
+    public async Task ReportErrorsAsync(RuleFileText file, CancellationToken cancellationToken)
+    {
+        if (_promtool is null)
+        {
+            report.MissingTools.Add(
+                "templates and recording rules were not validated, because promtool is not installed. "
+                    + "Install it from a Prometheus release, and add it to PATH or set --promtool"
+            );
+            return;
+        }
+
+        switch (await RunPromtoolAsync(_promtool, file.Text, cancellationToken))
+        {
+            case ToolResult.Invalid invalid:
+                report.Findings.Add(CreateError(file, invalid.Error));
+                break;
+            case ToolResult.NotChecked skipped:
+                report.NotPreviewed.Add((LocateStart(file).Path, $"some rules were not validated: {skipped.Reason}"));
+                break;
+        }
+    }
+
+    private async Task<ToolResult> RunPromtoolAsync(string promtool, string ruleText, CancellationToken cancellationToken)
+    {
+        // The server may know newer fields than promtool, and may enable experimental functions.
+        var (hasToolFinished, error) = await ConfigurationTool.ValidateAsync(
+            promtool,
+            [ruleText],
+            PromtoolCheck.BuildRuleCheckArguments(["promql-experimental-functions"]),
+            Limits,
+            cancellationToken
+        );
+        var hasUnknownField = error?.Contains("not found in type", StringComparison.Ordinal) == true;
+        var hasUnknownFunction = error?.Contains("unknown function", StringComparison.Ordinal) == true;
+        var mayBeNewerThanTool =
+            hasUnknownField || (hasUnknownFunction && (_isServerNewer ??= await IsServerNewerAsync(promtool, cancellationToken)));
+        var versionOrder = mayBeNewerThanTool ? ToolIsOlder : ToolIsSameRelease;
+        var needsFeature = error?.Contains("is not enabled", StringComparison.Ordinal) == true;
+        var errorWithoutPosition = error is null ? null : PromtoolError.RemovePosition(error);
+        var isConclusive = hasToolFinished && !needsFeature;
+        return ToolResult.Interpret("promtool", versionOrder, isConclusive, errorWithoutPosition);
+    }
+
+    /// <summary>Returns false if the server's release is unknown, so that a misspelled function remains an error.</summary>
+    private async Task<bool> IsServerNewerAsync(string promtool, CancellationToken cancellationToken)
+    {
+        if (await StandaloneTool.FindAsync("promtool", promtool, imageFolder, cancellationToken) is not { } tool)
+        {
+            return false;
+        }
+
+        var toolVersion = PrometheusVersion.Parse(tool.Version);
+        return checkout
+            .After.Manifests.Manifests.OfType<PrometheusManifest>()
+            .Select(manifest => manifest.Prometheus.Spec["version"].Text)
+            .Append(await server.ReadVersionAsync(cancellationToken))
+            .Any(text => PrometheusVersion.TryParse(text, out var version) && PromtoolCheck.CompareReleases(toolVersion, version) < 0);
+    }
+
+    private static Finding CreateError(RuleFileText file, string error)
+    {
+        var groupNames = ConfigReader
+            .ListItems(ConfigReader.Read(file.Text), "groups")
+            .Select(group => ConfigReader.GetText(group["name"]))
+            .ToList();
+        var ruleLocation = PromtoolError.ParseRulePosition(error) is { } rulePosition
+            ? file.Locations!.Find(groupNames.IndexOf(rulePosition.Group), rulePosition.Index)
+            : null;
+        return new(
+            FindingSeverity.Error,
+            ruleLocation ?? LocateStart(file),
+            file.RenderedName ?? "",
+            $"promtool validation failed: {error}",
+            PrometheusValidationRules.RefusedByPrometheus.Id,
+            file.Resource
+        );
+    }
+}
