@@ -183,7 +183,7 @@ public sealed class UnreadChanges
 
     private string FindSkipReason(CheckoutFile file)
     {
-        var skippedSource = _checkout.After.SkippedSources.OrderBy(finding => finding.Location.Path != file.Path).FirstOrDefault();
+        var skippedSource = _checkout.After.FindSkippedSource(file.Path);
         return file switch
         {
             _ when _readerReport.SkipReasons.TryGetValue(file, out var reason) => $"{reason}. {Fix}",

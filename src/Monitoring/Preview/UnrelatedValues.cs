@@ -113,7 +113,8 @@ internal sealed partial class UnrelatedValues(CheckoutComparison checkout, Check
     private bool IsPlainOrRendered(CheckoutFile file, YamlNode root)
     {
         var (kind, spec) = (root.FindText("kind"), root.FindField("spec"));
-        var followsAllSources = _hasBuilt && _skippedSources.Count == 0 && file.IsInScope;
+        var followsAllSources =
+            _hasBuilt && file.IsInScope && checkout.Versions.All(version => version.FindSkippedSource(file.Path) is null);
         return kind switch
         {
             _ when MonitoringTypeRegex().IsMatch($"{root.FindText("apiVersion")} {kind}") => false,
@@ -145,7 +146,8 @@ internal sealed partial class UnrelatedValues(CheckoutComparison checkout, Check
     /// <summary>A script or a Pulumi program can install a chart.</summary>
     public static bool IsSourceCode(CheckoutFile file)
     {
-        var isCode = SourceCodeRegex().IsMatch(file.Name) || file.Text.StartsWith("#!", StringComparison.Ordinal);
+        var isTest = $"/{file.Path}".Contains("/tests/", StringComparison.Ordinal) && file.Name != "Chart.yaml";
+        var isCode = isTest || SourceCodeRegex().IsMatch(file.Name) || file.Text.StartsWith("#!", StringComparison.Ordinal);
         var isVariableFile = file.HasYamlName && AlertingText.HoldsVariables(file);
         return isCode && !isVariableFile && !Installers.CallsHelm(file.Text);
     }
@@ -187,7 +189,7 @@ internal sealed partial class UnrelatedValues(CheckoutComparison checkout, Check
         """
             \A(?!Chart\.lock|jsonnetfile|.*\.tfvars) .* \.(?:[cm]?[jt]sx?|s?css|less|vue|svelte|go|mod|sum|pyi?|ipynb|rb|rs|java|kts?|gradle
             |scala|groovy|clj|[cf]s|\w+proj|sln|props|php|[ch](?:pp|c)?|swift|m|dart|exs?|erl|hs|lua|pl|r|zig|nix|sql|proto|graphql
-            |(?:ba|z)?sh|ps1|bat|mk|cmake|bazel|bzl|lock|json[c5]?|xml|toml|properties|txt|csv|po|snap)\z
+            |(?:ba|z)?sh|ps1|bat|mk|cmake|bazel|bzl|lock|json[c5]?|xml|toml|properties|txt|csv|po|snap|rego|just)\z
             | \A(?:(?:Docker|Container|Gem|Rake|Jenkins|Task|[Jj]ust|Proc)file|LICENSE|NOTICE|OWNERS|VERSION|BUILD) | \.Dockerfile\z
             """,
         RegexOptions.IgnorePatternWhitespace

@@ -30,11 +30,12 @@ public sealed record CheckoutVersion(DesiredState Manifests, ImmutableSortedDict
     public required Finding? BuildError { get; init; }
 
     /// <summary>Returns true if a build that failed or was skipped may read the file.</summary>
-    public bool MayBeUnbuiltInput(string path) =>
-        BuildError is not null
-        || SkippedSources.Any(source =>
-            source.Location.Path.Split("kustomization.") is [var folder, _] && path.StartsWith(folder, StringComparison.Ordinal)
-        );
+    public bool MayBeUnbuiltInput(string path) => BuildError is not null || SkippedSources.Any(source => IsNextTo(source, path));
+
+    /// <summary>Finds the source that most likely reads a file. A broken source is assumed to read only its own folder.</summary>
+    public Finding? FindSkippedSource(string path) =>
+        SkippedSources.FirstOrDefault(source => source.Location.Path == path || IsNextTo(source, path))
+        ?? SkippedSources.FirstOrDefault(source => source.Severity != FindingSeverity.Error);
 
     /// <summary>An environment is named after its folder or its destination.</summary>
     public bool LacksEnvironment(string name) =>
@@ -43,4 +44,8 @@ public sealed record CheckoutVersion(DesiredState Manifests, ImmutableSortedDict
 
     public bool IsInChart(string path) =>
         Files.Values.Any(file => file.Name == "Chart.yaml" && path.StartsWith(file.Path[..^file.Name.Length], StringComparison.Ordinal));
+
+    private static bool IsNextTo(Finding source, string path) =>
+        (source.Severity == FindingSeverity.Error || source.Location.Path.Contains("kustomization.", StringComparison.Ordinal))
+        && path.StartsWith(source.Location.Path[..(source.Location.Path.LastIndexOf('/') + 1)], StringComparison.Ordinal);
 }

@@ -34,6 +34,9 @@ public abstract record RevisionFiles
 
         public SourceSummary Sources { get; init; } = SourceSummary.Empty;
 
+        /// <summary>The errors of the omitted sources. Only a preview continues after such an error.</summary>
+        public ImmutableArray<Finding> Failures { get; init; } = [];
+
         /// <summary>The files and folders that Kustomize builds, Flux Kustomizations and Argo CD Applications used as input.</summary>
         public ImmutableHashSet<string> Inputs { get; init; } = [];
 

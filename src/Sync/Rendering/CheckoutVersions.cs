@@ -30,12 +30,12 @@ public sealed partial class CheckoutVersions(
     RepositoryIdentity identity
 )
 {
-    private const int MaxOldErrors = 10;
+    private const int MaxRetries = 5;
 
     /// <param name="scratchFolder">An empty folder for temporary files.</param>
     /// <exception cref="IOException">The checkout cannot be read, or does not have the base.</exception>
     public FolderVersions Read(string baseRef, string scratchFolder) =>
-        new CheckoutPair(root, baseRef, scratchFolder).Open(trees => Read(trees, oldErrors: []));
+        new CheckoutPair(root, baseRef, scratchFolder).Open(trees => Read(trees, oldErrors: [], MaxRetries));
 
     /// <summary>Reads the files of the whole checkout without rendering them.</summary>
     /// <exception cref="IOException">The checkout cannot be read, or does not have the base.</exception>
@@ -53,19 +53,35 @@ public sealed partial class CheckoutVersions(
             return new FolderVersions(ReadPaths(trees.Before, trees.ChangedPaths), ReadPaths(trees.After, [""]), trees.ChangedPaths);
         });
 
-    /// <summary>Skips a kustomization that was already broken, often an unused one, so that it cannot stop the other builds.</summary>
-    private FolderVersions Read(OpenTrees trees, ImmutableArray<Finding> oldErrors)
+    /// <summary>
+    /// Skips the sources that were already broken, often unused ones, so that they cannot stop the other builds. The files in the folder of
+    /// such a kustomization are read without it.
+    /// </summary>
+    private FolderVersions Read(OpenTrees trees, ImmutableArray<Finding> oldErrors, int retries)
     {
+        static ImmutableArray<Finding> ListErrors(FolderVersion version) => (version.Rendered as RevisionFiles.Read)?.Failures ?? [];
+
         var before = Read(trees.Before, "the base commit", trees, oldErrors);
         var after = Read(trees.After, "the checkout", trees, oldErrors);
-        var error = (after.Rendered as RevisionFiles.BuildFailed)?.Error;
-        var isOld =
-            error is not null
-            && error == (before.Rendered as RevisionFiles.BuildFailed)?.Error
-            && !trees.ChangedPaths.Contains(error.Location.Path);
-        return isOld && Kustomization.FileNames.Contains(TreePath.GetName(error!.Location.Path)) && oldErrors.Length < MaxOldErrors
-            ? Read(trees, oldErrors.Add(error))
-            : new(before, after, trees.ChangedPaths);
+        var brokenBuilds = ListErrors(after)
+            .Intersect(ListErrors(before))
+            .Where(error => Kustomization.FileNames.Contains(TreePath.GetName(error.Location.Path)))
+            .ExceptBy(trees.ChangedPaths, error => error.Location.Path)
+            .ToList();
+        if (brokenBuilds.Count > 0 && retries > 0)
+        {
+            return Read(trees, oldErrors.AddRange(brokenBuilds), retries - 1);
+        }
+
+        var newError = ListErrors(after)
+            .FirstOrDefault(error =>
+                !ListErrors(before).Any(old => (old.Location.Path, old.Message) == (error.Location.Path, error.Message))
+            );
+        return new(
+            before,
+            newError is null ? after : after with { Rendered = new RevisionFiles.BuildFailed(newError) },
+            trees.ChangedPaths
+        );
     }
 
     private FolderVersion Read(SourceEntry rootEntry, string name, OpenTrees trees, ImmutableArray<Finding> oldErrors)
@@ -79,7 +95,12 @@ public sealed partial class CheckoutVersions(
         var renderResult = renderer.Render(CreateTree(rootWithoutCharts), repository, new(name, path, mode, identity));
         var renderedFiles = renderResult as RevisionFiles.Read;
         var warnings = (renderedFiles?.Sources.Skipped ?? []).Select(source => source.Warning).ToLookup(ReadsOtherRepository);
-        ImmutableArray<Finding> skippedSources = [.. warnings[false].Where(HasUnknownInputs).Select(RemoveOperatorAdvice), .. oldErrors];
+        ImmutableArray<Finding> skippedSources =
+        [
+            .. warnings[false].Where(HasUnknownInputs).Select(RemoveOperatorAdvice),
+            .. oldErrors,
+            .. renderedFiles?.Failures ?? [],
+        ];
         var hasUnknownInputs = renderResult is RevisionFiles.BuildFailed || !skippedSources.IsEmpty;
 
         var tree = CreateTree(rootEntry);

@@ -50,7 +50,13 @@ internal sealed class FolderRenderer(
         }
 
         var (walk, sources) = WalkUntilStable(plainFiles.Files, scan.BuildFolders, extraSources: []);
-        return walk.Failure is { } failure ? new RevisionFiles.BuildFailed(failure) : CombineRenderedFiles(plainFiles, sources, walk);
+        if (walk.Failures is [var failure, ..] && !identity.IsPreview)
+        {
+            return new RevisionFiles.BuildFailed(failure);
+        }
+
+        sources.RemoveAll(source => source.Rendered.Failure is not null);
+        return CombineRenderedFiles(plainFiles, sources, walk) with { Failures = [.. walk.Failures.Distinct()] };
     }
 
     /// <summary>Finds the same sources as <see cref="Render"/>, but continues after the failure of a source.</summary>

@@ -74,8 +74,8 @@ internal sealed class SourceWalk
     /// <summary>All Argo CD Applications, including those that are generated or skipped.</summary>
     public List<DeliveryManifest> Applications { get; } = [];
 
-    /// <summary>The first error that prevents a complete result, or null if the rendering pass succeeded.</summary>
-    public Finding? Failure { get; private set; }
+    /// <summary>The errors that prevent a complete result.</summary>
+    public List<Finding> Failures { get; } = [];
 
     /// <summary>
     /// Finds the Flux and Argo CD manifests in the given files and Kustomize folders, and renders the folders that those manifests refer
@@ -112,7 +112,7 @@ internal sealed class SourceWalk
 
     private void RecordFailureAndManifests(ReachedSource source)
     {
-        Failure ??= source.Rendered.Failure;
+        Failures.AddRange(source.Rendered.Failure is { } failure ? [failure] : []);
         source.Rendered.DeliveryManifests.ForEach(manifest => Catalog.Add(manifest with { Environment = source.Environment }));
     }
 
@@ -145,7 +145,7 @@ internal sealed class SourceWalk
             {
                 if (reportsFindings)
                 {
-                    Failure ??= failure.Finding;
+                    Failures.Add(failure.Finding);
                 }
             }
         }

@@ -69,7 +69,7 @@ internal sealed class ReleaseSearch(
         var sources = reachedSources.ConvertAll(source => source.Rendered);
         var catalog = new ReleaseCatalog(tree, options.Identity, [.. reachedSources.SelectMany(ListGroups).DistinctBy(group => group.Key)])
         {
-            SourceErrors = [.. sources.Select(source => source.Failure).Append(walk.Failure).OfType<Finding>()],
+            SourceErrors = [.. walk.Failures],
             OpenFallback = path.Length == 0 ? null : () => SearchFolder(""),
         };
 

@@ -68,7 +68,7 @@ internal sealed class SourceChanges(ImmutableArray<ManifestKind> kinds, HelmOpti
         var groups = appliedSources.GroupBy(source => source.Owners is [.., var owner] ? owner : $"folder /{path}");
         return new(
             groups.ToDictionary(group => DisplayText.EscapeAndShorten(group.Key, 100), group => Read([.. group], isRelevant)),
-            walk.Failure
+            walk.Failures.FirstOrDefault()
         );
     }
 
