@@ -157,6 +157,17 @@ public sealed class ChangeOutcomeTests : IAsyncLifetime
         Assert.Equal([(2, 1), (2, 5), (2, 1)], result["rules"]!.AsArray().Select(rule => ((int)rule!["firings"]!, (int)rule["line"]!)));
     }
 
+    [Theory, InlineData(null, 1), InlineData("up", 4), InlineData("""rate({app="a"} |= "old" [5m])""", 1)]
+    public async Task Log_query_is_invalid_only_in_a_manifest_that_Prometheus_has_loaded(string? before, int expected)
+    {
+        static string Manifest(string expression) => PreviewManifests.Rules($"alert: A, expr: '{expression}'");
+        _checkout.Git.Commit("Rule", ("logs.yaml", before is null ? "" : Manifest(before)));
+
+        var (code, output, _) = await _checkout.Write("logs.yaml", Manifest("""rate({app="a"} |= "b" [5m])""")).RunAsync("--base=HEAD");
+
+        Assert.Equal((expected, expected == 1), (code, output.Contains("these are Loki rules", StringComparison.Ordinal)));
+    }
+
     [Theory, InlineData(false, 0), InlineData(true, 1)]
     public async Task Mimir_key_is_a_warning_only_on_Prometheus(bool isPrometheus, int expected)
     {

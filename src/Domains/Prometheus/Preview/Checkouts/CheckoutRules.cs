@@ -78,6 +78,8 @@ internal sealed class CheckoutRules(string imageFolder) : ICheckoutRuleReader
             .. ReadProposedFilesAndReportFindings(checkout, baseFindings),
         ];
 
+        LokiRules.RemoveAndReport(baseFiles, proposedFiles, _report);
+
         // Rules that can no longer be read are not removed.
         baseFiles.RemoveAll(file => IsEntirelySkipped(checkout.After, RuleValidation.LocateStart(file).Path));
         var validation = new RuleValidation(checkout, _report, server, parsed.GetValue(_promtoolOption), imageFolder);

@@ -127,9 +127,9 @@ internal sealed partial class RuleFileFinder(CheckoutFile outerFile, CheckoutFil
     {
         var nodes = CheckoutFile.ListNodes(root).ToList();
         var expressions = nodes.Select(node => node.FindText("expr")).OfType<string>().ToList();
-        if (expressions.Exists(expression => LogQueryRegex().IsMatch(StringRegex().Replace(expression, "\"\""))))
+        if (expressions.Exists(LokiRules.IsLogQuery))
         {
-            return "these are Loki rules, which Prometheus cannot replay";
+            return LokiRules.SkipReason;
         }
 
         var texts = nodes.OfType<YamlScalar>().Select(scalar => scalar.Text);
@@ -157,11 +157,4 @@ internal sealed partial class RuleFileFinder(CheckoutFile outerFile, CheckoutFil
     /// <summary>Matches a Jinja variable, an environment variable, and a dollar sign that is escaped for Flux.</summary>
     [GeneratedRegex(@"\{\{ *[a-z]+_\w+|\$\{[A-Z]|\$\$(?:labels|value)")]
     private static partial Regex ForeignTemplateRegex();
-
-    [GeneratedRegex("""(?s)"(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)*'|`[^`]*`|#[^\n]*""")]
-    private static partial Regex StringRegex();
-
-    /// <summary>Matches a log pipeline or a range after a selector that has no metric name.</summary>
-    [GeneratedRegex("""\(\s*\{(?![^}]*__name__)\s*\w[^}]*\}\s*(?:\||![=~]\s*"|\[)""")]
-    private static partial Regex LogQueryRegex();
 }
