@@ -60,7 +60,7 @@ internal sealed partial class Installers(CheckoutComparison checkout)
             select text,
         ];
 
-    /// <summary>An installer also deploys ordinary applications. Neither their folders nor the files that name them mention monitoring.</summary>
+    /// <summary>Neither the folder of an ordinary application nor the installer that names it mentions monitoring.</summary>
     private bool IsNearMonitoring(CheckoutFile file)
     {
         var folder = file.Path[..^file.Name.Length];

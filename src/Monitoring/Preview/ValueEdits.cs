@@ -77,7 +77,8 @@ internal static partial class ValueEdits
     private static partial Regex RolloutSettingRegex();
 
     [GeneratedRegex(
-        @"(?:\A|(?<![lL]abels)\.)(?:env(?=\.)|envFrom|extraEnv\w*|resources\.(?:requests|limits)|affinity|tolerations|nodeSelector|topologySpreadConstraints"
+        @"(?:\A|(?<![lL]abels)\.)(?:env(?=\.)|envFrom|extraEnv\w*|resources\.(?:requests|limits)|affinity|tolerations"
+            + "|nodeSelector|topologySpreadConstraints"
             + @"|priorityClassName|\w*[sS]ecurityContext|probes|(?:liveness|readiness|startup)Probe|strategy|persistence|storage|ingress"
             + @"|route\.\w+\.(?:hostnames|parentRefs|annotations))(?:\.|\z)"
     )]
