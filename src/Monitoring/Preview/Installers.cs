@@ -1,7 +1,6 @@
 using System.Text.RegularExpressions;
 using GitOpsOperator.Preview;
 using GitOpsOperator.Specs.Reading;
-using GitOpsOperator.Specs.Yaml;
 
 namespace GitOpsOperator.Monitoring.Preview;
 
@@ -35,46 +34,13 @@ internal sealed partial class Installers(CheckoutComparison checkout)
         // The lines of a heredoc can look like further blocks.
         var mayUseAll = IsTerraform(file)
             ? file.Text.Contains("<<", StringComparison.Ordinal) && ListParts(file).Any()
-            : MonitoringWords.AreIn($"{file.Path}\n{unstructuredText}")
-                || ((ListParts(file).Any() || Mention(file) || MayBeValues(file)) && IsNearMonitoring(file));
+            : ListParts(file).Any() || MonitoringWords.AreIn($"{file.Path}\n{unstructuredText}") || Mention(file) || MayBeValues(file);
         var blocks = ListParts(file).Select(block => block.Split('{')[0].Trim()).ToHashSet();
-        var listsReleases = file.HasYamlName && !file.SyntaxErrors.Any() && !MonitoringWords.AreIn(file.Path);
-        var releaseValues = ListValuesOfMonitoringReleases(file);
         return value =>
-            listsReleases && value.Field.StartsWith("releases.", StringComparison.Ordinal)
-                ? MonitoringWords.AreIn(value) || releaseValues.Contains(value.Text)
-                : mayUseAll
-                    || (file.HasYamlName && MonitoringWords.AreIn(value))
-                    || blocks.Contains(value.Field.Split('.')[0])
-                    || Variables.Overlaps(value.Field.Split('.'));
-    }
-
-    /// <summary>One Helmfile lists the releases of all applications.</summary>
-    private static HashSet<string> ListValuesOfMonitoringReleases(CheckoutFile file) =>
-        [
-            .. from root in file.HasYamlName ? file.Roots : []
-            from release in (root.FindField("releases") as YamlSequence)?.Items ?? []
-            let texts = CheckoutFile.ListNodes(release).OfType<YamlScalar>().Select(scalar => scalar.Text)
-            where texts.Any(MonitoringWords.AreIn)
-            from text in texts
-            select text,
-        ];
-
-    /// <summary>Neither the folder of an ordinary application nor the installer that names it mentions monitoring.</summary>
-    private bool IsNearMonitoring(CheckoutFile file)
-    {
-        var folder = file.Path[..^file.Name.Length];
-        var reference = $"{Path.GetFileName(folder.TrimEnd('/'))}/";
-        bool IsRelated(CheckoutFile other) =>
-            other.Path.StartsWith(folder, StringComparison.Ordinal)
-            || (other.OriginalText.Contains(reference, StringComparison.Ordinal) && ListParts(other).Any());
-        return checkout
-            .Versions.SelectMany(version => version.Files.Values)
-            .Any(other =>
-                !AlertingText.IsNeverDeployed(other.Path)
-                && IsRelated(other)
-                && MonitoringWords.AreIn($"{other.Path}\n{other.OriginalText}")
-            );
+            mayUseAll
+            || (file.HasYamlName && MonitoringWords.AreIn(value))
+            || blocks.Contains(value.Field.Split('.')[0])
+            || Variables.Overlaps(value.Field.Split('.'));
     }
 
     /// <summary>A template often names only the folder of its values files, and a plugin of Argo CD can read any file.</summary>

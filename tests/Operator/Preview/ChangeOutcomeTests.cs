@@ -124,8 +124,6 @@ public sealed class ChangeOutcomeTests : IAsyncLifetime
     [InlineData("app/charts/stack.tgz", "\0 1", 1)]
     [InlineData("site.yaml", "monitoring: {enabled: true}\nworkers: 1", 0)]
     [InlineData("ansible/tests/monitoring.yml", "retries: 1", 0)]
-    [InlineData("helmfile.yaml", "releases: [{chart: prometheus, version: 5}, {chart: dns, version: 1}]", 0)]
-    [InlineData("helmfile.yaml", "releases: [{chart: dns, version: 5}, {chart: prometheus, version: 1}]", 1)]
     [InlineData("site.yaml", "monitoring: {limit: 1}", 1)]
     [InlineData("a.yaml", "apiVersion: monitoring.coreos.com/v1\nkind: ThanosRuler\nspec: {resources: {limits: {cpu: 1}}}", 0)]
     [InlineData("a.yaml", "apiVersion: monitoring.coreos.com/v1\nkind: ThanosRuler\nspec: {queryEndpoints: [a1]}", 1)]
@@ -285,21 +283,12 @@ public sealed class ChangeOutcomeTests : IAsyncLifetime
         Assert.Equal(4, (await _checkout.Write($"archive/new/{name}", broken.Replace("missing", "typo")).RunAsync("--base=HEAD")).Code);
     }
 
-    [Theory, InlineData("replicas: 1", 0), InlineData("serviceMonitor: {enabled: true}", 1)]
-    public async Task Input_of_an_unsupported_generator_is_reported_only_if_its_folder_mentions_monitoring(string values, int expected)
-    {
-        var set = Rendering.Manifests.ApplicationSet("{git: {files: [{path: apps/*/app.yaml}]}}", "{{path}}");
-        _checkout.Git.Commit("Generate", ("set.yaml", set), ("apps/web/app.yaml", "version: 1"), ("apps/web/values.yaml", values));
-
-        Assert.Equal(expected, (await _checkout.Write("apps/web/app.yaml", "version: 2").RunAsync("--base=HEAD")).Code);
-    }
-
     [Fact]
     public async Task Files_of_an_unknown_purpose_share_one_line_until_they_are_ignored()
     {
         _checkout.Git.Commit(
             "Installers",
-            ("helmfile.yaml", "releases: [{name: prometheus, values: [env/a.yaml]}]"),
+            ("helmfile.yaml", "releases: [{values: [env/a.yaml]}]"),
             ("main.tf", "resource \"helm_release\" \"a\" {\n  version = var.limit\n}")
         );
 
