@@ -33,6 +33,7 @@ internal sealed partial class LeaseElection(
         string? loggedHolder = null;
         while (true)
         {
+            var delay = options.RetryPeriod;
             try
             {
                 var lease = await _calls.ReadAsync(cancellationToken);
@@ -46,14 +47,20 @@ internal sealed partial class LeaseElection(
                     leadership.SetOtherHolderUrl(FindPageUrl(lease));
                 }
 
-                if (lease is null || CanAcquire(lease, lastChangeSeenAt))
+                var timeLeft = lease is null ? TimeSpan.Zero : GetTimeUntilFree(lease, lastChangeSeenAt);
+                if (timeLeft <= TimeSpan.Zero)
                 {
                     if (await TryTakeLeaseAsync(lease, cancellationToken))
                     {
                         return;
                     }
                 }
-                else if (lease.Spec.HolderIdentity != loggedHolder)
+                else if (lease!.Spec.HolderIdentity == loggedHolder)
+                {
+                    // Database failovers wait for a leader, so the next attempt is not later than the expiry.
+                    delay = timeLeft < delay ? timeLeft : delay;
+                }
+                else
                 {
                     loggedHolder = lease.Spec.HolderIdentity;
                     leadership.SetOtherHolder(loggedHolder);
@@ -65,7 +72,7 @@ internal sealed partial class LeaseElection(
                 LogUnreachable(options.Namespace, options.Name, error.Message);
             }
 
-            await Task.Delay(options.RetryPeriod, time, cancellationToken);
+            await Task.Delay(delay, time, cancellationToken);
         }
     }
 
@@ -199,13 +206,13 @@ internal sealed partial class LeaseElection(
         return pageUrl.Scheme == Uri.UriSchemeHttp && hasIpAddress ? pageUrl : null;
     }
 
-    private bool CanAcquire(V1Lease lease, long lastChangeSeenAt)
+    private TimeSpan GetTimeUntilFree(V1Lease lease, long lastChangeSeenAt)
     {
         var holder = lease.Spec?.HolderIdentity;
         var isSharedWithHolder = options.IsShared && holder == options.Identity;
         var holderDuration = TimeSpan.FromSeconds(lease.Spec?.LeaseDurationSeconds ?? 0);
         var expiresAfter = holderDuration > options.Duration ? holderDuration : options.Duration;
-        return string.IsNullOrEmpty(holder) || isSharedWithHolder || time.GetElapsedTime(lastChangeSeenAt) >= expiresAfter;
+        return string.IsNullOrEmpty(holder) || isSharedWithHolder ? TimeSpan.Zero : expiresAfter - time.GetElapsedTime(lastChangeSeenAt);
     }
 
     [LoggerMessage(
