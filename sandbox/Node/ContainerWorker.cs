@@ -54,6 +54,7 @@ internal sealed class ContainerWorker(IPodOfContainer owner, V1Container contain
     private SlowDisk? _disk;
     private int _starts;
     private bool _started;
+    private ProbeLoop? _readiness;
     private bool _ready;
 
     public string Name => container.Name;
@@ -360,6 +361,9 @@ internal sealed class ContainerWorker(IPodOfContainer owner, V1Container contain
         await stopped.Task;
     }
 
+    /// <summary>A kubelet probes each unready container when its pod changes.</summary>
+    public void ProbeIfUnready() => (_ready ? null : _readiness)?.Trigger();
+
     private async Task ProbeAsync(ContainerProcess process, TaskCompletionSource<string> unwell, CancellationToken cancellationToken)
     {
         using var asking = new ContainerProbe(container, owner.Location.Address, process);
@@ -383,7 +387,8 @@ internal sealed class ContainerWorker(IPodOfContainer owner, V1Container contain
                     );
             }
 
-            var readiness = container.ReadinessProbe is { } ready ? Loop(ready).RunAsync(Ready, cancellationToken) : Task.CompletedTask;
+            _readiness = container.ReadinessProbe is { } ready ? Loop(ready) : null;
+            var readiness = _readiness?.RunAsync(Ready, cancellationToken) ?? Task.CompletedTask;
             var liveness = container.LivenessProbe is { } alive
                 ? Loop(alive).RunAsync(reason => reason is null || !unwell.TrySetResult($"liveness probe: {reason}"), cancellationToken)
                 : Task.CompletedTask;

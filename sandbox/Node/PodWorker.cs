@@ -86,6 +86,14 @@ internal sealed partial class PodWorker : IPodOfContainer
     /// <summary>Records the latest version of the pod, and starts termination if the pod is being deleted.</summary>
     public void Observe(V1Pod latest)
     {
+        if ((latest.Annotations() ?? new Dictionary<string, string>()).Except(_pod.Annotations() ?? new Dictionary<string, string>()).Any())
+        {
+            foreach (var container in _containers)
+            {
+                container.ProbeIfUnready();
+            }
+        }
+
         _pod = latest;
         if (latest.Metadata.DeletionTimestamp is not null)
         {

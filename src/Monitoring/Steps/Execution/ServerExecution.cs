@@ -16,7 +16,7 @@ public sealed record ServerExecution(
     IServerAccess Servers,
     PendingReloads Reloads,
     ReloadSchedule Schedule,
-    VolumeSync Volumes,
+    KubeletSync Volumes,
     RecentRefusals Refusals,
     OwnedObjects Objects,
     KubernetesView View,

@@ -18,7 +18,7 @@ public sealed class ServerExecutor(
     private readonly OwnedObjects _objects = new(client, view, leadership, time);
     private readonly PendingReloads _reloads = new(servers, time);
     private readonly ReloadSchedule _schedule = new(time);
-    private readonly VolumeSync _volumes = new(client, view, leadership);
+    private readonly KubeletSync _volumes = new(client, view, leadership);
     private readonly RecentRefusals _refusals = new(time);
 
     public async Task<StepOutcome> ExecuteAsync(

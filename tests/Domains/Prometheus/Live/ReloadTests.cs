@@ -158,7 +158,7 @@ public sealed class ReloadTests : IAsyncLifetime
         _time.Advance(TimeSpan.FromMinutes(1));
         await ReloadAsync(0, "new");
 
-        Assert.NotNull(after.GetAnnotation(VolumeSync.Annotation));
+        Assert.NotNull(after.GetAnnotation(KubeletSync.Annotation));
         Assert.Equal(after.Metadata.ResourceVersion, (await ReadAsync()).Metadata.ResourceVersion);
         Assert.Equal(ListDrift(before), ListDrift(after));
 

@@ -1,21 +1,20 @@
 using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Drift.Owners;
-using GitOpsOperator.Reconcile.Objects;
 using k8s;
 using k8s.Autorest;
 using k8s.Models;
 
-namespace GitOpsOperator.Monitoring.Steps;
+namespace GitOpsOperator.Reconcile.Objects;
 
 /// <summary>
-/// Prompts a kubelet to update a pod's mounted Secrets and ConfigMaps. The kubelet does so whenever the pod changes, and otherwise only
-/// every 60 to 90 seconds. The annotation is not part of the pod template, so it causes neither drift nor a restart.
+/// Prompts a kubelet to sync a pod, which it does whenever the pod changes. It then updates the mounted Secrets and ConfigMaps, and probes
+/// each unready container. The annotation is not part of the pod template, so it causes neither drift nor a restart.
 /// </summary>
-public sealed class VolumeSync(IKubernetes client, KubernetesView view, ILeadership leadership)
+public sealed class KubeletSync(IKubernetes client, KubernetesView view, ILeadership leadership)
 {
     public const string Annotation = "gitops-operator.dev/files-generation";
 
-    /// <summary>Annotates a pod. Returns the reason for a failure, in which case the kubelet's periodic sync delivers the files.</summary>
+    /// <summary>Annotates a pod. Returns the reason for a failure, in which case the kubelet's next periodic sync does the work.</summary>
     public async Task<string?> RequestSyncAndGetErrorAsync(
         ObjectKey key,
         OwnerId owner,
