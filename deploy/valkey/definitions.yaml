@@ -160,7 +160,7 @@ spec:
                   x-kubernetes-preserve-unknown-fields: true
                   properties:
                     mode: {type: string, enum: [Automatic, Manual], description: "With Manual, every failover needs an approval. Default: Automatic."}
-                    after: {type: string, description: "How long the replicas must have had no contact with an unreachable primary, from 10s to 30s. Default: 10s."}
+                    after: {type: string, description: "How long the replicas must have had no contact with an unreachable primary, from 3s to 30s. Default: 10s."}
                 backup:
                   type: object
                   description: "Scheduled backups. The operator verifies each RDB file and stores it on the PVC valkey-NAME-backups."

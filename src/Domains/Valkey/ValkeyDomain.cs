@@ -30,6 +30,9 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
     /// <summary>A slow admission webhook must not postpone a failover either.</summary>
     private static readonly TimeSpan DryRunWait = TimeSpan.FromSeconds(1);
 
+    /// <summary>Clients cannot write between the exit of a primary and the pass that replaces it.</summary>
+    private static readonly TimeSpan EventDelay = TimeSpan.FromMilliseconds(10);
+
     private readonly ValkeyObserver _observer;
     private readonly ValkeyOptions _options;
     private readonly BackupRunner _backups;
@@ -40,7 +43,7 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
         : base(
             services with
             {
-                Timing = services.Timing with { Failure = FailureBackoff, CheckWait = DryRunWait },
+                Timing = services.Timing with { Failure = FailureBackoff, CheckWait = DryRunWait, MinInterval = EventDelay },
             },
             new(
                 services.Cache,
@@ -122,15 +125,19 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
 
     protected override async Task<ValkeyLive> ObserveAsync(ValkeyDesired desired, CancellationToken cancellationToken)
     {
-        var live = BackupRunner.RejectIfRestoreImageIsMissing(desired, await ObserveWithDriftAsync(desired, cancellationToken));
+        var live = BackupRunner.RejectIfRestoreImageIsMissing(
+            desired,
+            await ObserveWithDriftAsync(desired, isForLoop: true, cancellationToken)
+        );
         var changesClass = live.Record is { } record && record.Spec.Storage.FindClassName() != desired.Spec.Storage.FindClassName();
         var defaultClass = changesClass ? await DefaultStorageClass.FindAsync(Services.Kubernetes, cancellationToken) : null;
         return live with { Backup = _backups.Observe(live), DefaultStorageClass = defaultClass };
     }
 
-    private async Task<ValkeyLive> ObserveWithDriftAsync(ValkeyDesired desired, CancellationToken cancellationToken)
+    private async Task<ValkeyLive> ObserveWithDriftAsync(ValkeyDesired desired, bool isForLoop, CancellationToken cancellationToken)
     {
-        var live = GetStepHistory(desired.Cluster).ApplyTo(await _observer.ObserveAsync(desired, cancellationToken), Services.Time);
+        var live = GetStepHistory(desired.Cluster)
+            .ApplyTo(await _observer.ObserveAsync(desired, isForLoop, cancellationToken), Services.Time);
         if (live.Obstacle is not null || desired.RequestsDeletion(live.Record))
         {
             return live with
@@ -169,11 +176,11 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
         CancellationToken cancellationToken
     )
     {
-        var live = await ObserveWithDriftAsync(desired, cancellationToken);
+        var live = await ObserveWithDriftAsync(desired, isForLoop: false, cancellationToken);
 
         for (var attempt = 1; attempt < MaxPlanObservations && MayOverlapHandover(live); attempt++)
         {
-            live = await ObserveWithDriftAsync(desired, cancellationToken);
+            live = await ObserveWithDriftAsync(desired, isForLoop: false, cancellationToken);
         }
 
         return lastObserved is null ? AssumeStable(live) : live;
@@ -241,8 +248,18 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
         return live.Record is { IsDeleted: false, IsSuspended: false } && (mayFailOver || awaitsSource || live.IsAdditionalNameTaken);
     }
 
-    protected override TimeSpan? GetNextTimeout(ValkeyLive live) =>
-        live is { HasPrimary: true, IsSettled: true, IsAdditionalNameTaken: false } ? null : TimeSpan.FromSeconds(1);
+    protected override TimeSpan? GetNextTimeout(ValkeyLive live)
+    {
+        if (live is { HasPrimary: true, IsSettled: true, IsAdditionalNameTaken: false })
+        {
+            return null;
+        }
+
+        // The replicas count whole seconds, so only frequent queries show when a failover becomes due.
+        var timesLeft = live.Replicas.Select(member => live.FailoverSilence.TotalSeconds - member.Server?.Silence.TotalSeconds);
+        var isFailoverNear = !live.HasPrimary && timesLeft.Any(seconds => seconds is > 0 and <= 2);
+        return TimeSpan.FromMilliseconds(isFailoverNear ? 100 : 1000);
+    }
 
     protected override PlanForecast Plan(ValkeyDesired desired, ValkeyLive live) => ValkeyForecast.ComputePlan(desired, live);
 

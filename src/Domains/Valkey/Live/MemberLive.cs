@@ -21,6 +21,9 @@ internal sealed record MemberLive(int Index)
     /// <summary>The error with which a running server has answered the query, or null.</summary>
     public ErrorReply? Reply { get; init; }
 
+    /// <summary>True if the server has closed the operator's connection in an orderly way, which a network failure does not do.</summary>
+    public bool HasClosedConnection { get; init; }
+
     /// <summary>True if the server has been unreachable, crashing or stalled for the grace period, or its copies keep failing.</summary>
     public bool IsOverdue { get; init; }
 

@@ -15,12 +15,18 @@ internal sealed record ServerState(string RunId, int? Follows, Version Version)
 
     public const int UnknownServer = -2;
 
-    /// <summary>A primary pings its replicas every second. The readiness probe and the fence use the same limit.</summary>
-    private static readonly TimeSpan MaxSilence = TimeSpan.FromSeconds(5);
+    /// <summary>Follows the fence's lag. A primary pings its replicas every second, so rounding can report a silence of two.</summary>
+    public TimeSpan MaxSilence { get; init; } = ServerSettings.DefaultFenceLag;
 
     public bool IsPrimary => Follows is null;
 
     public bool IsLinked { get; init; }
+
+    /// <summary>True if a replica has no TCP connection to the server that it follows.</summary>
+    public bool IsUnconnected { get; init; }
+
+    /// <summary>True while an unconnected replica waits for the address that it has resolved to respond.</summary>
+    public bool IsDialing { get; init; }
 
     /// <summary>The time since a replica last heard from the server that it follows.</summary>
     public TimeSpan Silence { get; init; } = TimeSpan.MaxValue;

@@ -77,6 +77,31 @@ internal sealed record ValkeyLive(ClusterKey Cluster) : LiveState
     /// <summary>True if processes, roles and links have not changed for the stabilization period.</summary>
     public bool IsSettled { get; init; }
 
+    /// <summary>True if the primary's process began to serve so recently that a DNS cache may still have its previous address.</summary>
+    public bool HasNewPrimary { get; init; }
+
+    /// <summary>True if the replicas have had no time to connect since the operator last assigned a role.</summary>
+    public bool HasJustSetRoles { get; init; }
+
+    /// <summary>The lag of the primary's fence when its pod last responded, or null if it has never responded to this process.</summary>
+    public TimeSpan? ObservedFenceLag { get; init; }
+
+    /// <summary>
+    /// The silence that a replica reports once an isolated primary rejects writes. Both servers count whole seconds, and the primary checks
+    /// its fence once per second. The fourth second is a reserve, because slow commands delay that check.
+    /// </summary>
+    public TimeSpan FencedSilence => (ObservedFenceLag ?? ServerSettings.DefaultFenceLag) + TimeSpan.FromSeconds(4);
+
+    /// <summary>The silence that permits a failover. A replica's count can be one too high, unless the operator's timer confirms it.</summary>
+    public TimeSpan FailoverSilence
+    {
+        get
+        {
+            var delay = (Record?.Spec.FailoverDelay ?? default) + TimeSpan.FromSeconds(Primary.IsBrieflyUnresponsive ? 1 : 0);
+            return delay > FencedSilence ? delay : FencedSilence;
+        }
+    }
+
     /// <summary>True if a command has made this observation, so it lacks the operator's timers and permissions.</summary>
     public bool IsEstimate { get; init; }
 

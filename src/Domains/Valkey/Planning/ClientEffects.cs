@@ -51,7 +51,7 @@ internal static class ClientEffects
             .Settings.ListChangesFrom(accepted.Settings)
             .Concat((desired.StartSettings ?? ServerSettings.None).ListChangesFrom(accepted.StartSettings ?? ServerSettings.None))
         let setting = SettingDefinition.Find(change.Name)
-        where setting is { Kind: not SettingKind.Fixed }
+        where setting is { Kind: not SettingKind.Fixed } or { Rule.Harm.Length: > 0 }
         where
             !(change.Name == "maxclients" && 2 * live.Primary.Server?.Connections <= long.Parse(change.After, CultureInfo.InvariantCulture))
         select new SettingChange(change.Name, setting.Format.Expand(change.Before), setting.Format.Expand(change.After), setting.Rule);

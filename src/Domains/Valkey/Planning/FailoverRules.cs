@@ -106,24 +106,34 @@ internal static class FailoverRules
 
         var respondingServers = context.Live.Members.Select(member => member.Server).OfType<ServerState>().ToList();
         var followers = respondingServers.Where(server => server.Follows == primary.Index);
-        return respondingServers.Count > 0
-            && followers.All(replica => HasLostPrimary(replica, primary, context.AcceptedSpec.FailoverDelay));
+        return respondingServers.Count > 0 && followers.All(replica => HasLostPrimary(replica, primary, context.Live));
     }
 
-    private static bool HasLostPrimary(ServerState replica, MemberLive primary, TimeSpan failoverDelay)
+    private static bool HasLostPrimary(ServerState replica, MemberLive primary, ValkeyLive live)
     {
         // A missing pod proves nothing while a replica is still linked, because the pod may have been deleted by force.
-        var isUnresponsiveTooLong = replica.Silence >= failoverDelay;
+        var isUnresponsiveTooLong = replica.Silence >= live.FailoverSilence;
         if (replica.IsLinked)
         {
             return isUnresponsiveTooLong;
         }
 
-        // The silence of a replica without a link proves nothing either, because it may be waiting for its copy.
-        var hasPrimaryTerminated = primary.Pod is not { IsRunning: true };
-        var isSilenceConfirmed = isUnresponsiveTooLong && !primary.IsBrieflyUnresponsive;
+        var hasPrimaryTerminated = primary.Pod is not { IsRunning: true } || HasDeletedPrimaryExited(live, primary);
+
+        // The silence of a replica without a link proves nothing either, because it may be waiting for its copy. A new leader has no timer
+        // of its own, so it trusts a replica that has had a link, and now cannot even connect.
+        var confirmsSilence = live.ObservedFenceLag is null && replica.IsUnconnected && replica.Silence != TimeSpan.MaxValue;
+        var isSilenceConfirmed = isUnresponsiveTooLong && (confirmsSilence || !primary.IsBrieflyUnresponsive);
         return hasPrimaryTerminated || isSilenceConfirmed;
     }
+
+    /// <summary>
+    /// The kubelet reports an exit late, and does not restart the container of a deleted pod. If other pods terminate too, a promotion would
+    /// probably be interrupted.
+    /// </summary>
+    private static bool HasDeletedPrimaryExited(ValkeyLive live, MemberLive primary) =>
+        primary is { Pod.IsTerminating: true, HasClosedConnection: true }
+        && live.Replicas.All(member => member.Pod is { IsTerminating: false });
 
     /// <summary>Returns the members with data. The order is meaningful only within one replication stream.</summary>
     private static List<MemberLive> RankMembersWithData(ValkeyLive live)

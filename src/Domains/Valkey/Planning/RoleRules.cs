@@ -52,6 +52,7 @@ internal static class RoleRules
         }
 
         return DecideReplicaAttachment(live)
+            ?? DecideReconnection(live)
             ?? DecideFenceRepair(context)
             ?? DecideFixedSettingsRepair(live)
             ?? DecideClientDisconnect(live);
@@ -63,6 +64,15 @@ internal static class RoleRules
             member.Server is { IsLoading: false } server && server.Follows != live.Primary.Index
         );
         return strayReplica is null ? null : new Act(new AttachReplica(strayReplica.Index));
+    }
+
+    /// <summary>The limits let other rules run, and let the status report a replica that cannot connect for another reason.</summary>
+    private static Act? DecideReconnection(ValkeyLive live)
+    {
+        var reconnection = new ReconnectReplicas();
+        return live is { HasNewPrimary: true, HasJustSetRoles: false } && !reconnection.ListWrites(live).IsEmpty
+            ? new Act(reconnection)
+            : null;
     }
 
     private static Act? DecideFenceRepair(PlanningContext context)
@@ -77,7 +87,7 @@ internal static class RoleRules
     private static Act? DecideFixedSettingsRepair(ValkeyLive live)
     {
         var editedMember = live.Members.FirstOrDefault(member =>
-            member.Server is { IsLoading: false, Settings: { } settings } && settings.HasChangedFixedSettings()
+            member.Server is { IsLoading: false, Settings: { } settings } && settings != settings.WithFixedSettingsOf(live.Record!.Settings)
         );
         return editedMember is null ? null : new Act(new ApplySettings(editedMember.Index, IsOnlyFixed: true));
     }

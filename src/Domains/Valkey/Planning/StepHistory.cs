@@ -17,6 +17,11 @@ internal sealed record StepHistory(ValkeySpec? Spec)
     /// <summary>Later writes can enlarge the rewritten file again.</summary>
     private static readonly TimeSpan RewriteLifetime = TimeSpan.FromMinutes(5);
 
+    /// <summary>A replica that can reach its primary connects within this time.</summary>
+    private static readonly TimeSpan ConnectionTime = TimeSpan.FromSeconds(2);
+
+    private long? RolesSetAt { get; init; }
+
     private (string Name, long At)? FailedStep { get; init; }
 
     private ImmutableList<(int Target, string Reason, long At)> FailedHandovers { get; init; } = [];
@@ -32,6 +37,11 @@ internal sealed record StepHistory(ValkeySpec? Spec)
     {
         string GetRunId(int memberIndex) => live.Slots[memberIndex].Server!.RunId;
         var history = ResetIfSpecChanged(live) with { FailedStep = failure is null ? null : (step.GetType().Name, time.GetTimestamp()) };
+        if (step is ReconnectReplicas or AttachReplica or Promote or FailOver or SwitchOver)
+        {
+            history = history with { RolesSetAt = time.GetTimestamp() };
+        }
+
         var hasAttemptedWrite = failure is null or { Write: not null };
         if (step is RewriteFiles rewrite && hasAttemptedWrite)
         {
@@ -63,6 +73,7 @@ internal sealed record StepHistory(ValkeySpec? Spec)
         return live with
         {
             FailedStep = FailedStep is { } failedStep && IsRecent(failedStep.At) ? failedStep.Name : null,
+            HasJustSetRoles = RolesSetAt is { } setAt && time.GetElapsedTime(setAt) < ConnectionTime,
             HandoverError = history.FindHandoverPauseReason(time),
             Slots = [.. live.Slots.Select(member => history.AddRecentFailures(history.MarkIfRewritten(member, time), time))],
         };

@@ -126,6 +126,8 @@ internal static class ValkeyModel
             {
                 Follows = follows,
                 IsLinked = server.IsLinked && server.Follows == follows,
+                IsUnconnected = false,
+                IsDialing = false,
                 HasTlsLink = live.CanLinkOverTls(write.Index, follows),
                 IsFenced = live.Record!.IsFenced,
             },

@@ -11,6 +11,9 @@ internal sealed record ServerSettings([property: JsonPropertyName("Text")] strin
     public const string Policy = "maxmemory-policy";
     public const string Backlog = "repl-backlog-size";
 
+    public static readonly TimeSpan DefaultFenceLag = TimeSpan.FromSeconds(5);
+
+    private const string FenceLag = "min-replicas-max-lag";
     private const long MinBacklog = 16 << 10;
     private const long MaxBacklog = 10 << 20;
 
@@ -23,7 +26,7 @@ internal sealed record ServerSettings([property: JsonPropertyName("Text")] strin
         "repl-diskless-sync-delay",
         "repl-ping-replica-period",
         "replica-serve-stale-data",
-        "min-replicas-max-lag",
+        FenceLag,
         "replica-priority",
         MaxMemory,
         Backlog,
@@ -101,10 +104,29 @@ internal sealed record ServerSettings([property: JsonPropertyName("Text")] strin
     public ServerSettings WithRelaxedVersionCheck() =>
         FindValue("rdb-version-check") == "relaxed" ? this : new($"{Text}rdb-version-check relaxed\n");
 
-    public bool HasChangedFixedSettings() =>
-        ListValues().Any(setting => IsFixed(setting.Name) && setting.Value != SettingDefinition.Compared[setting.Name].Default);
+    /// <summary>
+    /// Returns the defaults that depend on <c>failover.after</c>. Before a failover is due, an isolated primary must reject writes, and a
+    /// primary that runs a script must report that. A lag of 0 would disable the fence.
+    /// </summary>
+    public static ServerSettings CreateDefaults(TimeSpan failoverDelay)
+    {
+        var seconds = (int)Math.Clamp(failoverDelay.TotalSeconds - 3, 1, DefaultFenceLag.TotalSeconds);
+        return Create(name =>
+            name switch
+            {
+                FenceLag => $"{seconds}",
+                "busy-reply-threshold" => $"{seconds * 1000}",
+                _ => null,
+            }
+        );
+    }
 
-    public ServerSettings WithDefaultFixedSettings() => WithReplacedValues(name => IsFixed(name) ? FindDefault(name) : null);
+    /// <summary>Returns how long a fenced primary accepts writes without a replica. A manual edit beyond the usual range is ignored.</summary>
+    public TimeSpan GetFenceLag() =>
+        FindValue(FenceLag) is [>= '1' and <= '4' and var digit] ? TimeSpan.FromSeconds(digit - '0') : DefaultFenceLag;
+
+    public ServerSettings WithFixedSettingsOf(ServerSettings expected) =>
+        WithReplacedValues(name => IsFixed(name) ? expected.FindValue(name) : null);
 
     /// <summary>Ranks the policy by the keys that it may evict: none, those with an expiry, or all.</summary>
     public int RankEvictionPolicy() =>

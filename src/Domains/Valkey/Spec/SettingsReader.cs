@@ -21,7 +21,7 @@ internal sealed class SettingsReader
         config?.ReportUnknownFields();
     }
 
-    public ServerSettings ReadAndValidateRuntimeSettings(ResourceRequirements resources)
+    public ServerSettings ReadAndValidateRuntimeSettings(ResourceRequirements resources, TimeSpan failoverDelay)
     {
         var memoryLimitBytes = resources.Limits.TryGetValue("memory", out var memory) ? memory.Units : 0;
         var configuredMaxMemory = _valueByName.GetValueOrDefault(ServerSettings.MaxMemory);
@@ -38,7 +38,7 @@ internal sealed class SettingsReader
         // The default leaves room for writing snapshots and for a replication buffer of up to 25% of the memory limit.
         const int DefaultMaxMemoryPercent = 60;
         var effectiveMaxMemory = configuredMaxMemory ?? $"{memoryLimitBytes * DefaultMaxMemoryPercent / 100}";
-        var defaults = ServerSettings.Create(findValue: _ => null).WithMaxMemory(effectiveMaxMemory).ListValues().ToDictionary();
+        var defaults = ServerSettings.CreateDefaults(failoverDelay).WithMaxMemory(effectiveMaxMemory).ListValues().ToDictionary();
         var settings = ServerSettings.Create(name => _valueByName.GetValueOrDefault(name) ?? defaults.GetValueOrDefault(name));
         if (
             _valueByName.TryGetValue(ServerSettings.Backlog, out var backlog)

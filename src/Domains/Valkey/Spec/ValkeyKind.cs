@@ -62,6 +62,7 @@ internal sealed class ValkeyKind : ManifestKind
 
         var image = spec.GetSection("image");
         var failover = spec.GetSection("failover");
+        var failoverDelay = failover?.GetDuration("after") ?? TimeSpan.FromSeconds(10);
         var import = spec.GetSection("importFrom");
         return new()
         {
@@ -72,14 +73,14 @@ internal sealed class ValkeyKind : ManifestKind
             Storage = storage,
             Resources = resources,
             Pods = pods,
-            Settings = config.ReadAndValidateRuntimeSettings(resources),
+            Settings = config.ReadAndValidateRuntimeSettings(resources, failoverDelay),
             StartSettings = config.ReadStartSettings(),
             PasswordSecret = spec.GetSection("auth")?["secretName"].Text,
             Clients = spec.GetSection("networkPolicy")?["clients"] is { Exists: true } clients ? $"{clients}" : null,
             ClientService = ClientServiceSettings.Read(spec),
             AdditionalService = spec.GetSection("clientService")?["additionalName"].Text,
             HasManualFailover = failover?["mode"].Text == "Manual",
-            FailoverDelay = failover?.GetDuration("after") ?? TimeSpan.FromSeconds(10),
+            FailoverDelay = failoverDelay,
             Restore = spec.GetSection("restore") is { } restore ? ReadRestore(restore, names) : null,
             Backup = BackupReader.Read(spec, ValkeyFields.Backup),
             Import = ReadImportSource(import),

@@ -21,6 +21,7 @@ public sealed class ModelCheckTests(ITestOutputHelper output)
     [InlineData(Safeguard.RecordChangesFirst, "an approval is needed without a fault")]
     [InlineData(Safeguard.Fence, "two primaries accept writes")]
     [InlineData(Safeguard.UnknownIsNotStale, "a write was lost")]
+    [InlineData(Safeguard.Reconnection, "the cluster cannot converge")]
     public void Check_fails_without_a_safeguard(Safeguard removed, string violation) => Assert.Equal(violation, Search(removed, faults: 1));
 
     [Theory]
@@ -116,7 +117,10 @@ public sealed class ModelCheckTests(ITestOutputHelper output)
         {
             if (!world[index].IsReachable)
             {
-                yield return (("recover", index), world.With(index, world[index] with { IsDown = false, IsIsolated = false }));
+                yield return (
+                    ("recover", index),
+                    world.With(index, world[index] with { IsDown = false, IsIsolated = false, IsTerminating = false })
+                );
             }
             else if (world.Synchronize(index) is { } next)
             {
@@ -148,6 +152,8 @@ public sealed class ModelCheckTests(ITestOutputHelper output)
                 StoredRole = removed == Safeguard.EmptyMemberDetaches ? null : index,
             };
             yield return (("kill", index), failed.Kill(index));
+            yield return (("evict", index), failed.With(index, world[index] with { IsTerminating = true }).Kill(index));
+            yield return (("move", index), failed.Move(index));
             yield return (("wipe", index), failed.With(index, empty).Kill(index));
             yield return (("isolate", index), failed.Interrupt(index, world[index] with { IsIsolated = true }));
         }

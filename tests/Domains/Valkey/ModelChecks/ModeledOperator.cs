@@ -113,6 +113,7 @@ internal sealed class ModeledOperator(Safeguard removed, ValkeyRefusal? refusal)
             {
                 Record = _records[world.Record],
                 Routed = world.Routed,
+                HasNewPrimary = removed != Safeguard.Reconnection,
             },
             (next, index) => next.WithMember(index, member => Observe(member, world))
         );
@@ -162,7 +163,12 @@ internal sealed class ModeledOperator(Safeguard removed, ValkeyRefusal? refusal)
             RunId = $"{member.Index}.{node.Run}",
             Follows = node.Follows,
             IsLinked = node.IsLinked,
-            Silence = node.IsLinked ? TimeSpan.Zero : TimeSpan.MaxValue,
+            IsDialing = node.IsDialing,
+            IsUnconnected = node is { IsLinked: false, Follows: { } source } && (node.IsDialing || !world[source].IsReachable),
+            Silence =
+                node.IsLinked ? TimeSpan.Zero
+                : node.HasOffset ? TimeSpan.FromMinutes(1)
+                : TimeSpan.MaxValue,
             History = removed == Safeguard.UnknownIsNotStale ? "" : $"{node.History}",
             Offset = node.HasOffset ? keys : null,
             Keys = keys,
@@ -173,10 +179,15 @@ internal sealed class ModeledOperator(Safeguard removed, ValkeyRefusal? refusal)
         return member with
         {
             Server = node.IsReachable ? server : null,
+            HasClosedConnection = node.IsTerminating,
+
+            // The operator's own timer is needed only for a replica that has had no link since its start.
+            IsBrieflyUnresponsive = World.Indexes.All(other => world[other].HasOffset),
             IsOverdue = world.RefusesWrites && node is { IsDown: true, IsOutdated: true },
             Pod = member.Pod! with
             {
-                IsRunning = !node.IsDown,
+                IsRunning = !node.IsDown || node.IsTerminating,
+                IsTerminating = node.IsTerminating,
                 IsReady = !node.IsDown && (node.IsLinked || (node.Follows is null && (hasReplica || !node.IsFenced))),
                 IsRestartDue = node.IsOutdated,
             },

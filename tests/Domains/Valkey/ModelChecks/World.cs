@@ -9,6 +9,7 @@ public enum Safeguard
     RecordChangesFirst,
     Fence,
     UnknownIsNotStale,
+    Reconnection,
 }
 
 /// <summary>The true state of a member. <c>Data</c> has one bit for each write, and bit 0 is the initial data.</summary>
@@ -19,11 +20,17 @@ internal readonly record struct Node(int? Follows, int? StoredRole)
     public int History { get; init; }
     public bool IsDown { get; init; }
     public bool IsIsolated { get; init; }
+
+    /// <summary>True if the process of a deleted pod has exited, but the kubelet still reports it as running.</summary>
+    public bool IsTerminating { get; init; }
     public bool IsLinked { get; init; } = Follows is not null;
     public bool HasOffset { get; init; } = true;
     public bool IsFenced { get; init; } = true;
     public bool HasClients { get; init; } = Follows is null;
     public bool IsOutdated { get; init; }
+
+    /// <summary>True if the replica waits for an address that its primary no longer has. Only a new role or a restart ends that.</summary>
+    public bool IsDialing { get; init; }
 
     /// <summary>True if the process has restarted since the operator decided on its current step.</summary>
     public bool HasRestarted { get; init; }
@@ -84,6 +91,7 @@ internal sealed record World(Node First, Node Second, Node Third, int Record, in
                 this[index] with
                 {
                     Follows = follows,
+                    IsDialing = false,
                     History = follows is null ? FindUnusedHistory(index) : this[index].History,
                 }
             );
@@ -94,6 +102,7 @@ internal sealed record World(Node First, Node Second, Node Third, int Record, in
             this[index] with
             {
                 IsDown = true,
+                IsDialing = false,
                 Run = this[index].Run + 1,
                 Follows = this[index].StoredRole,
                 HasOffset = false,
@@ -103,9 +112,15 @@ internal sealed record World(Node First, Node Second, Node Third, int Record, in
             }
         );
 
+    /// <summary>Kills a member, which later returns with another address.</summary>
+    public World Move(int index) =>
+        Indexes
+            .Where(other => other != index && this[other] is { IsDown: false } && this[other].Follows == index)
+            .Aggregate(Kill(index), (world, other) => world.With(other, world[other] with { IsDialing = true }));
+
     /// <summary>A replica serves other replicas only while its own link is up.</summary>
     public World? Synchronize(int index) =>
-        this[index] is { IsReachable: true, Follows: { } source } replica
+        this[index] is { IsReachable: true, IsDialing: false, Follows: { } source } replica
         && source != index
         && this[source] is { IsReachable: true } and ({ Follows: null } or { IsLinked: true })
             ? With(source, this[source] with { HasOffset = true })

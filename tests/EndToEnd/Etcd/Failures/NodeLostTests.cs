@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Text.RegularExpressions;
 
 namespace GitOpsOperator.EndToEnd.Tests;
@@ -35,6 +36,26 @@ public sealed partial class NodeLostTests
         await run.ReturnNodeAsync(node, Token);
         var account = await IsItselfAgainAsync(run, listed, volumes, "lost and back");
         Assert.True(account.History.InFlightBetween(lost, EtcdRun.Now()), "no write was in flight when the node was lost");
+    }
+
+    /// <summary>The peers get no reset from the old address, so only their own timeouts make them resolve the name again.</summary>
+    [Fact]
+    public async Task Member_that_returns_with_a_new_address_rejoins_although_the_old_one_is_silent()
+    {
+        await using var run = await EtcdRun.StartAsync(Binaries.Etcd(Binaries.Newer), Token);
+        await run.ResizeAsync(3, Token);
+        await run.StartWriterAsync(Token);
+        var (listed, volumes) = (await run.MembersAsync(Token), await run.VolumesAsync(Token));
+        var node = await run.NodeAsync("orders-0", Token);
+        await run.Environment.DelayAsync("silent-addresses", node, seconds: 600, Token);
+        await run.LoseNodeAsync(node, Token);
+
+        await run.ReturnNodeAsync(node, Token);
+        var clock = Stopwatch.StartNew();
+        await run.KubectlAsync(["wait", "--for=condition=Ready", "pod/orders-0-0", TestWaitLimit.Argument], Token);
+
+        TestContext.Current.TestOutputHelper!.WriteLine($"ready after {clock.Elapsed.TotalSeconds:0.0} s");
+        await IsItselfAgainAsync(run, listed, volumes, "back with a new address");
     }
 
     [Fact]

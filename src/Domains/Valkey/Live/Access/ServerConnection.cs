@@ -10,6 +10,7 @@ namespace GitOpsOperator.Domains.Valkey.Live.Access;
 internal sealed class ServerConnection(ConnectionMultiplexer multiplexer, Stream stream) : IDisposable
 {
     private const int TimeoutMilliseconds = 10_000;
+    private const string ConnectionError = "cannot connect to the server";
 
     /// <summary>
     /// Disables the library's second connection, its discovery of servers, and the SELECT that it inserts after FAILOVER.
@@ -21,6 +22,38 @@ internal sealed class ServerConnection(ConnectionMultiplexer multiplexer, Stream
 
     /// <exception cref="IOException">The server is unreachable or rejects the password.</exception>
     public static async Task<ServerConnection> OpenAsync(
+        PodConnections? connections,
+        ServerAddress address,
+        string? user,
+        string? password,
+        CancellationToken cancellationToken
+    )
+    {
+        Stream? stream = await OpenStreamAsync(connections, address, user, password, cancellationToken);
+        try
+        {
+            var options = CreateClientOptions(new(address.Host, address.Port), stream, user, password);
+            var connection = new ServerConnection(await ConnectAsync(options, cancellationToken), stream);
+            stream = null;
+            return connection;
+        }
+        catch (RedisConnectionException error) when (error.FailureType == ConnectionFailureType.AuthenticationFailure)
+        {
+            throw new PasswordException("the server rejects the password", error);
+        }
+        catch (Exception error) when (error is RedisException or SocketException or TimeoutException)
+        {
+            throw new IOException(ConnectionError, error);
+        }
+        finally
+        {
+            stream?.Dispose();
+        }
+    }
+
+    /// <summary>Opens an authenticated connection without the client library, which wakes up every second.</summary>
+    /// <exception cref="IOException">The server is unreachable or rejects the password.</exception>
+    public static async Task<Stream> OpenStreamAsync(
         PodConnections? connections,
         ServerAddress address,
         string? user,
@@ -41,18 +74,12 @@ internal sealed class ServerConnection(ConnectionMultiplexer multiplexer, Stream
             }
 
             await ServerProbe.EnsureServerAcceptsClientsAsync(stream, user, password, cancellationToken);
-            var options = CreateClientOptions(endpoint, stream, user, password);
-            var connection = new ServerConnection(await ConnectAsync(options, cancellationToken), stream);
-            stream = null;
-            return connection;
+            (var opened, stream) = (stream, null);
+            return opened;
         }
-        catch (RedisConnectionException error) when (error.FailureType == ConnectionFailureType.AuthenticationFailure)
+        catch (Exception error) when (error is SocketException or TimeoutException)
         {
-            throw new PasswordException("the server rejects the password", error);
-        }
-        catch (Exception error) when (error is RedisException or SocketException or TimeoutException)
-        {
-            throw new IOException("cannot connect to the server", error);
+            throw new IOException(ConnectionError, error);
         }
         finally
         {

@@ -13,21 +13,54 @@ internal sealed class ServerQueries(DomainServices services, KubernetesView view
 
     private const string AnnouncedHostSetting = "replica-announce-ip";
 
-    private TimeSpan Deadline => services.Connections is null ? TimeSpan.FromSeconds(2) : PodConnections.Deadline;
+    private static readonly byte[] Ping = [.. "PING\r\n"u8];
+    private static readonly byte[] AcknowledgmentRequest = [.. "REPLCONF GETACK *\r\n"u8];
+
+    private static readonly TimeSpan ReplyDeadline = TimeSpan.FromSeconds(2);
+
+    private TimeSpan Deadline => services.Connections is null ? ReplyDeadline : PodConnections.Deadline;
 
     public ClusterSecrets Secrets { get; } = new(services, view, names);
 
-    /// <summary>Connects to the pod's IP address, because DNS caches keep the address of a replaced pod for up to 30 seconds.</summary>
-    public Task<ServerConnection> ConnectAsync(MemberLive member, CancellationToken cancellationToken)
-    {
-        var host = member.Pod?.Address ?? throw new IOException("the pod has no IP address");
-        services.Connections?.AddHost(host, new(names.Cluster.Namespace, names.GetPod(member.Index)));
-        ServerAddress address =
-            member.Pod.Tls == TlsMode.Required ? new(host, ValkeyNames.TlsPort, Secrets.TrustBundle) : new(host, ValkeyNames.Port);
-        return RunWithDeadlineAsync(
-            token => ServerConnection.OpenAsync(services.Connections, address, ValkeyNames.InternalUser, Secrets.InternalPassword, token),
+    public Task<ServerConnection> ConnectAsync(MemberLive member, CancellationToken cancellationToken) =>
+        RunWithDeadlineAsync(
+            token =>
+                ServerConnection.OpenAsync(services.Connections, Locate(member), ValkeyNames.InternalUser, Secrets.InternalPassword, token),
             cancellationToken
         );
+
+    /// <summary>Keeps a read pending between the pings, so that the exit of the server is noticed at once.</summary>
+    /// <exception cref="IOException">The server has closed the connection, or does not respond.</exception>
+    public async Task PingUntilFailureAsync(MemberLive member, TimeSpan interval, Action onConnected, CancellationToken cancellationToken)
+    {
+        await using var stream = await OpenStreamAsync(member, cancellationToken);
+        onConnected();
+        var buffer = new byte[256];
+        while (true)
+        {
+            var reply = stream.ReadAsync(buffer, cancellationToken).AsTask();
+            if (await Task.WhenAny(reply, Task.Delay(interval, services.Time, cancellationToken)) != reply)
+            {
+                await stream.WriteAsync(Ping, cancellationToken);
+                await stream.FlushAsync(cancellationToken);
+            }
+
+            if (await RunWithDeadlineAsync(reply.WaitAsync, cancellationToken, ReplyDeadline) == 0)
+            {
+                throw new EndOfStreamException("the server has closed the connection");
+            }
+        }
+    }
+
+    /// <summary>Makes a replica acknowledge its offset 20 times within the next second, instead of once. The command has no reply.</summary>
+    public async Task RequestAcknowledgmentsAsync(MemberLive replica, CancellationToken cancellationToken)
+    {
+        await using var stream = await OpenStreamAsync(replica, cancellationToken);
+        for (var count = 0; count < 20; count++)
+        {
+            await stream.WriteAsync(AcknowledgmentRequest, cancellationToken);
+            await Task.Delay(TimeSpan.FromMilliseconds(50), services.Time, cancellationToken);
+        }
     }
 
     public Task<(ServerState? State, IOException? Error)> QueryMemberAsync(
@@ -55,6 +88,27 @@ internal sealed class ServerQueries(DomainServices services, KubernetesView view
         }
     }
 
+    private Task<Stream> OpenStreamAsync(MemberLive member, CancellationToken cancellationToken) =>
+        RunWithDeadlineAsync(
+            token =>
+                ServerConnection.OpenStreamAsync(
+                    services.Connections,
+                    Locate(member),
+                    ValkeyNames.InternalUser,
+                    Secrets.InternalPassword,
+                    token
+                ),
+            cancellationToken
+        );
+
+    /// <summary>Uses the pod's IP address, because DNS caches keep the address of a replaced pod for up to 30 seconds.</summary>
+    private ServerAddress Locate(MemberLive member)
+    {
+        var host = member.Pod?.Address ?? throw new IOException("the pod has no IP address");
+        services.Connections?.AddHost(host, new(names.Cluster.Namespace, names.GetPod(member.Index)));
+        return member.Pod.Tls == TlsMode.Required ? new(host, ValkeyNames.TlsPort, Secrets.TrustBundle) : new(host, ValkeyNames.Port);
+    }
+
     private async Task<ServerState> ReadMemberStateAsync(MemberLive member, ImportSource? import, CancellationToken cancellationToken)
     {
         using var connection = await ConnectAsync(member, cancellationToken);
@@ -75,6 +129,8 @@ internal sealed class ServerQueries(DomainServices services, KubernetesView view
         }
 
         var server = (await connection.ReadInfoAsync(cancellationToken)).ToState(names, member.Index, import);
+        var role = server is { IsPrimary: false, IsLinked: false } ? await connection.SendAsync(["ROLE"], cancellationToken) : null;
+        var linkState = role is { Length: > 3 } ? $"{role[3]}" : null;
         var acceptsBothPorts = member.Pod!.Tls == TlsMode.Allowed;
         var needsClients = acceptsBothPorts || !server.IsPrimary;
         var clientList = needsClients ? $"{await connection.SendAsync(["CLIENT", "LIST"], cancellationToken)}" : "";
@@ -82,12 +138,16 @@ internal sealed class ServerQueries(DomainServices services, KubernetesView view
         var users = new ServerUsers((string[])aclReply!);
         var podSettings = new PodDeterminedSettings(member.Pod, config);
         var clients = clientList.Split('\n').Select(line => line.Split(' ')).Where(fields => IsApplicationClient(fields, users)).ToList();
+        var settings = podSettings.ReadManifestSettings();
         return server with
         {
             Users = users,
+            MaxSilence = TimeSpan.FromSeconds(Math.Max(2, settings.GetFenceLag().TotalSeconds)),
+            IsDialing = linkState == "connecting",
+            IsUnconnected = linkState is "connect" or "connecting",
             IsFenced = config[FenceSetting] != "0",
             RequiresSeveralReplicas = config[FenceSetting] is not ("0" or "1"),
-            Settings = podSettings.ReadManifestSettings(),
+            Settings = settings,
             Edits = podSettings.ListManualEdits(server, Secrets.InternalPassword),
             HasStrandedClients = !server.IsPrimary && clients.Count > 0,
             ClientCounts = acceptsBothPorts ? (CountOnPort(clients, ValkeyNames.Port), CountOnPort(clients, ValkeyNames.TlsPort)) : null,
@@ -149,9 +209,13 @@ internal sealed class ServerQueries(DomainServices services, KubernetesView view
         }
     }
 
-    private async Task<T> RunWithDeadlineAsync<T>(Func<CancellationToken, Task<T>> runAsync, CancellationToken cancellationToken)
+    private async Task<T> RunWithDeadlineAsync<T>(
+        Func<CancellationToken, Task<T>> runAsync,
+        CancellationToken cancellationToken,
+        TimeSpan? deadline = null
+    )
     {
-        using var timeout = new CancellationTokenSource(Deadline, services.Time);
+        using var timeout = new CancellationTokenSource(deadline ?? Deadline, services.Time);
         using var linked = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         try
         {

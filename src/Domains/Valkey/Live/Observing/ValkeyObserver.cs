@@ -22,9 +22,11 @@ internal sealed class ValkeyObserver(DomainServices services, KubernetesView vie
     private static readonly TimeSpan DeletionLimit = TimeSpan.FromMinutes(2);
 
     private readonly ConcurrentDictionary<ClusterKey, ValkeyTimers> _timers = new();
+    private readonly ConcurrentDictionary<ClusterKey, PrimaryMonitor> _monitors = new();
     private readonly PodRefusals _refusals = new(services.Kubernetes, services.Time);
 
-    public async Task<ValkeyLive> ObserveAsync(ValkeyDesired desired, CancellationToken cancellationToken)
+    /// <param name="monitorsPrimary">True for the reconcile loop, whose token also stops the monitor.</param>
+    public async Task<ValkeyLive> ObserveAsync(ValkeyDesired desired, bool monitorsPrimary, CancellationToken cancellationToken)
     {
         view.EnsureFresh();
         var live = ReadObjects(desired.Cluster);
@@ -41,8 +43,12 @@ internal sealed class ValkeyObserver(DomainServices services, KubernetesView vie
             live = await AddImportSourceAsync(live, desired, queries, import, cancellationToken);
         }
 
+        live = live with { Slots = [.. live.Slots.Select(slot => ReadMember(desired, live.Record, slot.Index))] };
+        var primaryFailure = monitorsPrimary ? MonitorPrimary(live, cancellationToken) : null;
         var members = await Task.WhenAll(
-            live.Slots.Select(slot => ObserveMemberAsync(ReadMember(desired, live.Record, slot.Index), queries, import, cancellationToken))
+            live.Slots.Select(member =>
+                ObserveMemberAsync(member, queries, import, member == live.Primary ? primaryFailure : null, cancellationToken)
+            )
         );
         live = live with { Slots = [.. members] };
         if (ImportAttempt.IsFailing(live) && !desired.Manifest.IsSuspended)
@@ -100,10 +106,28 @@ internal sealed class ValkeyObserver(DomainServices services, KubernetesView vie
         return live with { Source = (sourceServer, error?.Message), SourceFix = fix };
     }
 
+    private Task<IOException>? MonitorPrimary(ValkeyLive live, CancellationToken cancellationToken)
+    {
+        var monitor = _monitors.GetOrAdd(
+            live.Cluster,
+            cluster => new(() => new(services, view, new(cluster)), view.GetChangeSignal(cluster.Namespace, cluster.Name), services.Time)
+        );
+        var mayFailOver = live is { Obstacle: null, Record: { Size: > 1, IsDeleted: false }, Primary.Pod.IsRunning: true };
+        monitor.Follow(mayFailOver ? live.Primary : null, live.Record?.Spec, cancellationToken);
+        if (live.Primary.Pod is { IsTerminating: true })
+        {
+            monitor.HastenExit(live.Replicas.Where(member => member.Pod is { IsRunning: true }));
+        }
+
+        return monitor.Failure;
+    }
+
+    /// <param name="knownFailure">Completes if a monitor finds that the member does not respond.</param>
     private static async Task<MemberLive> ObserveMemberAsync(
         MemberLive member,
         ServerQueries queries,
         ImportSource? import,
+        Task<IOException>? knownFailure,
         CancellationToken cancellationToken
     )
     {
@@ -112,12 +136,25 @@ internal sealed class ValkeyObserver(DomainServices services, KubernetesView vie
             return member;
         }
 
-        var (server, error) = await queries.QueryMemberAsync(member, import, cancellationToken);
+        var query = knownFailure is { IsCompleted: true } ? null : queries.QueryMemberAsync(member, import, cancellationToken);
+        var hasFailed = knownFailure is not null && (query is null || await Task.WhenAny(query, knownFailure) != query);
+        var (server, error) = hasFailed ? (null, await knownFailure!) : await query!;
         var cause = error is not null && member.Pod.IsTerminating ? "its pod is terminating" : error?.Message;
-        return member with { Server = server, Error = cause, Reply = (error as ErrorReplyException)?.Reply };
+        return member with
+        {
+            Server = server,
+            Error = cause,
+            Reply = (error as ErrorReplyException)?.Reply,
+            HasClosedConnection = error is EndOfStreamException,
+        };
     }
 
-    public void Forget(ClusterKey cluster) => _timers.TryRemove(cluster, out _);
+    public void Forget(ClusterKey cluster)
+    {
+        _timers.TryRemove(cluster, out _);
+        _monitors.TryRemove(cluster, out var monitor);
+        monitor?.Dispose();
+    }
 
     public ValkeyLive ReadObjects(ClusterKey cluster)
     {

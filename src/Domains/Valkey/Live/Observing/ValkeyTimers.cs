@@ -11,12 +11,16 @@ internal sealed class ValkeyTimers(TimeProvider time, TimeSpan settlePeriod, Tim
     /// <summary>Expiring keys let some writes succeed, so a primary counts as full until it has rejected none for this period.</summary>
     private static readonly TimeSpan MemoryErrorPeriod = TimeSpan.FromSeconds(45);
 
+    /// <summary>CoreDNS usually caches an address for 30 seconds.</summary>
+    private static readonly TimeSpan OldAddressLifetime = TimeSpan.FromSeconds(45);
+
     private readonly Lock _lock = new();
     private readonly ConditionTimer<string> _timer = new();
     private readonly Dictionary<int, MemberLive> _lastResponses = [];
     private long? _lastMemoryErrorAt;
     private string? _lastUid;
     private int? _lastAheadPrimaryIndex;
+    private (string? PodUid, TimeSpan Lag)? _lastFence;
 
     public ValkeyLive AddTimedFacts(ValkeyLive live)
     {
@@ -30,8 +34,11 @@ internal sealed class ValkeyTimers(TimeProvider time, TimeSpan settlePeriod, Tim
             TrackMemoryErrors(cachedLive.Primary.Server, lastPrimaryServer);
             var primaryServer = MarkFullAfterRecentMemoryError(cachedLive.Primary.Server);
             var timeUnchanged = _timer.ObserveAndGetDuration("settled", ComputeFingerprint(cachedLive), time);
+            var primaryAge = _timer.ObserveAndGetDuration("primary", cachedLive.HasPrimary ? primaryServer!.RunId : null, time);
             var timedLive = live with
             {
+                HasNewPrimary = primaryAge < OldAddressLifetime,
+                ObservedFenceLag = TrackFenceLag(live.Primary),
                 LastUid = _lastUid,
                 LastAhead = _lastAheadPrimaryIndex,
                 IsSettled = timeUnchanged >= settlePeriod && cachedLive.Members.SequenceEqual(live.Members),
@@ -151,6 +158,12 @@ internal sealed class ValkeyTimers(TimeProvider time, TimeSpan settlePeriod, Tim
             member is { Server: null, Pod.IsRunning: true } ? member.Pod.Uid : null,
             time
         );
+
+    private TimeSpan? TrackFenceLag(MemberLive primary)
+    {
+        _lastFence = primary.Server?.Settings is { } settings ? (primary.Pod?.Uid, settings.GetFenceLag()) : _lastFence;
+        return _lastFence is var (podUid, lag) && podUid == primary.Pod?.Uid ? lag : null;
+    }
 
     private void TrackMemoryErrors(ServerState? primary, ServerState? lastPrimary)
     {

@@ -75,6 +75,10 @@ internal sealed class StepExecution(DomainServices services, KubernetesView view
             }
 
             Failure = null;
+            if (step is FailOver or Promote { IsFailover: true })
+            {
+                await RequestProbeAsync(_record!.Primary, cancellationToken);
+            }
         }
         catch (Exception error) when (error is IOException or KubernetesCallException { StatusCode: HttpStatusCode.TooManyRequests })
         {
@@ -95,6 +99,15 @@ internal sealed class StepExecution(DomainServices services, KubernetesView view
             _ => new StepOutcome.NotYet(Failure.Reason),
         };
     }
+
+    /// <summary>A replica without a primary is unready, so the Service excludes it until its next probe. A failure only keeps that delay.</summary>
+    private Task<string?> RequestProbeAsync(int memberIndex, CancellationToken cancellationToken) =>
+        new KubeletSync(services.Kubernetes, view, services.Leadership).RequestSyncAndGetErrorAsync(
+            GetKey(live.Names.GetPod(memberIndex)),
+            desired.Owner,
+            generation: _recordVersion!,
+            cancellationToken
+        );
 
     private static async Task EnsurePasswordExistsAsync(ClusterSecrets secrets, ValkeyUser user, CancellationToken cancellationToken) =>
         await secrets.ReadPasswordsAsync(user, cancellationToken);

@@ -1,0 +1,91 @@
+using System.Globalization;
+
+namespace GitOpsOperator.EndToEnd.Tests.Valkey;
+
+public sealed class ValkeyFailoverTests(ITestOutputHelper output)
+{
+    /// <summary>Each member has a client on its own loopback interface, which no partition affects. All share the host's clock.</summary>
+    [Theory]
+    [InlineData(3)]
+    [InlineData(5)]
+    public async Task Isolated_primary_accepts_no_write_after_its_successor_has(int seconds)
+    {
+        const string Writer = "REDISCLI_AUTH=$MEMBER_INTERNAL_PASSWORD valkey-cli --user operator";
+        await using var run = await ValkeyRun.StartAsync();
+        await run.CommitAsync(run.Carts.WriteManifest(3));
+        await run.CommitAsync(run.Carts.WriteManifest(3, fields: $"failover: {{after: {seconds}s}}"));
+        await run.Carts.StartWritingAsync();
+        Task<string> RunInPodAsync(int index, string arguments) =>
+            run.KubectlAsync("exec", run.Carts.GetPod(index), "--", "sh", "-c", $"{Writer} {arguments}");
+        var writers = Task.WhenAll(Enumerable.Range(0, 3).Select(index => RunInPodAsync(index, $"-r 600 -i 0.02 XADD log{index} '*' a b")));
+        await run.WaitUntilAsync("the first write", async () => await run.Carts.SendAsync("EXISTS", "log0") == "1");
+
+        await run.InjectAsync("partition", 0);
+        await run.WaitUntilAsync("the failover", async () => await run.Carts.FindPrimaryAsync() != 0);
+        await writers;
+
+        var successor = await run.Carts.FindPrimaryAsync();
+        var lastOldWrite = ParseTime(await RunInPodAsync(0, "XREVRANGE log0 + - COUNT 1"));
+        var firstNewWrite = ParseTime(await RunInPodAsync(successor, $"XRANGE log{successor} - + COUNT 1"));
+        output.WriteLine($"{firstNewWrite - lastOldWrite} ms between the primaries, pause {run.Carts.MeasureLongestPause(start: 1)}");
+        Assert.True(lastOldWrite < firstNewWrite, $"both primaries accepted writes for {lastOldWrite - firstNewWrite} ms");
+
+        static long ParseTime(string entry) => long.Parse(entry.Split('-')[0], CultureInfo.InvariantCulture);
+    }
+
+    [Fact]
+    public async Task Briefly_paused_primary_keeps_its_role_and_a_deleted_one_loses_no_write()
+    {
+        await using var run = await ValkeyRun.StartAsync();
+        await run.CommitAsync(run.Carts.WriteManifest(3));
+        await run.Carts.StartWritingAsync();
+
+        // Writes stall, and the primary neither answers the operator nor pings its replicas.
+        await run.Carts.AdministerAsync(0, "CLIENT", "PAUSE", "8500", "ALL");
+        await run.Carts.WaitForWritesAsync();
+        await run.WaitForReplicasAsync(2);
+        Assert.Equal(0, await run.Carts.FindPrimaryAsync());
+
+        await run.InjectAsync("delete", 0);
+        await run.WaitForReplicasAsync(2);
+        Assert.Empty(await run.Carts.FindLostWritesAsync());
+    }
+
+    [Fact]
+    public async Task Script_that_outlasts_a_short_delay_causes_no_failover()
+    {
+        const string Script =
+            "local start = redis.call('TIME')[1] redis.call('SET', 'a', 'b') repeat until redis.call('TIME')[1] - start > 8";
+        await using var run = await ValkeyRun.StartAsync();
+        await run.CommitAsync(run.Carts.WriteManifest(3, fields: "failover: {after: 3s}"));
+        await run.Carts.StartWritingAsync();
+
+        await run.Carts.SendAsync("EVAL", Script, "0");
+
+        await run.Carts.WaitForWritesAsync();
+        Assert.Equal((0, "b"), (await run.Carts.FindPrimaryAsync(), await run.Carts.AdministerAsync(1, "GET", "a")));
+    }
+
+    /// <summary>Without the operator's help, the replicas would wait an hour for the old address.</summary>
+    [Theory]
+    [InlineData(0)]
+    [InlineData(120)]
+    public async Task Primary_that_returns_with_its_node_gets_its_replicas_back(int silentSeconds)
+    {
+        await using var run = await ValkeyRun.StartAsync();
+        await run.CommitAsync(run.Carts.WriteManifest(3, fields: ["failover: {after: 30s}", "config: {repl-timeout: 3600}"]));
+        await run.Carts.StartWritingAsync();
+        var node = await run.KubectlAsync("get", "pod", run.Carts.GetPod(0), "-o", "jsonpath={.spec.nodeName}");
+        var environment = run.Sandbox.Environment;
+        await environment.DelayAsync("silent-addresses", node, silentSeconds, ValkeyRun.Token);
+        run.Sandbox.MayHaveDrift = true;
+
+        await environment.InjectFaultAsync("node-down", node, ValkeyRun.Token);
+        await run.WaitForTextAsync(run.Carts.StatusPath, "NoPrimary");
+        await environment.InjectFaultAsync("node-up", node, ValkeyRun.Token);
+
+        await run.WaitForReplicasAsync(2);
+        output.WriteLine($"pause {run.Carts.MeasureLongestPause(start: 1)}");
+        Assert.Empty(await run.Carts.FindLostWritesAsync());
+    }
+}
