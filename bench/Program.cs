@@ -1,5 +1,6 @@
 using GitOpsOperator.Bench;
 using GitOpsOperator.Bench.Change;
+using GitOpsOperator.Bench.Failover;
 using GitOpsOperator.Bench.Fleet;
 using GitOpsOperator.Bench.Monitoring;
 using GitOpsOperator.Bench.Simulation;
@@ -26,6 +27,7 @@ if (args is [GitServerProcess.Command, var root])
     ("commit", CommitBench.RunAsync),
     ("change", ChangeBench.RunAsync),
     ("switchover", SwitchoverBench.RunAsync),
+    ("failover", FailoverBench.RunAsync),
     ("prometheus", PrometheusBench.RunAsync),
     ("monitoring", MonitoringBench.RunAsync),
     ("kubelet", KubeletBench.RunAsync),

@@ -19,6 +19,7 @@ internal static class ValkeyWriteCommand
         var host = new Option<string>("--host") { Description = "Host name of the client Service", Required = true };
         var password = new Option<string>("--password") { Description = "Password of the default user", Required = true };
         var trust = new Option<string>("--cacert") { Description = "File with the trusted CAs. Selects TLS on port 6380" };
+        var sentinel = new Option<int?>("--sentinel-port") { Description = "Ask the Sentinel at this port of the host for the primary" };
         var command = new Command(
             "valkey-write",
             "Add numbers to the set \"writes\" until interrupted. Prints the number, millisecond and server of each acknowledged write."
@@ -27,14 +28,28 @@ internal static class ValkeyWriteCommand
             host,
             password,
             trust,
+            sentinel,
         };
         command.SetAction(
-            (parsed, token) => RunAsync(parsed.GetRequiredValue(host), parsed.GetRequiredValue(password), parsed.GetValue(trust), token)
+            (parsed, token) =>
+                RunAsync(
+                    parsed.GetRequiredValue(host),
+                    parsed.GetRequiredValue(password),
+                    parsed.GetValue(trust),
+                    parsed.GetValue(sentinel),
+                    token
+                )
         );
         return command;
     }
 
-    private static async Task RunAsync(string host, string password, string? trustFile, CancellationToken cancellationToken)
+    private static async Task RunAsync(
+        string host,
+        string password,
+        string? trustFile,
+        int? sentinelPort,
+        CancellationToken cancellationToken
+    )
     {
         var clock = Stopwatch.StartNew();
         var tls = trustFile is null ? null : CreateTlsOptions(host, trustFile);
@@ -44,7 +59,7 @@ internal static class ValkeyWriteCommand
         // A plaintext writer and a TLS writer can share a server.
         for (var number = tls is null ? 0 : 1_000_000_000; await timer.WaitForNextTickAsync(cancellationToken); number++)
         {
-            var connection = connections[number % 2] ??= new(host, tls);
+            var connection = connections[number % 2] ??= new(host, tls, sentinelPort);
             var reply = await connection.SendAsync($"AUTH {password}\r\nSADD writes {number}\r\n");
             if (reply == ":1")
             {
@@ -66,7 +81,7 @@ internal static class ValkeyWriteCommand
         return new() { TargetHost = host, CertificateChainPolicy = policy };
     }
 
-    private sealed class Connection(string host, SslClientAuthenticationOptions? tls) : IDisposable
+    private sealed class Connection(string host, SslClientAuthenticationOptions? tls, int? sentinelPort) : IDisposable
     {
         private readonly TcpClient _client = new() { NoDelay = true };
         private Stream? _stream;
@@ -81,7 +96,8 @@ internal static class ValkeyWriteCommand
             {
                 if (_stream is null)
                 {
-                    await _client.ConnectAsync(host, tls is null ? 6379 : 6380, timeout.Token);
+                    var primary = sentinelPort is { } port ? await FindPrimaryAsync(port, timeout.Token) : host;
+                    await _client.ConnectAsync(primary, tls is null ? 6379 : 6380, timeout.Token);
                     _stream = tls is null ? _client.GetStream() : new SslStream(_client.GetStream());
                     await (_stream is SslStream encrypted ? encrypted.AuthenticateAsClientAsync(tls!, timeout.Token) : Task.CompletedTask);
                 }
@@ -102,6 +118,19 @@ internal static class ValkeyWriteCommand
             {
                 return null;
             }
+        }
+
+        private async Task<string> FindPrimaryAsync(int port, CancellationToken cancellationToken)
+        {
+            using var sentinel = new TcpClient { NoDelay = true };
+            await sentinel.ConnectAsync(host, port, cancellationToken);
+            await sentinel.GetStream().WriteAsync("SENTINEL GET-MASTER-ADDR-BY-NAME main\r\n"u8.ToArray(), cancellationToken);
+
+            // The lengths of the array and of the address come first.
+            using var reader = new StreamReader(sentinel.GetStream());
+            await reader.ReadLineAsync(cancellationToken);
+            await reader.ReadLineAsync(cancellationToken);
+            return await reader.ReadLineAsync(cancellationToken) ?? throw new IOException("Sentinel has closed the connection");
         }
 
         public void Dispose()
