@@ -40,8 +40,11 @@ public sealed class ValkeyFailoverTests(ITestOutputHelper output)
         await run.CommitAsync(run.Carts.WriteManifest(3));
         await run.Carts.StartWritingAsync();
 
-        // Writes stall, and the primary neither answers the operator nor pings its replicas.
-        await run.Carts.AdministerAsync(0, "CLIENT", "PAUSE", "8500", "ALL");
+        // The delay is the length of the fault.
+        await run.InjectAsync("stop", 0);
+        await Task.Delay(TimeSpan.FromSeconds(7), ValkeyRun.Token);
+        await run.InjectAsync("continue", 0);
+        await run.KubectlAsync("wait", "--for=condition=Ready", $"pod/{run.Carts.GetPod(0)}");
         await run.Carts.WaitForWritesAsync();
         await run.WaitForReplicasAsync(2);
         Assert.Equal(0, await run.Carts.FindPrimaryAsync());

@@ -21,8 +21,11 @@ internal sealed record MemberLive(int Index)
     /// <summary>The error with which a running server has answered the query, or null.</summary>
     public ErrorReply? Reply { get; init; }
 
-    /// <summary>True if the server has closed the operator's connection in an orderly way, which a network failure does not do.</summary>
-    public bool HasClosedConnection { get; init; }
+    /// <summary>True if the server has closed the operator's connection, and its address has refused the next one.</summary>
+    public bool HasExited { get; init; }
+
+    /// <summary>True if the server is too slow for the operator's queries, but replies to a ping.</summary>
+    public bool AnswersPings { get; init; }
 
     /// <summary>True if the server has been unreachable, crashing or stalled for the grace period, or its copies keep failing.</summary>
     public bool IsOverdue { get; init; }

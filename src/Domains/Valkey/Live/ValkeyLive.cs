@@ -88,17 +88,19 @@ internal sealed record ValkeyLive(ClusterKey Cluster) : LiveState
 
     /// <summary>
     /// The silence that a replica reports once an isolated primary rejects writes. Both servers count whole seconds, and the primary checks
-    /// its fence once per second. The fourth second is a reserve, because slow commands delay that check.
+    /// its fence once per second. The rest is a reserve, because slow commands delay that check, and more so with a higher <c>hz</c>.
     /// </summary>
-    public TimeSpan FencedSilence => (ObservedFenceLag ?? ServerSettings.DefaultFenceLag) + TimeSpan.FromSeconds(4);
+    public TimeSpan FencedSilence =>
+        (ObservedFenceLag ?? ServerSettings.DefaultFenceLag) + TimeSpan.FromSeconds(Record?.Spec.Settings.HasRaisedHz() == true ? 7 : 4);
 
     /// <summary>The silence that permits a failover. A replica's count can be one too high, unless the operator's timer confirms it.</summary>
     public TimeSpan FailoverSilence
     {
         get
         {
-            var delay = (Record?.Spec.FailoverDelay ?? default) + TimeSpan.FromSeconds(Primary.IsBrieflyUnresponsive ? 1 : 0);
-            return delay > FencedSilence ? delay : FencedSilence;
+            var delay = Record!.Spec.FailoverDelay + TimeSpan.FromSeconds(Primary.IsBrieflyUnresponsive ? 1 : 0);
+            var scriptSilence = Record.Spec.Settings.GetScriptThreshold() + TimeSpan.FromSeconds(3);
+            return new[] { delay, FencedSilence, scriptSilence }.Max();
         }
     }
 

@@ -98,8 +98,8 @@ internal static class FailoverRules
             return false;
         }
 
-        // A primary sends no pings during a script, but acknowledges the script's writes when it ends.
-        if (primary is { Reply: not null, IsOverdue: false })
+        // A primary sends no pings during a script, but acknowledges the script's writes when it ends. Slow commands delay them too.
+        if (primary is { IsOverdue: false } and ({ Reply: not null } or { AnswersPings: true }))
         {
             return false;
         }
@@ -121,8 +121,9 @@ internal static class FailoverRules
         var hasPrimaryTerminated = primary.Pod is not { IsRunning: true } || HasDeletedPrimaryExited(live, primary);
 
         // The silence of a replica without a link proves nothing either, because it may be waiting for its copy. A new leader has no timer
-        // of its own, so it trusts a replica that has had a link, and now cannot even connect.
-        var confirmsSilence = live.ObservedFenceLag is null && replica.IsUnconnected && replica.Silence != TimeSpan.MaxValue;
+        // of its own, so it trusts a replica that has had a link and now cannot even connect, if Kubernetes also reports a failure.
+        var isUnknownAndUnready = live.ObservedFenceLag is null && primary.Pod is { IsReady: false };
+        var confirmsSilence = isUnknownAndUnready && replica.IsUnconnected && replica.Silence != TimeSpan.MaxValue;
         var isSilenceConfirmed = isUnresponsiveTooLong && (confirmsSilence || !primary.IsBrieflyUnresponsive);
         return hasPrimaryTerminated || isSilenceConfirmed;
     }
@@ -132,8 +133,7 @@ internal static class FailoverRules
     /// probably be interrupted.
     /// </summary>
     private static bool HasDeletedPrimaryExited(ValkeyLive live, MemberLive primary) =>
-        primary is { Pod.IsTerminating: true, HasClosedConnection: true }
-        && live.Replicas.All(member => member.Pod is { IsTerminating: false });
+        primary is { Pod.IsTerminating: true, HasExited: true } && live.Replicas.All(member => member.Pod is { IsTerminating: false });
 
     /// <summary>Returns the members with data. The order is meaningful only within one replication stream.</summary>
     private static List<MemberLive> RankMembersWithData(ValkeyLive live)

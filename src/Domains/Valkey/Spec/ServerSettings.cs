@@ -14,6 +14,7 @@ internal sealed record ServerSettings([property: JsonPropertyName("Text")] strin
     public static readonly TimeSpan DefaultFenceLag = TimeSpan.FromSeconds(5);
 
     private const string FenceLag = "min-replicas-max-lag";
+    private const string ScriptThreshold = "busy-reply-threshold";
     private const long MinBacklog = 16 << 10;
     private const long MaxBacklog = 10 << 20;
 
@@ -115,7 +116,7 @@ internal sealed record ServerSettings([property: JsonPropertyName("Text")] strin
             name switch
             {
                 FenceLag => $"{seconds}",
-                "busy-reply-threshold" => $"{seconds * 1000}",
+                ScriptThreshold => $"{seconds * 1000}",
                 _ => null,
             }
         );
@@ -124,6 +125,13 @@ internal sealed record ServerSettings([property: JsonPropertyName("Text")] strin
     /// <summary>Returns how long a fenced primary accepts writes without a replica. A manual edit beyond the usual range is ignored.</summary>
     public TimeSpan GetFenceLag() =>
         FindValue(FenceLag) is [>= '1' and <= '4' and var digit] ? TimeSpan.FromSeconds(digit - '0') : DefaultFenceLag;
+
+    /// <summary>Returns when a script makes the server reply BUSY. A value above the default does not postpone failovers.</summary>
+    public TimeSpan GetScriptThreshold() =>
+        TimeSpan.FromMilliseconds(Math.Min(long.Parse(FindValue(ScriptThreshold), CultureInfo.InvariantCulture), 5000));
+
+    /// <summary>The server checks its fence after as many iterations of its event loop as <c>hz</c> specifies.</summary>
+    public bool HasRaisedHz() => int.Parse(FindValue("hz"), CultureInfo.InvariantCulture) > 10;
 
     public ServerSettings WithFixedSettingsOf(ServerSettings expected) =>
         WithReplacedValues(name => IsFixed(name) ? expected.FindValue(name) : null);

@@ -179,10 +179,10 @@ internal sealed class ModeledOperator(Safeguard removed, ValkeyRefusal? refusal)
         return member with
         {
             Server = node.IsReachable ? server : null,
-            HasClosedConnection = node.IsTerminating,
+            HasExited = node.IsTerminating,
 
-            // The operator's own timer is needed only for a replica that has had no link since its start.
-            IsBrieflyUnresponsive = World.Indexes.All(other => world[other].HasOffset),
+            // The model has no clock, so the timer for an isolated member has expired at once.
+            IsBrieflyUnresponsive = !node.IsIsolated,
             IsOverdue = world.RefusesWrites && node is { IsDown: true, IsOutdated: true },
             Pod = member.Pod! with
             {

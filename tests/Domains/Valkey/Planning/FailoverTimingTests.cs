@@ -44,20 +44,40 @@ public sealed class FailoverTimingTests
     }
 
     [Fact]
-    public void Only_a_new_leader_trusts_replicas_that_cannot_connect_to_the_primary()
+    public void Only_a_new_leader_trusts_replicas_that_cannot_connect_to_an_unready_primary()
     {
-        Assert.False(FailsOver(Desire(), Disconnect(Silence(Healthy, 10))));
-        Assert.True(FailsOver(Desire(), Disconnect(Silence(Healthy, 11))));
+        var unready = Healthy.WithMember(0, member => member with { Pod = member.Pod! with { IsReady = false } });
+
+        Assert.False(FailsOver(Desire(), Disconnect(Silence(Healthy, 11))));
+        Assert.False(FailsOver(Desire(), Disconnect(Silence(unready, 10))));
+        Assert.True(FailsOver(Desire(), Disconnect(Silence(unready, 11))));
 
         _timers.AddTimedFacts(Healthy);
-        Assert.False(FailsOver(Desire(), Disconnect(Silence(Healthy, 11))));
+        Assert.False(FailsOver(Desire(), Disconnect(Silence(unready, 11))));
+    }
+
+    [Theory]
+    [InlineData("lua-time-limit: 5000", 8)]
+    [InlineData("hz: 100", 8)]
+    public void Setting_that_delays_a_safeguard_delays_the_failover(string setting, int silence)
+    {
+        var desired = Desire("failover: {after: 3s}", $"config: {{{setting}}}");
+        var live = Converge(desired);
+        _timers.AddTimedFacts(live);
+
+        Assert.False(FailsOver(desired, Silence(live, silence - 1)));
+        Assert.True(FailsOver(desired, Silence(live, silence)));
     }
 
     [Fact]
-    public void Deleted_primary_is_replaced_once_it_has_closed_all_connections_unless_other_pods_terminate_too()
+    public void Slow_primary_that_answers_pings_is_not_replaced() =>
+        Assert.False(FailsOver(Desire(), Silence(Healthy, 20).WithMember(0, member => member with { AnswersPings = true })));
+
+    [Fact]
+    public void Deleted_primary_is_replaced_once_it_has_exited_unless_other_pods_terminate_too()
     {
         var deleted = Delete(Silence(Healthy, 0), index: 0);
-        var exited = deleted.WithMember(0, member => member with { HasClosedConnection = true });
+        var exited = deleted.WithMember(0, member => member with { HasExited = true });
 
         Assert.False(FailsOver(Desire(), Disconnect(deleted)));
         Assert.False(FailsOver(Desire(), exited));

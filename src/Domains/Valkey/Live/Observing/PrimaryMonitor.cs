@@ -1,3 +1,4 @@
+using System.Net.Sockets;
 using GitOpsOperator.Domains.Valkey.Live.Access;
 using GitOpsOperator.Domains.Valkey.Spec;
 using GitOpsOperator.Drift.Cache;
@@ -15,8 +16,10 @@ internal sealed class PrimaryMonitor(Func<ServerQueries> createQueries, ChangeSi
     private (string?, string?, TimeSpan)? _target;
     private Watch? _watch;
 
-    /// <summary>Completes once the primary does not respond. A recovery replaces the task.</summary>
+    /// <summary>Completes once the primary does not respond, with <see cref="EndOfStreamException"/> if it has exited.</summary>
     public Task<IOException>? Failure => _watch?.Failure.Task;
+
+    public bool IsAnswered => _watch is { IsConnected: true };
 
     /// <param name="primary">Null to stop monitoring.</param>
     public void Follow(MemberLive? primary, ValkeySpec? spec, CancellationToken cancellationToken)
@@ -68,17 +71,33 @@ internal sealed class PrimaryMonitor(Func<ServerQueries> createQueries, ChangeSi
 
     private async Task RunAsync(Watch watch, MemberLive primary, TimeSpan interval, CancellationToken cancellationToken)
     {
+        void OnConnected()
+        {
+            watch.IsConnected = true;
+            Report(watch, failure: null);
+        }
+
+        EndOfStreamException? close = null;
         while (!cancellationToken.IsCancellationRequested)
         {
             var pause = Task.Delay(RetryDelay, time, cancellationToken);
             try
             {
-                await createQueries().PingUntilFailureAsync(primary, interval, () => Report(watch, failure: null), cancellationToken);
+                await createQueries().PingUntilFailureAsync(primary, interval, OnConnected, cancellationToken);
+            }
+            catch (EndOfStreamException error)
+            {
+                // A running server or a proxy can close the connection too. Only an exit also refuses the next one.
+                (watch.IsConnected, close) = (false, error);
             }
             catch (Exception error) when (!cancellationToken.IsCancellationRequested)
             {
                 // The query of the next pass reports any other error, such as the reply of a server that runs a script.
-                Report(watch, error is ErrorReplyException or PasswordException ? null : error as IOException);
+                var failure = error is ErrorReplyException or PasswordException ? null : error as IOException;
+                var isRefused = error.InnerException is SocketException { SocketErrorCode: SocketError.ConnectionRefused };
+                watch.IsConnected = false;
+                Report(watch, isRefused ? close ?? failure : failure);
+                close = null;
             }
 
             await pause;
@@ -107,6 +126,8 @@ internal sealed class PrimaryMonitor(Func<ServerQueries> createQueries, ChangeSi
     private sealed class Watch(CancellationTokenSource stop)
     {
         public CancellationTokenSource Stop => stop;
+
+        public bool IsConnected { get; set; }
 
         public Task? Acknowledgments { get; set; }
 

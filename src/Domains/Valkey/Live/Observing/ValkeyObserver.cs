@@ -44,10 +44,10 @@ internal sealed class ValkeyObserver(DomainServices services, KubernetesView vie
         }
 
         live = live with { Slots = [.. live.Slots.Select(slot => ReadMember(desired, live.Record, slot.Index))] };
-        var primaryFailure = monitorsPrimary ? MonitorPrimary(live, cancellationToken) : null;
+        var monitor = monitorsPrimary ? MonitorPrimary(live, cancellationToken) : null;
         var members = await Task.WhenAll(
             live.Slots.Select(member =>
-                ObserveMemberAsync(member, queries, import, member == live.Primary ? primaryFailure : null, cancellationToken)
+                ObserveMemberAsync(member, queries, import, member == live.Primary ? monitor : null, cancellationToken)
             )
         );
         live = live with { Slots = [.. members] };
@@ -106,7 +106,7 @@ internal sealed class ValkeyObserver(DomainServices services, KubernetesView vie
         return live with { Source = (sourceServer, error?.Message), SourceFix = fix };
     }
 
-    private Task<IOException>? MonitorPrimary(ValkeyLive live, CancellationToken cancellationToken)
+    private PrimaryMonitor MonitorPrimary(ValkeyLive live, CancellationToken cancellationToken)
     {
         var monitor = _monitors.GetOrAdd(
             live.Cluster,
@@ -119,15 +119,14 @@ internal sealed class ValkeyObserver(DomainServices services, KubernetesView vie
             monitor.HastenExit(live.Replicas.Where(member => member.Pod is { IsRunning: true }));
         }
 
-        return monitor.Failure;
+        return monitor;
     }
 
-    /// <param name="knownFailure">Completes if a monitor finds that the member does not respond.</param>
     private static async Task<MemberLive> ObserveMemberAsync(
         MemberLive member,
         ServerQueries queries,
         ImportSource? import,
-        Task<IOException>? knownFailure,
+        PrimaryMonitor? monitor,
         CancellationToken cancellationToken
     )
     {
@@ -136,6 +135,7 @@ internal sealed class ValkeyObserver(DomainServices services, KubernetesView vie
             return member;
         }
 
+        var knownFailure = monitor?.Failure;
         var query = knownFailure is { IsCompleted: true } ? null : queries.QueryMemberAsync(member, import, cancellationToken);
         var hasFailed = knownFailure is not null && (query is null || await Task.WhenAny(query, knownFailure) != query);
         var (server, error) = hasFailed ? (null, await knownFailure!) : await query!;
@@ -145,7 +145,8 @@ internal sealed class ValkeyObserver(DomainServices services, KubernetesView vie
             Server = server,
             Error = cause,
             Reply = (error as ErrorReplyException)?.Reply,
-            HasClosedConnection = error is EndOfStreamException,
+            HasExited = error is EndOfStreamException,
+            AnswersPings = server is null && monitor is { IsAnswered: true },
         };
     }
 

@@ -13,11 +13,12 @@ using GitOpsOperator.Reconcile.Members;
 using GitOpsOperator.Reconcile.Objects;
 using k8s;
 using k8s.Models;
+using Microsoft.Extensions.Logging;
 
 namespace GitOpsOperator.Domains.Valkey.Steps.Execution;
 
 /// <summary>Sends the writes of one step.</summary>
-internal sealed class StepExecution(DomainServices services, KubernetesView view, ValkeyDesired desired, ValkeyLive live)
+internal sealed partial class StepExecution(DomainServices services, KubernetesView view, ValkeyDesired desired, ValkeyLive live)
 {
     private readonly OwnedObjects _objects = new(services.Kubernetes, view, services.Leadership, services.Time);
     private ValkeyRecord? _record = live.Record;
@@ -77,7 +78,7 @@ internal sealed class StepExecution(DomainServices services, KubernetesView view
             Failure = null;
             if (step is FailOver or Promote { IsFailover: true })
             {
-                await RequestProbeAsync(_record!.Primary, cancellationToken);
+                await RequestProbeAsync(_record!.Primary);
             }
         }
         catch (Exception error) when (error is IOException or KubernetesCallException { StatusCode: HttpStatusCode.TooManyRequests })
@@ -100,14 +101,29 @@ internal sealed class StepExecution(DomainServices services, KubernetesView view
         };
     }
 
-    /// <summary>A replica without a primary is unready, so the Service excludes it until its next probe. A failure only keeps that delay.</summary>
-    private Task<string?> RequestProbeAsync(int memberIndex, CancellationToken cancellationToken) =>
-        new KubeletSync(services.Kubernetes, view, services.Leadership).RequestSyncAndGetErrorAsync(
-            GetKey(live.Names.GetPod(memberIndex)),
+    /// <summary>A replica without a primary is unready, so the Service excludes it until its next probe. No error may hide the failover.</summary>
+    private async Task RequestProbeAsync(int memberIndex)
+    {
+        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(2), services.Time);
+        var pod = GetKey(live.Names.GetPod(memberIndex));
+        var request = new KubeletSync(services.Kubernetes, view, services.Leadership).RequestSyncAndGetErrorAsync(
+            pod,
             desired.Owner,
-            generation: _recordVersion!,
-            cancellationToken
+            _recordVersion!,
+            timeout.Token
         );
+        await ((Task)request).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        var error = request.IsCompletedSuccessfully
+            ? await request
+            : request.Exception?.GetBaseException().Message ?? "the request timed out";
+        if (error is not null)
+        {
+            LogProbeNotRequested(services.Loggers.CreateLogger<StepExecution>(), pod, error);
+        }
+    }
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "clients must wait for the next readiness probe of pod {Pod}: {Reason}")]
+    private static partial void LogProbeNotRequested(ILogger logger, ObjectKey pod, string reason);
 
     private static async Task EnsurePasswordExistsAsync(ClusterSecrets secrets, ValkeyUser user, CancellationToken cancellationToken) =>
         await secrets.ReadPasswordsAsync(user, cancellationToken);
