@@ -211,6 +211,10 @@ public static partial class LocalDemo
               kubectl --kubeconfig {folder}/kubeconfig get pods
               kubectl --kubeconfig {folder}/kubeconfig exec orders-0-0 -- etcdctl member list -w table
 
+            To watch a repair, erase the data of a pod that `get pods` lists. For other faults, run `fault --help`:
+
+              {options.Environment.Programs.Sandbox} fault wipe POD --directory {folder}
+
             To create a cluster without a commit, apply its manifest:
 
               export KUBECONFIG={folder}/kubeconfig

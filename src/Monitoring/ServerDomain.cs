@@ -307,7 +307,13 @@ public abstract class ServerDomain<TDesired, TLive, TContext>(
             Annotator.EnqueueCluster(desired.Cluster, [.. claimUids]);
         }
 
-        return CreateReport(desired, live, decision, note);
+        var report = CreateReport(desired, live, decision, note);
+        var isRefused = report.Phase == ClusterPhase.Refused || desired.SpecRejection is not null;
+        var accepted = isRefused ? ReadStoredManifest(desired.Cluster) : null;
+
+        // If the spec comes from Kubernetes, a refusal concerns that spec instead of a commit.
+        var followsSpec = accepted?.Annotations.ContainsKey(ClusterManifest.SpecFromAnnotation) == true;
+        return report with { AcceptedRevision = followsSpec ? desired.Commit : accepted?.Commit };
     }
 
     /// <param name="note">The reason why the chosen step is incomplete, or null if there is no incomplete step.</param>

@@ -3,6 +3,7 @@ namespace GitOpsOperator.Preview;
 /// <summary>Formats the firings of a rule. The text needs no escaping.</summary>
 internal static class FiringText
 {
+    private const char NoData = '?';
     private const int MaxDurationUnits = 2;
     private const string Bars = "▁▂▃▄▅▆▇█";
 
@@ -24,10 +25,13 @@ internal static class FiringText
         return string.Concat(alertCounts.Select(alertCount => DrawBar(alertCount, peakAlertCount)));
     }
 
+    /// <summary>Omits the time before the first data, which would only widen a table.</summary>
+    public static string DrawCoveredTimeline(FiringSummary firings, RulePreview rule) => DrawTimeline(firings, rule).TrimStart(NoData);
+
     private static char DrawBar(int? alertCount, int peakAlertCount) =>
         alertCount switch
         {
-            null => '?',
+            null => NoData,
             0 => '·',
             _ => Bars[((alertCount.Value * Bars.Length) - 1) / peakAlertCount],
         };
@@ -36,7 +40,7 @@ internal static class FiringText
     {
         var period = $"History: {FormatDuration(preview.History)}";
         return FindCoveredDuration(preview) is { } coveredDuration && coveredDuration < preview.History
-            ? $"{period}, but the server has data for only {FormatDuration(coveredDuration)}."
+            ? $"{period}, but the server has data for only {FormatDuration(coveredDuration)}. In a timeline, {NoData} means no data."
             : $"{period}.";
     }
 

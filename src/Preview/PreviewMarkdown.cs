@@ -139,13 +139,13 @@ public static partial class PreviewMarkdown
         {
             null => "",
             { History.Firings: { } firings } =>
-                $"<samp>{FiringText.Describe(firings)}</samp><br><samp>{FiringText.DrawTimeline(firings, rule)}</samp>",
+                $"<samp>{FiringText.Describe(firings)}</samp><br><samp>{FiringText.DrawCoveredTimeline(firings, rule)}</samp>",
             _ => PreviewMessages.Unknown,
         };
 
     private static string EscapeCell(string text) => Escape(text, MaxCellLength);
 
-    [GeneratedRegex("<samp>[^<]+</samp>", RegexOptions.CultureInvariant)]
+    [GeneratedRegex("<samp>[^<]*</samp>", RegexOptions.CultureInvariant)]
     private static partial Regex CountRegex();
 
     [GeneratedRegex(@"(?<=\| fires after \| receivers \|\n[-|]+\n)(?>\| (?<names>.*?) \| (?<result>.*)\n)+", RegexOptions.CultureInvariant)]

@@ -1,5 +1,6 @@
 using GitOpsOperator.Domains.Etcd;
 using GitOpsOperator.Domains.Etcd.Tests.Planning;
+using GitOpsOperator.Operator.State;
 using GitOpsOperator.Reconcile.Decisions;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Status;
@@ -21,6 +22,7 @@ public sealed partial class AfterTheMergeTests
     public async Task Comment_shows_progress_then_the_result_and_is_not_updated_afterwards()
     {
         await using var repository = await ReviewedAsync();
+        AssertPageHasComment(repository, PullStage.Reviewed);
         var commit = await repository.MergeAsync(7);
 
         await repository.PassAsync();
@@ -37,6 +39,7 @@ public sealed partial class AfterTheMergeTests
         );
         await repository.PassAsync();
         Golden(repository, commit, "progress.md");
+        AssertPageHasComment(repository, PullStage.RollingOut);
 
         Report(repository, changed, ClusterPhase.Converged, "5/5 healthy");
         await repository.PassAsync();
@@ -49,6 +52,15 @@ public sealed partial class AfterTheMergeTests
         // The operator lists only the open pull requests and the merge queue. It no longer requests the finished pull request.
         Assert.Equal(2, repository.Forge.Requests.Count);
         Assert.DoesNotContain(repository.Forge.Requests, request => request.Contains("/7", StringComparison.Ordinal));
+        AssertPageHasComment(repository, PullStage.RolledOut);
+    }
+
+    private static void AssertPageHasComment(ReviewedRepository repository, PullStage stage)
+    {
+        var report = Assert.Single(repository.Pulls.List("clusters"));
+        Assert.Equal((stage, "etcd/orders"), (report.Stage, $"{Assert.Single(report.Clusters)}"));
+        Assert.StartsWith(report.Symbol, report.Text, StringComparison.Ordinal);
+        Assert.Equal(repository.Comment(7), report.Text);
     }
 
     [GitHubFact]

@@ -91,12 +91,12 @@ public sealed class BotUpgradeTests
             request.Path.Value!.EndsWith("/comments", StringComparison.Ordinal) ? new(403, """{"message":"no scope"}""", []) : null;
         await repository.PassAsync();
         await repository.PassAsync();
-        Assert.Contains("pull request 7", repository.OpenPulls.FindError("clusters"), StringComparison.Ordinal);
+        Assert.Contains("pull request 7", repository.Pulls.FindError("clusters"), StringComparison.Ordinal);
 
         repository.Forge.Before = _ => null;
         ((FakeTimeProvider)repository.Time).Advance(TimeSpan.FromMinutes(5));
         await repository.PassAsync();
-        Assert.Null(repository.OpenPulls.FindError("clusters"));
+        Assert.Null(repository.Pulls.FindError("clusters"));
     }
 
     private static async Task<ReviewedRepository> ProposeUpgradeAsync(string author, int size, string more = "# Before the upgrade")

@@ -88,7 +88,7 @@ internal sealed class ReviewedRepository : IAsyncDisposable
 
     public string? RolloutRecord { get; set; }
 
-    public OpenPullRequests OpenPulls { get; } = new();
+    public PullReports Pulls { get; } = new();
 
     public ModeledLiveClusters Clusters { get; } = new();
 
@@ -307,7 +307,7 @@ internal sealed class ReviewedRepository : IAsyncDisposable
                 _reviewerLog,
                 NewChartReviewer()
             ),
-            OpenPulls,
+            Pulls,
             ReviewedPlans,
             () => Conflict,
             Time,

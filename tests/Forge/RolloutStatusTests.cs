@@ -288,12 +288,12 @@ public sealed class RolloutStatusTests : IAsyncDisposable
         var merge = _repository.Clusters.AppliedRevision = await _repository.MergeAsync(7);
         await ReportAsync(head, ClusterPhase.Refused, Failure);
         Assert.DoesNotContain(((FakeGitLab)_repository.StandIn).Jobs.Pipelines, pipeline => pipeline.Commit == merge);
-        Assert.Contains("cannot merge into main", _repository.OpenPulls.FindError("clusters"), StringComparison.Ordinal);
+        Assert.Contains("cannot merge into main", _repository.Pulls.FindError("clusters"), StringComparison.Ordinal);
         Assert.Single(_repository.StandIn.OwnComments(7));
 
         protectedBranches.Clear();
         await WaitAsync(minutes: 5);
-        Assert.Equal(("failed", null), (State(merge), _repository.OpenPulls.FindError("clusters")));
+        Assert.Equal(("failed", null), (State(merge), _repository.Pulls.FindError("clusters")));
     }
 
     [GitHubTheory]
@@ -345,7 +345,7 @@ public sealed class RolloutStatusTests : IAsyncDisposable
         await ReportAsync(commit, ClusterPhase.Converged);
 
         Assert.Equal("success", State(commit));
-        Assert.Contains("1111111", _repository.OpenPulls.FindError("clusters"), StringComparison.Ordinal);
+        Assert.Contains("1111111", _repository.Pulls.FindError("clusters"), StringComparison.Ordinal);
     }
 
     [GitHubTheory]

@@ -27,6 +27,8 @@ public sealed record DriftFact(
     /// <summary>The target of a <see cref="DriftClass.NotChecked"/> result that applies to all objects and servers.</summary>
     public const string AllTargets = "cluster";
 
+    public const string RevertAction = "reverted";
+
     /// <summary>Reports a comparison that could not run. A detector that returns nothing claims that its target matches Git.</summary>
     /// <param name="path">The field or its parent. Empty for the whole target.</param>
     public static DriftFact CreateNotChecked(string target, string path, string reason) =>

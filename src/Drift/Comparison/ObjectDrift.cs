@@ -215,7 +215,7 @@ public static class ObjectDrift
         {
             DriftClass.Immutable => "not corrected: the field is immutable",
             DriftClass.Intent => "applied as part of the pending change to the manifest",
-            _ => "reverted",
+            _ => DriftFact.RevertAction,
         };
         var gitText = ValueDisplay.Format(difference.Git, difference.Live);
         var liveText = ValueDisplay.Format(difference.Live, difference.Git);

@@ -20,7 +20,7 @@ internal sealed partial class PullRequestPass(
     Proposals proposals,
     ILiveClusters clusters,
     Reviewer reviewer,
-    OpenPullRequests openPullRequests,
+    PullReports pullReports,
     ReviewedPlans reviewedPlans,
     Func<SyncError?> findConflict,
     TimeProvider time,
@@ -49,7 +49,7 @@ internal sealed partial class PullRequestPass(
     private ReviewScheduler Scheduler => field ??= new(settings.Repository, forge, mirror, PullReviewer, _tracker, time, logger);
 
     private MergedPulls MergedPullUpdater =>
-        field ??= new(settings, forge, mirror, proposals, clusters, reviewedPlans, _tracker, _comments, reviewer.Charts, time);
+        field ??= new(settings, forge, mirror, proposals, clusters, reviewedPlans, pullReports, _tracker, _comments, reviewer.Charts, time);
 
     /// <summary>Processes every pull request once. Calls to this method never overlap.</summary>
     public async Task RunPassAsync(CancellationToken cancellationToken)
@@ -66,7 +66,7 @@ internal sealed partial class PullRequestPass(
         }
 
         proposals.SetCachedBytes(_tracker.Bytes + (Rollouts?.Bytes ?? 0));
-        openPullRequests.SetError(Repository, _error ?? Publisher.CommentError ?? _tracker.Error ?? _queue.Error ?? Rollouts?.Error);
+        pullReports.SetError(Repository, _error ?? Publisher.CommentError ?? _tracker.Error ?? _queue.Error ?? Rollouts?.Error);
     }
 
     private async Task PollPullRequestsAsync(CancellationToken cancellationToken)
@@ -96,7 +96,7 @@ internal sealed partial class PullRequestPass(
         var pulls = await ListOpenPullsAsync(cancellationToken);
         await Publisher.CheckOldestCommentForEditsAsync(pulls, cancellationToken);
         await Scheduler.ReviewAllAsync(pulls, targetRevision, cancellationToken);
-        openPullRequests.Set(settings.Repository, [.. ListReviewedPulls(pulls)]);
+        pullReports.SetOpen(settings.Repository, [.. ListReviewedPulls(pulls)]);
         await UpdateClosedPullsAsync(pulls, cancellationToken);
         if (Rollouts is not null)
         {
@@ -117,13 +117,13 @@ internal sealed partial class PullRequestPass(
         }
     }
 
-    private IEnumerable<OpenPull> ListReviewedPulls(IReadOnlyList<PullRequest> pulls)
+    private IEnumerable<PullReport> ListReviewedPulls(IReadOnlyList<PullRequest> pulls)
     {
         foreach (var pull in pulls)
         {
-            if (_tracker.Find(pull.Number)?.Review is { } review)
+            if (_tracker.Find(pull.Number) is { Review: { } review, ReviewText: { } text })
             {
-                yield return new(settings.Repository, pull.Number, pull.Title, pull.Author, review);
+                yield return PullReport.FromReview(settings.Repository, pull, review, text);
             }
         }
     }

@@ -14,7 +14,7 @@ internal static class KeptClusters
         findings
             .Where(finding => finding is { Severity: FindingSeverity.Error, Subject: not null })
             .GroupBy(finding => finding.Subject!.Value)
-            .ToDictionary(errors => errors.Key, errors => CreateBlocker(errors.First(), wasAccepted(errors.Key)));
+            .ToDictionary(errors => errors.Key, errors => CreateBlocker(Finding.SelectMainError(errors), wasAccepted(errors.Key)));
 
     private static Blocker CreateBlocker(Finding error, bool wasAccepted)
     {

@@ -34,7 +34,7 @@ internal sealed class OperatorState
     /// </summary>
     public ConcurrentDictionary<string, string> StatusWriteErrors { get; } = [];
 
-    public OpenPullRequests PullRequests { get; } = new();
+    public PullReports PullRequests { get; } = new();
 
     public LeadershipState Leadership { get; }
 

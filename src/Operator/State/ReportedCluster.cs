@@ -11,6 +11,29 @@ public sealed record ReportedCluster(string Repository, ForgeLinks? Links, Clust
     /// <summary>True if the cluster has received a new desired state that <see cref="Report"/> does not reflect yet.</summary>
     public bool IsPending { get; init; }
 
+    /// <summary>The repository's current commit, or null if it has none.</summary>
+    public string? RepositoryRevision { get; init; }
+
+    /// <summary>Returns the commit in effect, and a newer one that is refused. Each is null if there is none.</summary>
+    public (string? Running, string? Refused) FindCommits()
+    {
+        if (Repository == AppliedSource.Name)
+        {
+            return default;
+        }
+
+        // An invalid manifest never reaches the cluster, so its report still names an earlier commit.
+        if (Report.FindingDetails.Any(finding => finding.Severity == FindingSeverity.Error))
+        {
+            return (Report.AcceptedRevision ?? Report.Revision, RepositoryRevision);
+        }
+
+        var isRefused = Report is { Phase: ClusterPhase.Refused } or { Blocker.RefusesManifest: true, AcceptedRevision: not null };
+        return isRefused && Report.AcceptedRevision != Report.Revision
+            ? (Report.AcceptedRevision, Report.Revision)
+            : (Report.Revision, null);
+    }
+
     /// <summary>Returns all known clusters in no particular order, including clusters that exist only as an invalid manifest.</summary>
     internal static ImmutableArray<ReportedCluster> ListAll(OperatorState state)
     {
@@ -20,7 +43,7 @@ public sealed record ReportedCluster(string Repository, ForgeLinks? Links, Clust
             foreach (var (cluster, storedReport, isPending) in state.Clusters.TakeSnapshot(repository.Name))
             {
                 var report = storedReport ?? CreateProgressingReport(cluster, repository.Report.Revision);
-                clusters.Add(new(repository.Name, repository.Links, report) { IsPending = isPending });
+                clusters.Add(Create(repository, report) with { IsPending = isPending });
             }
 
             clusters.AddRange(ListRefusedClusters(repository, state.Clusters));
@@ -28,6 +51,9 @@ public sealed record ReportedCluster(string Repository, ForgeLinks? Links, Clust
 
         return clusters.ToImmutable();
     }
+
+    private static ReportedCluster Create(RepositorySnapshot repository, ClusterReport report) =>
+        new(repository.Name, repository.Links, report) { RepositoryRevision = repository.Report.Revision };
 
     private static ClusterReport CreateProgressingReport(ClusterKey cluster, string? revision) =>
         ClusterReport.CreateUnobserved(cluster, revision) with
@@ -48,7 +74,7 @@ public sealed record ReportedCluster(string Repository, ForgeLinks? Links, Clust
             var hasError = findings.Any(finding => finding.Severity == FindingSeverity.Error);
             if (!isKnownCluster && hasError && !IsSelectedResource(subject))
             {
-                yield return new(repository.Name, repository.Links, CreateRefusedReport(subject, [.. findings]));
+                yield return Create(repository, CreateRefusedReport(subject, [.. findings]));
             }
         }
     }
@@ -75,7 +101,7 @@ public sealed record ReportedCluster(string Repository, ForgeLinks? Links, Clust
     /// <summary>Builds the report of a cluster that was never created or observed because its manifest is invalid.</summary>
     private static ClusterReport CreateRefusedReport(ClusterKey cluster, ImmutableArray<Finding> findings)
     {
-        var firstError = findings.First(finding => finding.Severity == FindingSeverity.Error);
+        var firstError = Finding.SelectMainError(findings);
         var reason = firstError.Field.Length == 0 ? firstError.Message : $"{firstError.Field}: {firstError.Message}";
         return new()
         {

@@ -135,6 +135,9 @@ public sealed record ClusterReport
     /// <summary>The commit whose manifest is fully applied while a newer one is on hold. Not serialized, and null if unknown.</summary>
     public string? CompletedRevision { get; init; }
 
+    /// <summary>The commit that keeps running if a newer one is refused. Not serialized, and null if unknown.</summary>
+    public string? AcceptedRevision { get; init; }
+
     /// <summary>The steps that will follow, as currently planned.</summary>
     public ImmutableArray<string> Remaining { get; init; } = [];
 

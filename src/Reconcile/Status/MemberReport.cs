@@ -16,6 +16,9 @@ public sealed record MemberReport(string Name, string Role, string Version, bool
     /// <summary>True if the member stopped responding although the operator did not stop it.</summary>
     public bool IsLost { get; init; }
 
+    /// <summary>True if there is proof that the member's data is gone. Not serialized.</summary>
+    public bool HasLostData { get; init; }
+
     /// <summary>The member that is taking over this member's role in a failover, or null. Not serialized.</summary>
     public string? Successor { get; init; }
 

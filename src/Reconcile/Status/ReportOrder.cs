@@ -7,7 +7,7 @@ public static class ReportOrder
         Comparer<ClusterReport>.Create((left, right) => (GetSortKey(left), left.Cluster).CompareTo((GetSortKey(right), right.Cluster)));
 
     /// <summary>All cluster phases, in the order in which <see cref="BySeverity"/> sorts them.</summary>
-    public static IReadOnlyList<ClusterPhase> Phases { get; } =
+    private static readonly ClusterPhase[] Phases =
     [
         ClusterPhase.Blocked,
         ClusterPhase.Refused,

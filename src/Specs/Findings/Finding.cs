@@ -32,6 +32,10 @@ public sealed record Finding(
     /// <summary>The warnings that this warning summarizes. Empty for a single finding.</summary>
     public IReadOnlyList<Finding> Members { get; init; } = [];
 
+    /// <summary>Returns the first error. A misspelled field takes precedence, because it also causes a missing field.</summary>
+    public static Finding SelectMainError(IEnumerable<Finding> findings) =>
+        findings.Where(finding => finding.Severity == FindingSeverity.Error).MinBy(error => error.Rule != ManifestRules.UnknownField.Id)!;
+
     public override string ToString()
     {
         var severity = Severity == FindingSeverity.Error ? "error" : "warning";

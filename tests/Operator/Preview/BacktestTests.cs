@@ -82,6 +82,20 @@ public sealed class BacktestTests(BacktestTests.History history) : IClassFixture
     }
 
     [Fact]
+    public async Task Missing_data_has_a_legend_and_a_comment_omits_the_time_before_the_first_sample()
+    {
+        using var checkout = new PreviewCheckout(history.Server.Url, ("rules.yaml", PreviewManifests.Rules("alert: A, expr: load > 5")));
+        checkout.Write("rules.yaml", PreviewManifests.Rules("alert: A, expr: load > 6"));
+
+        var (_, text, _) = await checkout.RunAsync();
+        var (_, markdown, _) = await checkout.RunAsync("--output=markdown");
+
+        Assert.Matches(@"(?s)fires before: \?\?.*\? means no data", text);
+        Assert.Matches(@"(?s)<br><samp>[·▁-█]+\?+[·▁-█]+.*\? means no data", markdown);
+        Assert.DoesNotContain("<samp>?", markdown, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Routing_change_is_applied_to_the_alerts_that_fired()
     {
         using var checkout = new PreviewCheckout(

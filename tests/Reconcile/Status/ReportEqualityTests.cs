@@ -96,6 +96,7 @@ public sealed class ReportEqualityTests
             Path = "orders.yaml",
             Revision = "abc",
             CompletedRevision = "ab",
+            AcceptedRevision = "accepted",
             Uid = "uid",
             NextMember = "orders-1",
             Spec = "{}",

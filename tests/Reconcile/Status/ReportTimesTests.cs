@@ -85,6 +85,17 @@ public sealed class ReportTimesTests
     }
 
     [Fact]
+    public void Wiped_member_is_an_incident_even_if_its_removal_starts_at_once()
+    {
+        var report = Report(Member("a-0", false) with { HasLostData = true, Detail = "data lost" });
+        var wiped = ReportTimes.CarryOver(report, At(0, Report()), new HashSet<string> { "a-0" }, Start.AddSeconds(100));
+
+        var replaced = At(103, Report(Member("a-3", true)), At(101, report, wiped));
+
+        Assert.Equal(new("a-0", Start.AddSeconds(100), "data lost", Start.AddSeconds(103), "replaced by a-3"), replaced.LastIncident);
+    }
+
+    [Fact]
     public void Quorum_loss_incident_names_the_unresponsive_member()
     {
         var well = At(0, Report(Member("a-0", true), Member("a-1", true)));

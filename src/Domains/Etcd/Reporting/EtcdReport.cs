@@ -28,6 +28,7 @@ public static class EtcdReport
             NextMember = nextIndex is { } index ? context.GetName(index) : null,
             Revision = desired.Source.Commit,
             CompletedRevision = ReviewRules.FindCompletedCommit(context, decision),
+            AcceptedRevision = live.Record?.Accepted?.Commit,
             Path = desired.Source.Path,
             Desired = DescribeDesiredState(desired),
             Spec = EtcdSpecFields.Write(desired.Spec),
@@ -204,6 +205,7 @@ public static class EtcdReport
         return new(context.GetName(member.Index), role, status?.Version ?? "unknown", isHealthy, DescribeMember(context, member, status))
         {
             IsResponsive = status is not null,
+            HasLostData = member.Entry is not null && MemberHealth.IsWiped(member),
             AwaitsReadiness = isHealthy && MemberHealth.IsUnready(member),
             Figures = status is null ? [] : EtcdFigures.FromStatus(status, leaderStatus, context.Accepted.Quota),
         };

@@ -42,6 +42,7 @@ internal static class ValkeyReport
             Uid = uid,
             Revision = desired.Commit,
             CompletedRevision = live.Record is { IsApplied: true } && live.Record.Spec != desired.Spec ? live.Record.Commit : null,
+            AcceptedRevision = live.Record?.Commit,
             Path = desired.Manifest.Entry.Path,
             Desired = isDeleted ? ClusterReport.DeletedState : $"{Plural.Format(desired.Spec.Size, "member")} of {desired.Spec.Version}",
             Spec = desired.Manifest.WrittenSpec,

@@ -8,12 +8,10 @@ namespace GitOpsOperator.Operator.Outputs.Page;
 /// share a row.
 /// </summary>
 /// <param name="Total">The number of clusters before filtering.</param>
-/// <param name="Phases">The number of clusters in each phase before filtering. Phases without clusters are omitted.</param>
-/// <param name="MatchCount">The number of clusters in <paramref name="Rows"/>.</param>
+/// <param name="Phases">The number of clusters with each <see cref="ClusterReport.PhaseText"/> before filtering.</param>
 public sealed record ClusterList(
     int Total,
-    ImmutableArray<(ClusterPhase Phase, int Count)> Phases,
-    int MatchCount,
+    ImmutableArray<(string Phase, int Count)> Phases,
     ImmutableArray<ClusterRow> Rows,
     OverviewFilter Filter
 )
@@ -26,20 +24,20 @@ public sealed record ClusterList(
 
     public static ClusterList Create(ImmutableArray<ReportedCluster> clusters, OverviewFilter filter)
     {
-        var matches = clusters.Where(filter.Matches).OrderBy(cluster => cluster.Report, ReportOrder.BySeverity).ToList();
-        var clusterCountsByPhase = clusters.CountBy(cluster => cluster.Report.Phase).ToDictionary();
-        var phaseCounts = ReportOrder.Phases.Where(clusterCountsByPhase.ContainsKey).Select(phase => (phase, clusterCountsByPhase[phase]));
+        var sortedClusters = clusters.OrderBy(cluster => cluster.Report, ReportOrder.BySeverity).ToList();
+        var matches = sortedClusters.FindAll(filter.Matches);
+        var phaseCounts = sortedClusters.GroupBy(cluster => cluster.Report.PhaseText, (phase, group) => (phase, group.Count()));
 
         // The position of a group in the table is determined by the group's first cluster.
         var rows = matches.Count <= MaxSingleRows ? CreateSingleRows(matches) : matches.GroupBy(GetGroupKey).SelectMany(CreateGroupRows);
-        return new(clusters.Length, [.. phaseCounts], matches.Count, [.. rows], filter);
+        return new(clusters.Length, [.. phaseCounts], [.. rows], filter);
     }
 
     private static IEnumerable<ClusterRow> CreateSingleRows(IEnumerable<ReportedCluster> clusters) =>
-        clusters.Select(cluster => new ClusterRow([cluster]));
+        clusters.Select(cluster => new ClusterRow($"{cluster.Report.Cluster}", [cluster]));
 
-    private static IEnumerable<ClusterRow> CreateGroupRows(IEnumerable<ReportedCluster> clusters) =>
-        clusters.Count() < MinGroupSize ? CreateSingleRows(clusters) : [new ClusterRow([.. clusters])];
+    private static IEnumerable<ClusterRow> CreateGroupRows(IGrouping<GroupKey, ReportedCluster> clusters) =>
+        clusters.Count() < MinGroupSize ? CreateSingleRows(clusters) : [new ClusterRow($"{clusters.Key}", [.. clusters])];
 
     /// <summary>
     /// Returns the key for grouping clusters into one row. The key contains every column except the name, timestamps and commit.
@@ -47,17 +45,17 @@ public sealed record ClusterList(
     private static GroupKey GetGroupKey(ReportedCluster cluster) =>
         new(
             cluster.Report.Cluster.Domain,
-            cluster.Report.Phase,
+            cluster.Report.PhaseText,
             cluster.Report.Summary,
             cluster.Report.Desired,
-            cluster.Report.Activity,
+            cluster.Report.ActivityInTable,
             cluster.Report.CountDrift(),
             cluster.Report.Findings.Length
         );
 
     private sealed record GroupKey(
         string Domain,
-        ClusterPhase Phase,
+        string Phase,
         string Summary,
         string Desired,
         string Activity,
@@ -67,30 +65,27 @@ public sealed record ClusterList(
 }
 
 /// <summary>A table row for one cluster, or for several clusters with the same status.</summary>
-public sealed record ClusterRow(ImmutableArray<ReportedCluster> Clusters)
+/// <param name="Key">Identifies the row when the page refreshes. A group keeps its key while clusters join and leave it.</param>
+public sealed record ClusterRow(string Key, ImmutableArray<ReportedCluster> Clusters)
 {
     public ClusterReport First => Clusters[0].Report;
-
-    /// <summary>The unique key that identifies the row when the page refreshes. The row uses the key of its first cluster.</summary>
-    public string Key => $"{First.Cluster}";
 }
 
 /// <summary>The user's filter for the cluster table.</summary>
 /// <param name="Text">
-/// The words to search for in a cluster's name, version, step, repository and other columns. Empty text matches all clusters.
+/// The words to search for in a cluster's name, version, step, repository, commits and members. Empty text matches all clusters.
 /// </param>
 /// <param name="Phase">The phase to show, or null for all phases.</param>
-public sealed record OverviewFilter(string Text, ClusterPhase? Phase)
+public sealed record OverviewFilter(string Text, string? Phase)
 {
-    public static OverviewFilter Parse(string? text, string? phase)
-    {
-        var isKnownPhase = Enum.TryParse<ClusterPhase>(phase, ignoreCase: true, out var parsedPhase) && Enum.IsDefined(parsedPhase);
-        return new((text ?? "").Trim(), isKnownPhase ? parsedPhase : null);
-    }
+    /// <summary>A shorter word, such as a number of members, would match commits by chance.</summary>
+    private const int MinCommitLength = 6;
+
+    public static OverviewFilter Parse(string? text, string? phase) => new((text ?? "").Trim(), string.IsNullOrEmpty(phase) ? null : phase);
 
     public bool Matches(ReportedCluster cluster)
     {
-        if (Phase is not null && cluster.Report.Phase != Phase)
+        if (Phase is not null && !Phase.Equals(cluster.Report.PhaseText, StringComparison.OrdinalIgnoreCase))
         {
             return false;
         }
@@ -99,9 +94,13 @@ public sealed record OverviewFilter(string Text, ClusterPhase? Phase)
         return searchWords.All(word => ContainsWord(cluster, word));
     }
 
-    private static bool ContainsWord(ReportedCluster cluster, string word) =>
-        GetSearchTexts(cluster.Report).Append(cluster.Repository).Any(text => text.Contains(word, StringComparison.OrdinalIgnoreCase));
-
-    private static IEnumerable<string> GetSearchTexts(ClusterReport report) =>
-        [$"{report.Cluster}", $"{report.Phase}", report.PhaseText, report.Summary, report.Desired, report.Activity, report.Path ?? ""];
+    private static bool ContainsWord(ReportedCluster cluster, string word)
+    {
+        var (report, key, commits) = (cluster.Report, cluster.Report.Cluster, cluster.FindCommits());
+        string?[] names = [$"{key}", $"{key.Domain}/{key.Namespace}/{key.Name}", cluster.Repository, report.Path];
+        string?[] columns = [report.PhaseText, report.Summary, report.Desired, report.ActivityInTable];
+        string?[] commitIds = word.Length < MinCommitLength ? [] : [commits.Running, commits.Refused];
+        string?[] texts = [.. names, .. columns, .. commitIds, .. report.Members.Select(member => member.Name)];
+        return texts.Any(text => text?.Contains(word, StringComparison.OrdinalIgnoreCase) == true);
+    }
 }

@@ -13,7 +13,7 @@ internal static class PageLinks
         List<string> queryParameters = [];
         if (filter.Phase is { } phase)
         {
-            queryParameters.Add($"phase={phase}");
+            queryParameters.Add($"phase={Uri.EscapeDataString(phase)}");
         }
 
         if (filter.Text.Length > 0)
@@ -27,5 +27,5 @@ internal static class PageLinks
     public static string ToCluster(ClusterKey cluster) =>
         $"/clusters/{Uri.EscapeDataString(cluster.Domain)}/{Uri.EscapeDataString(cluster.Namespace)}/{Uri.EscapeDataString(cluster.Name)}";
 
-    public static string ToPullRequest(OpenPull pull) => $"/pulls/{Uri.EscapeDataString(pull.Repository)}/{pull.Number}";
+    public static string ToPullRequest(PullReport report) => $"/pulls/{Uri.EscapeDataString(report.Repository)}/{report.Pull.Number}";
 }

@@ -15,8 +15,8 @@ using Microsoft.AspNetCore.Routing;
 namespace GitOpsOperator.Operator.Outputs.Page;
 
 /// <summary>
-/// Serves the read-only web UI for clusters, pull requests and repositories. The UI loads no external resources, and the renderer
-/// HTML-encodes every value.
+/// Serves the read-only web UI for clusters, pull requests and repositories. The UI loads no external resources. The renderer
+/// HTML-encodes every value, except for the output of <see cref="MarkdownHtml"/>.
 /// </summary>
 internal sealed class PageRoutes(
     string operatorId,
@@ -72,18 +72,16 @@ internal sealed class PageRoutes(
         _commands.Map(viewerRoutes);
         viewerRoutes.MapGet(
             PageLinks.Overview,
-            (HttpContext context, HtmlRenderer renderer, string? q, string? phase) =>
-                RenderOverviewAsync(context, renderer, OverviewFilter.Parse(q, phase))
+            (HttpContext context, string? q, string? phase) => RenderOverviewAsync(context, OverviewFilter.Parse(q, phase))
         );
         viewerRoutes.MapGet(
             "/clusters/{domain}/{namespace}/{name}",
-            (HttpContext context, HtmlRenderer renderer, string domain, string @namespace, string name) =>
-                RenderClusterPageAsync(context, renderer, new(domain, @namespace, name))
+            (HttpContext context, string domain, string @namespace, string name) =>
+                RenderClusterPageAsync(context, new(domain, @namespace, name))
         );
         viewerRoutes.MapGet(
             "/pulls/{repository}/{number}",
-            (HttpContext context, HtmlRenderer renderer, string repository, string number) =>
-                RenderPullPageAsync(context, renderer, repository, number)
+            (HttpContext context, string repository, string number) => RenderPullPageAsync(context, repository, number)
         );
     }
 
@@ -105,47 +103,60 @@ internal sealed class PageRoutes(
         return copy.ToArray();
     }
 
-    private static Task<IResult> NotFound => Task.FromResult(Results.Text("not found\n", statusCode: StatusCodes.Status404NotFound));
-
     private static bool CanView(HttpContext context, ReportedCluster cluster) =>
         ViewerFilter.GetViewer(context).CanView(cluster.Repository, cluster.Report.Cluster);
 
-    private Task<IResult> RenderOverviewAsync(HttpContext context, HtmlRenderer renderer, OverviewFilter filter)
+    private Task<IResult> RenderOverviewAsync(HttpContext context, OverviewFilter filter)
     {
-        var visibleClusters = ReportedCluster.ListAll(state).Where(cluster => CanView(context, cluster));
+        var pulls = state.Repositories.All.SelectMany(repository => ListPulls(context, repository.Name));
         var parameters = new Dictionary<string, object?>
         {
-            [nameof(Overview.Clusters)] = ClusterList.Create([.. visibleClusters], filter),
-            [nameof(Overview.Pulls)] = ListPulls(context).ToImmutableArray(),
-            [nameof(Overview.Repositories)] = ListRepositories(ViewerFilter.GetViewer(context)).ToImmutableArray(),
+            [nameof(Overview.Clusters)] = ClusterList.Create([.. ListClusters(context)], filter),
+            [nameof(Overview.Pulls)] = pulls.Where(report => report.IsActive).ToImmutableArray(),
         };
-        return RenderAsync<Overview>(renderer, parameters);
+        return RenderAsync<Overview>(context, parameters);
     }
 
-    private Task<IResult> RenderClusterPageAsync(HttpContext context, HtmlRenderer renderer, ClusterKey clusterKey)
+    private Task<IResult> RenderClusterPageAsync(HttpContext context, ClusterKey clusterKey)
     {
         var cluster = ReportedCluster.Find(state, clusterKey);
         if (cluster is null || !CanView(context, cluster))
         {
-            return NotFound;
+            return RenderNotFoundAsync(context);
         }
 
         return RenderAsync<ClusterPage>(
-            renderer,
-            new() { [nameof(ClusterPage.Cluster)] = cluster, [nameof(ClusterPage.Charts)] = _figures.GetSeries(cluster.Report) }
+            context,
+            new() { [nameof(ClusterPage.Cluster)] = cluster, [nameof(ClusterPage.Charts)] = _figures.GetSeries(cluster.Report) },
+            cluster.Repository
         );
     }
 
-    private Task<IResult> RenderPullPageAsync(HttpContext context, HtmlRenderer renderer, string repository, string number)
+    private Task<IResult> RenderPullPageAsync(HttpContext context, string repository, string number)
     {
-        var pullView = ListPulls(context).FirstOrDefault(view => view.Pull.Repository == repository && $"{view.Pull.Number}" == number);
-        return pullView is null ? NotFound : RenderAsync<PullPage>(renderer, new() { [nameof(PullPage.View)] = pullView });
+        var report = ListPulls(context, repository).FirstOrDefault(candidate => $"{candidate.Pull.Number}" == number);
+        if (report is null)
+        {
+            return RenderNotFoundAsync(context);
+        }
+
+        var clusters = ListClusters(context).IntersectBy(report.Clusters, cluster => cluster.Report.Cluster);
+        var clusterList = ClusterList.Create([.. clusters], new(Text: "", Phase: null));
+        return RenderAsync<PullPage>(
+            context,
+            new() { [nameof(PullPage.Report)] = report, [nameof(PullPage.Clusters)] = clusterList },
+            repository
+        );
     }
 
-    private IEnumerable<PullView> ListPulls(HttpContext context) =>
-        state
-            .PullRequests.All.Where(pull => ViewerFilter.GetViewer(context).CanViewPulls(pull.Repository))
-            .Select(pull => new PullView(pull, state.Repositories[pull.Repository].Links));
+    private Task<IResult> RenderNotFoundAsync(HttpContext context) =>
+        RenderAsync<NotFoundPage>(context, [], statusCode: StatusCodes.Status404NotFound);
+
+    private IEnumerable<ReportedCluster> ListClusters(HttpContext context) =>
+        ReportedCluster.ListAll(state).Where(cluster => CanView(context, cluster));
+
+    private ImmutableArray<PullReport> ListPulls(HttpContext context, string repository) =>
+        ViewerFilter.GetViewer(context).CanViewPulls(repository) ? state.PullRequests.List(repository) : [];
 
     private IEnumerable<RepositoryView> ListRepositories(Viewer viewer) =>
         viewer
@@ -179,7 +190,7 @@ internal sealed class PageRoutes(
         return response switch
         {
             { StatusCode: HttpStatusCode.OK } => Results.Bytes(response.Body, response.ContentType),
-            { StatusCode: HttpStatusCode.NotFound } => await NotFound,
+            { StatusCode: HttpStatusCode.NotFound } => Results.Text(response.Body, response.ContentType, StatusCodes.Status404NotFound),
             _ => await next(invocation),
         };
     }
@@ -207,9 +218,17 @@ internal sealed class PageRoutes(
         return next(invocation);
     }
 
-    private async Task<IResult> RenderAsync<TPage>(HtmlRenderer renderer, Dictionary<string, object?> parameters)
+    /// <param name="repository">The only repository whose errors affect the page, or null for all repositories.</param>
+    private async Task<IResult> RenderAsync<TPage>(
+        HttpContext context,
+        Dictionary<string, object?> parameters,
+        string? repository = null,
+        int statusCode = StatusCodes.Status200OK
+    )
         where TPage : IComponent
     {
+        var renderer = context.RequestServices.GetRequiredService<HtmlRenderer>();
+        var repositories = ListRepositories(ViewerFilter.GetViewer(context)).Where(view => repository is null || view.Name == repository);
         parameters["Operator"] = new OperatorView(
             DisplayName,
             Version,
@@ -217,10 +236,13 @@ internal sealed class PageRoutes(
             state.Leadership.Holder,
             state.StopReason,
             time.GetUtcNow()
-        );
+        )
+        {
+            Repositories = [.. repositories],
+        };
         var html = await renderer.Dispatcher.InvokeAsync(async () =>
             (await renderer.RenderComponentAsync<TPage>(ParameterView.FromDictionary(parameters))).ToHtmlString()
         );
-        return Results.Text(html, Html);
+        return Results.Text(html, Html, statusCode: statusCode);
     }
 }

@@ -6,7 +6,11 @@ namespace GitOpsOperator.Operator.Outputs.Page;
 /// <param name="Leader">The name of the active replica, or null if no leader is elected or known.</param>
 /// <param name="Stopped">The reason why a user stopped the operator, or null if it is not stopped.</param>
 /// <param name="Now">The operator's current time, which is used to calculate ages.</param>
-public sealed record OperatorView(string Id, string Version, bool IsActive, string? Leader, string? Stopped, DateTimeOffset Now);
+public sealed record OperatorView(string Id, string Version, bool IsActive, string? Leader, string? Stopped, DateTimeOffset Now)
+{
+    /// <summary>The repositories that the page depends on, as far as the viewer may see them.</summary>
+    public required ImmutableArray<RepositoryView> Repositories { get; init; }
+}
 
 /// <param name="Error">The current sync error, or null if the repository is in sync.</param>
 /// <param name="StatusError">The error that prevents writing the status branch, or null if writes succeed.</param>
@@ -27,6 +31,3 @@ public sealed record RepositoryView(
     /// <summary>The error that prevents posting a comment or a commit status, or null if all were posted.</summary>
     public string? PullRequestError { get; init; }
 }
-
-/// <summary>A pull request with links to the Git provider. <c>Links</c> is null if the provider's web address is unknown.</summary>
-public sealed record PullView(State.OpenPull Pull, ForgeLinks? Links);

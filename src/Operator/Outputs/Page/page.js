@@ -3,6 +3,8 @@
 "use strict";
 
 const pause = 5000;
+const maxPause = 30000;
+const timeout = 10000;
 let asked = 0;
 let timer;
 
@@ -10,29 +12,42 @@ async function refresh() {
   clearTimeout(timer);
   const number = ++asked;
   const begun = Date.now();
+  let delay = pause;
   try {
     if (!document.hidden) {
-      const answer = await fetch(location.href, { signal: AbortSignal.timeout(20000) });
-      if (!answer.ok) throw new Error(answer.status === 404 ? "this page no longer exists" : `HTTP ${answer.status}`);
+      const answer = await fetch(location.href, { signal: AbortSignal.timeout(timeout) });
+      if (!answer.ok && answer.status !== 404) throw new Error(`HTTP ${answer.status}`);
       const fresh = new DOMParser().parseFromString(await answer.text(), "text/html");
       if (number !== asked) return;
+      if (!fresh.getElementById("no-answer")) throw new Error("the response is not from the operator");
       document.title = fresh.title;
       const focused = document.activeElement;
       renew(document.body, fresh.body);
       if (focused !== document.activeElement && focused.isConnected) focused.focus({ preventScroll: true });
+      // Poll less often if the server responds slowly.
+      delay = Math.min(maxPause, Math.max(pause, 10 * (Date.now() - begun)));
     }
   } catch (error) {
     if (number !== asked) return;
     const notice = document.getElementById("no-answer");
     notice.textContent ||= `refresh has been failing since ${new Date(begun).toLocaleTimeString()} (${error.message})`;
   }
-  // Poll less often if the server responds slowly.
-  timer = setTimeout(refresh, Math.max(pause, 10 * (Date.now() - begun)));
+  timer = setTimeout(refresh, delay);
 }
 
-const keyOf = node => node.nodeType === Node.ELEMENT_NODE ? node.id || node.dataset.key : undefined;
+// Maps a key to each child element. Elements without their own key are counted by tag, so a new banner does not shift a form or a table.
+// A section is identified by the start of its title, because the rest contains counts and results that change.
+function indexChildren(parent) {
+  const counts = new Map();
+  return new Map([...parent.children].map(child => {
+    const title = child.matches("details") ? child.firstElementChild?.textContent.split(":")[0].replace(/(^| )\d+ /g, " ") : "";
+    const name = `${child.nodeName} ${child.id || child.dataset.key || title}`;
+    counts.set(name, (counts.get(name) ?? 0) + 1);
+    return [`${name} ${counts.get(name)}`, child];
+  }));
+}
 
-// Updates a node in place to match its new version. Children that have a key are matched by key, regardless of their position.
+// Updates a node in place to match its new version. Child elements are matched by key, regardless of their position.
 function renew(old, fresh) {
   if (old.nodeType !== Node.ELEMENT_NODE) {
     if (old.data !== fresh.data) old.data = fresh.data;
@@ -42,38 +57,37 @@ function renew(old, fresh) {
   for (const { name, value } of fresh.attributes) if (old.getAttribute(name) !== value) old.setAttribute(name, value);
   for (const { name } of [...old.attributes]) if (!fresh.hasAttribute(name) && name !== "open") old.removeAttribute(name);
 
-  const wanted = new Set([...fresh.childNodes].map(keyOf).filter(Boolean));
-  const keyed = new Map();
-  for (const child of [...old.childNodes]) {
-    const key = keyOf(child);
-    if (key && !wanted.has(key)) child.remove();
-    else if (key) keyed.set(key, child);
-  }
+  const [oldChildren, freshChildren] = [indexChildren(old), indexChildren(fresh)];
+  for (const [key, child] of oldChildren) if (!freshChildren.has(key)) child.remove();
+  const matches = new Map([...freshChildren].map(([key, child]) => [child, oldChildren.get(key)]));
 
   let next = old.firstChild;
   for (const child of [...fresh.childNodes]) {
-    const key = keyOf(child);
-    const same = key ? keyed.get(key) : next && !keyOf(next) && next.nodeName === child.nodeName ? next : undefined;
+    // Remove surplus text instead of moving an element past it, because a moved element loses the focus.
+    while (matches.get(child) && next && next.nodeType !== Node.ELEMENT_NODE) next = removeAndAdvance(next);
+
+    const same = matches.has(child) ? matches.get(child) : next?.nodeType === child.nodeType ? next : undefined;
     if (same === next && same) next = next.nextSibling;
     else old.insertBefore(same ?? document.importNode(child, true), next);
     if (same) renew(same, child);
   }
 
-  while (next) {
-    const gone = next;
-    next = next.nextSibling;
-    gone.remove();
-  }
+  while (next) next = removeAndAdvance(next);
+}
+
+function removeAndAdvance(node) {
+  const next = node.nextSibling;
+  node.remove();
+  return next;
 }
 
 // The filter is stored in the URL, so that it survives a reload, can be shared, and works without JavaScript.
-const form = document.querySelector("form.filter");
-form?.addEventListener("input", () => {
+document.addEventListener("input", ({ target: { form } }) => {
   const words = new URLSearchParams([...new FormData(form)].filter(([, value]) => value));
   history.replaceState(null, "", words.size ? `?${words}` : location.pathname);
   refresh();
 });
-form?.addEventListener("submit", event => event.preventDefault());
+document.addEventListener("submit", event => event.preventDefault());
 
 document.addEventListener("visibilitychange", () => document.hidden || refresh());
 timer = setTimeout(refresh, pause);

@@ -13,6 +13,7 @@ internal sealed class MergedPulls(
     Proposals proposals,
     ILiveClusters clusters,
     ReviewedPlans reviewedPlans,
+    PullReports reports,
     PullRequestTracker pulls,
     PlanCommentWriter comments,
     ChartReviewer? charts,
@@ -159,13 +160,9 @@ internal sealed class MergedPulls(
         {
             ChartClusters = cache.ChartClusters,
         }.Evaluate(mergeCommit, cache.FullProposal ?? cache.Proposal!);
-        await comments.UpsertIfChangedAsync(
-            number,
-            cache,
-            comments.Render(maxLength => ProgressMarkdown.Render(progress, settings.Environment, cache.ReviewText, maxLength)),
-            createIfMissing: true,
-            cancellationToken
-        );
+        var comment = comments.Render(maxLength => ProgressMarkdown.Render(progress, settings.Environment, cache.ReviewText, maxLength));
+        reports.SetMerged(PullReport.FromProgress(settings.Repository, mergedPull, progress, comment.Text));
+        await comments.UpsertIfChangedAsync(number, cache, comment, createIfMissing: true, cancellationToken);
         if (progress.Done)
         {
             await StopTrackingAsync(number, cancellationToken);

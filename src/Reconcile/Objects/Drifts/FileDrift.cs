@@ -25,7 +25,7 @@ internal static class FileDrift
         var (expected, actual) = written is V1ConfigMap writtenMap
             ? DescribeFirstDifference(writtenMap, (V1ConfigMap)live)
             : (ContentDigest.Compute(ListNamesAndContents(written)), ContentDigest.Compute(ListNamesAndContents(live)));
-        return facts.Add(new(target, "data", DriftClass.Drift, expected, actual, changedBy, Reverts: true, "reverted"));
+        return facts.Add(new(target, "data", DriftClass.Drift, expected, actual, changedBy, Reverts: true, DriftFact.RevertAction));
     }
 
     /// <summary>Returns the first line that differs, with its file and number. A line is null if its ConfigMap ends earlier.</summary>

@@ -317,13 +317,14 @@ internal static class ClusterReviewMarkdown
             return;
         }
 
-        text.Append("\n**Drift found**\n\n| field | Git | live | changed by | action |\n|---|---|---|---|---|\n");
+        text.Append("\n**Drift that is still live**\n\n| field | Git | live | changed by | action |\n|---|---|---|---|---|\n");
         foreach (var fact in drift.Take(MaxItemsInSection))
         {
             var (git, live) = EscapeDifference(fact.Git ?? "absent", fact.Live ?? "absent", MaxValueLength);
             var field = Escape($"{fact.Target} {fact.Path}".TrimEnd(), MaxValueLength);
             var cells = string.Join(" | ", field, git, live, Escape(fact.ChangedBy, MaxValueLength));
-            text.Append($"| {cells} | {Escape(fact.Action, MaxWarningLength)} |\n");
+            var action = fact.Action == DriftFact.RevertAction ? "not reverted yet" : fact.Action;
+            text.Append($"| {cells} | {Escape(action, MaxWarningLength)} |\n");
         }
 
         if (drift.Length > MaxItemsInSection)

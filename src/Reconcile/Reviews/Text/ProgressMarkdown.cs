@@ -19,7 +19,7 @@ public static class ProgressMarkdown
     private const int MaxSummaryLength = 200;
     private const int ReservedLength = 300;
 
-    private const string FinalMarker = " <!-- final -->";
+    public const string FinalMarker = " <!-- final -->";
     private const string MergedAs = " (merged as ";
     private const string DetailsStart = "\n<details><summary>The plan as it was reviewed</summary>\n\n";
     private const string DetailsEnd = "\n</details>";
@@ -28,19 +28,21 @@ public static class ProgressMarkdown
     public static bool IsDone(string text) =>
         text.Contains(FinalMarker, StringComparison.Ordinal) || text.StartsWith("**Done:", StringComparison.Ordinal);
 
-    /// <param name="reviewedPlan">
-    /// The reviewed plan, which is appended in a collapsible section if it fits. Null if the plan is unknown.
-    /// </param>
-    public static string Render(MergeProgress progress, string environment, string? reviewedPlan, int maxLength)
-    {
-        var symbol = progress.Outcome switch
+    public static string GetSymbol(MergeProgress progress) =>
+        progress.Outcome switch
         {
             RolloutOutcome.Succeeded => Headline.Good,
             RolloutOutcome.Failed => Headline.Bad,
             RolloutOutcome.Incomplete => Headline.Risky,
             _ => Headline.Waiting,
         };
-        var text = new StringBuilder(Headline.Render(symbol, environment, ProgressMessages.Summarize(progress)));
+
+    /// <param name="reviewedPlan">
+    /// The reviewed plan, which is appended in a collapsible section if it fits. Null if the plan is unknown.
+    /// </param>
+    public static string Render(MergeProgress progress, string environment, string? reviewedPlan, int maxLength)
+    {
+        var text = new StringBuilder(Headline.Render(GetSymbol(progress), environment, ProgressMessages.Summarize(progress)));
         text.Append($"{MergedAs}{PlanText.ShortenCommit(progress.MergeCommit)}){(progress.Done ? FinalMarker : "")}\n");
         if (progress.Blocker is { } blocker)
         {

@@ -44,14 +44,15 @@ public static class ReviewMarkdown
         var maxPreviewLength = (maxLength - text.Length) / 3;
         text.Append(PreviewMarkdown.Render(review.Alerts, maxPreviewLength, links.GetFileUrl));
         WriteClusters(text, review, maxLength, links);
-        WriteResolvedWarnings(text, review.ResolvedWarnings, maxLength - ReservedLength);
+
+        // A change that must not be merged improves nothing, and can lose a warning only because it removes the feature.
+        WriteResolvedWarnings(text, review.Advice == MergeAdvice.DoNotMerge ? [] : review.ResolvedWarnings, maxLength - ReservedLength);
         WriteObservationTime(text, review, links);
         return text.ToString();
     }
 
-    private static void WriteVerdict(StringBuilder text, Review review)
-    {
-        var symbol = review.Advice switch
+    public static string GetSymbol(Review review) =>
+        review.Advice switch
         {
             MergeAdvice.Merge when review.NotChecked.IsEmpty && review.Releases.All(release => release is { IsPlanned: true, Notes: [] }) =>
                 Headline.Good,
@@ -59,7 +60,10 @@ public static class ReviewMarkdown
             MergeAdvice.Wait or MergeAdvice.ActFirst => Headline.Waiting,
             _ => Headline.Bad,
         };
-        text.Append(Headline.Render(symbol, review.Environment, ReviewMessages.DescribeVerdict(review)));
+
+    private static void WriteVerdict(StringBuilder text, Review review)
+    {
+        text.Append(Headline.Render(GetSymbol(review), review.Environment, ReviewMessages.DescribeVerdict(review)));
         text.Append($" (at {PlanText.ShortenCommit(review.Head)})\n");
         if (!review.DisallowedVerdicts.IsEmpty)
         {

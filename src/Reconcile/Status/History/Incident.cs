@@ -29,14 +29,13 @@ public sealed record Incident(string Member, DateTimeOffset Lost, string Because
         DateTimeOffset now
     )
     {
-        // A failover may lose writes, so it is an incident however briefly the member was down.
+        // A failover may lose writes, and a member without data is replaced at once. Both are incidents however short they are.
         var openMemberName = lastIncident is { Ended: null } ? lastIncident.Member : null;
-        if (
-            members.FirstOrDefault(member => member is { Successor: not null, Healthy: false }) is { } failed
-            && failed.Name != openMemberName
-        )
+        var failed = members.FirstOrDefault(member => !member.Healthy && (member.Successor is not null || member.HasLostData));
+        if (failed is not null && failed.Name != openMemberName)
         {
-            return new(failed.Name, failed.Since ?? now, $"{failed.Detail}. Failover to {failed.Successor}");
+            var failoverNote = failed.Successor is null ? "" : $". Failover to {failed.Successor}";
+            return new(failed.Name, failed.Since ?? now, failed.Detail + failoverNote);
         }
 
         if (lastIncident is { Ended: null })

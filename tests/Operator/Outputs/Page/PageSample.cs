@@ -14,7 +14,8 @@ namespace GitOpsOperator.Operator.Tests.Outputs.Page;
 /// <summary>A sample operator state with a few clusters that need attention and many healthy clusters.</summary>
 internal sealed class PageSample
 {
-    private const string Commit = "3f2a1bc9d8e7f60514233241506f7e8d9cab1f23";
+    public const string Commit = "3f2a1bc9d8e7f60514233241506f7e8d9cab1f23";
+    private const string PullHead = "9d8c7b6a5f4e3d2c1b0a9f8e7d6c5b4a39281706";
     private static readonly DateTimeOffset Day = new(2026, 3, 14, 9, 0, 0, TimeSpan.Zero);
 
     public PageSample(int healthy)
@@ -83,12 +84,11 @@ internal sealed class PageSample
                 ),
             }
         );
-        State.PullRequests.Set(
+        State.PullRequests.SetOpen(
             "platform",
             [
-                new("platform", 128, unchangedTitle, "alice", Review([])),
-                new(
-                    "platform",
+                Open(128, unchangedTitle, "alice", Review([])),
+                Open(
                     131,
                     invalidTitle,
                     "bob",
@@ -129,9 +129,72 @@ internal sealed class PageSample
         }
 
         var review = Review([]) with { TotalClusterCount = 5, Clusters = [ReviewScaleUp()] };
-        State.PullRequests.Set("platform", [new("platform", 128, "Scale billing to five members", "billing-team", review)]);
+        State.PullRequests.SetOpen("platform", [Open(128, "Scale billing to five members", "billing-team", review)]);
         return this;
     }
+
+    /// <summary>Adds 200 clusters in the middle of a rollout that one degraded cluster has stopped.</summary>
+    public PageSample WithWaves()
+    {
+        foreach (var number in Enumerable.Range(0, 200))
+        {
+            var report = Converged($"store-{number:000}", 0);
+            Add(
+                "platform",
+                number switch
+                {
+                    0 => Degrade(report),
+                    < 20 => report with { Desired = "3 members, etcd 3.6.17" },
+                    < 24 => report with { Phase = ClusterPhase.Progressing, CurrentStep = $"restart store-{number:000}-1" },
+                    _ => report.WithPendingCommit(
+                        new(new("waits-for-wave"), "wave eu has not finished", "The operator continues automatically")
+                    ),
+                }
+            );
+        }
+
+        RolloutReport rollout = new(
+            Commit,
+            [new("canary", 4, 4, 4, 0, true), new("eu", 76, 20, 15, 1, false), new("us", 120, 0, 0, 0, false)]
+        )
+        {
+            Stopped = "etcd/store-000 is degraded after the change. Correct or revert the commit",
+        };
+        SetRepository(new("platform", Commit, null, []) { Rollout = rollout });
+        return this;
+    }
+
+    public void SetRepository(RepositoryReport report) =>
+        State.Repositories.PublishPollResult(
+            State.Repositories[report.Repository] with
+            {
+                IsPolled = true,
+                LastPolled = Time.GetTimestamp(),
+                Report = report,
+            }
+        );
+
+    /// <summary>Merges the pull request of <see cref="WithRoutineChanges"/>.</summary>
+    public void Merge(ProgressStage stage)
+    {
+        var reviewed = State.PullRequests.List("platform").Single();
+        var progress = new MergeProgress(Commit, [new(reviewed.Clusters[0], stage, "3/3 healthy, scaling 3→5")]);
+        var text = ProgressMarkdown.Render(progress, "production/platform", ProgressMarkdown.ExtractReviewedPlan(reviewed.Text), 65_000);
+        State.PullRequests.SetOpen("platform", []);
+        State.PullRequests.SetMerged(PullReport.FromProgress("platform", reviewed.Pull, progress, text));
+    }
+
+    public static PullReport Open(int number, string title, string author, Review review, string head = PullHead)
+    {
+        var pull = new PullRequest(number, PullRequestState.Open, head, "main", author, false, null, false) { Title = title };
+        return PullReport.FromReview("platform", pull, review, ReviewMarkdown.Render(review, 65_000));
+    }
+
+    public static ClusterReport Degrade(ClusterReport report) =>
+        report with
+        {
+            Conditions = [new(HealthCheck.Rules.Type, false, "RulesFail", "1 recording rule fails at evaluation")],
+        };
 
     private static ClusterReview ReviewScaleUp()
     {
@@ -281,10 +344,10 @@ internal sealed class PageSample
             ],
         };
 
-    private static Review Review(ImmutableArray<Finding> findings) =>
+    public static Review Review(ImmutableArray<Finding> findings) =>
         new()
         {
-            Head = "9d8c7b6a5f4e3d2c1b0a9f8e7d6c5b4a39281706",
+            Head = PullHead,
             TotalClusterCount = 3,
             Clusters = [],
             Findings = findings,

@@ -43,6 +43,23 @@ public sealed class ViewerTests : IDisposable
     }
 
     [Fact]
+    public async Task Pull_request_page_omits_the_status_of_another_repositorys_cluster()
+    {
+        var sample = new PageSample(healthy: 1);
+        var report = PageSample.Open(7, "A change", "alice", PageSample.Review([]));
+        sample.State.PullRequests.SetOpen(
+            "platform",
+            [report with { Clusters = [new("etcd", "default", "team-000"), new("etcd", "default", "orders")] }]
+        );
+        await using var page = await ServedPage.StartAsync(sample, new Viewer(Write("of-platform"), ["platform"]));
+
+        var (_, text) = await QueryAsync(page, "/pulls/platform/7", new("Bearer", "of-platform"));
+
+        Assert.Contains("etcd/orders", text, StringComparison.Ordinal);
+        Assert.DoesNotContain("team-000", text, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Settings_list_only_the_namespaces_of_visible_clusters()
     {
         var sample = new PageSample(healthy: 0);
@@ -70,7 +87,12 @@ public sealed class ViewerTests : IDisposable
             Assert.DoesNotMatch("orders|ledger|billing|teams|gitops-status", text);
         }
 
-        Assert.Equal(HttpStatusCode.NotFound, (await QueryAsync(page, "/pulls/platform/128", new("Bearer", "of-shop"))).Code);
+        var (_, cluster) = await QueryAsync(page, "/clusters/etcd/shop-eu/own", new("Bearer", "of-shop"));
+        var (code, pull) = await QueryAsync(page, "/pulls/platform/128", new("Bearer", "of-shop"));
+        Assert.Equal(HttpStatusCode.NotFound, code);
+        Assert.Equal((code, pull), await QueryAsync(page, "/pulls/platform/999", new("Bearer", "of-shop")));
+        Assert.Contains("cannot read the error", cluster, StringComparison.Ordinal);
+        Assert.DoesNotMatch("orders|ledger|billing|teams|gitops-status", cluster + pull);
     }
 
     [Fact]

@@ -40,7 +40,7 @@ public sealed class BrowserTests
                     )!;
                 found.AddRange(violations.Select(violation => $"{path}, {width} px{(dark ? ", dark" : "")}: {violation}"));
                 Assert.False(
-                    (bool)(await browser.EvaluateAsync("document.documentElement.scrollWidth > innerWidth"))!,
+                    (bool)(await browser.EvaluateAsync($"document.documentElement.scrollWidth > {width}"))!,
                     $"{path} is wider than {width} px"
                 );
             }
@@ -86,6 +86,36 @@ public sealed class BrowserTests
 
         await browser.UntilAsync("document.getElementById('no-answer').textContent.includes('failing since')");
         Assert.Contains("billing", (string?)await browser.EvaluateAsync("document.body.textContent"), StringComparison.Ordinal);
+    }
+
+    /// <summary>A phone widens its viewport to fit the content, so the test compares with the screen's width.</summary>
+    [Theory]
+    [InlineData(Phone)]
+    [InlineData(1000)]
+    [InlineData(Desktop)]
+    public async Task Long_names_drift_plans_and_waves_fit_the_screen(int width)
+    {
+        await using var browser = await Browser.StartAsync();
+        var sample = new PageSample(healthy: 0).WithRoutineChanges().WithWaves();
+        var report = sample.Progressing(PageSample.Commit) with
+        {
+            Cluster = new("etcd", "payments-production-eu", "checkout-session-locks"),
+        };
+        sample.Add("platform", report with { Path = "clusters/payments-production-eu/checkout-session-locks.yaml" });
+        await using var page = await ServedPage.StartAsync(sample);
+        var folder = Directory.CreateDirectory(Checkout.File("out")).FullName;
+        foreach (
+            var (name, path) in ((string, string)[])
+                [("waves", "/"), ("drift", $"/clusters/{report.Cluster}"), ("plan", "/pulls/platform/128")]
+        )
+        {
+            await browser.ShowAsync(new(page.Address, path), width, 800, dark: false);
+            await browser.EvaluateAsync("document.querySelectorAll('#comment details').forEach(section => section.open = true)");
+            await browser.ScreenshotAsync(Path.Combine(folder, $"page-{name}-{width}.png"));
+            await browser.EvaluateAsync("document.querySelectorAll('details').forEach(section => section.open = true)");
+
+            Assert.InRange((int)(await browser.EvaluateAsync("document.documentElement.scrollWidth"))!, 1, width);
+        }
     }
 
     [Fact]

@@ -1,0 +1,74 @@
+using GitOpsOperator.Operator.Tests.Running;
+using GitOpsOperator.Reconcile.Plans;
+using GitOpsOperator.Reconcile.Status;
+using GitOpsOperator.Specs;
+
+namespace GitOpsOperator.Operator.Tests.Outputs.Page;
+
+public sealed class ClusterPageTests
+{
+    private const string Path = "/clusters/etcd/default/orders";
+
+    [Fact]
+    public async Task Refused_commit_is_shown_separately_from_the_running_commit()
+    {
+        var sample = new PageSample(healthy: 0);
+        sample.Add("platform", PageSample.Converged("orders", 0) with { Phase = ClusterPhase.Refused, AcceptedRevision = "0123456789" });
+        await using var page = await ServedPage.StartAsync(sample);
+
+        AssertCommits(await page.GetAsync(Path), running: "0123456789", refused: PageSample.Commit);
+        Assert.Contains("<code>01234567</code>", await page.GetAsync("/?q=012345"), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    [Tier(Tier.Test)]
+    public async Task Misspelled_field_shows_both_commits_and_suggests_the_field()
+    {
+        await using var world = await OperatorWorld.StartAsync();
+        var host = await world.StartOperatorAsync("operator");
+        var html = "";
+        await UntilShownAsync("orders-0, to respond");
+        var running = world.Head;
+
+        world.Commit("orders.yaml", text => text.Replace("size: 3", "sise: 3", StringComparison.Ordinal));
+
+        await UntilShownAsync("the latest manifest is invalid");
+        await UntilShownAsync(">refused</dt>");
+        AssertCommits(html, running, refused: world.Head);
+        Assert.Matches("the latest manifest is invalid[^<]*Did you mean &quot;size", html);
+
+        Task UntilShownAsync(string text) =>
+            OperatorWorld.UntilAsync(
+                async () => (html = (await OperatorWorld.QueryAsync(host, Path)).Text).Contains(text, StringComparison.Ordinal),
+                () => $"{text} is shown: {html}"
+            );
+    }
+
+    [Fact]
+    public async Task Error_in_a_selected_resource_is_shown_on_its_cluster_and_at_the_top_of_the_overview()
+    {
+        var sample = new PageSample(healthy: 0);
+        var skipped = SkippedResource.Create("rules.yaml:1", "PrometheusRule default/api", "the manifest is invalid");
+        sample.Add("platform", PageSample.Converged("main", 3) with { Skipped = [skipped] });
+        Finding error = new(
+            FindingSeverity.Error,
+            new("rules.yaml", 8, 9),
+            "spec.gruops",
+            "unknown field",
+            "unknown-field",
+            new("prometheusrule", "default", "api")
+        );
+        var otherError = error with { Field = "spec.other", Subject = new("prometheusrule", "default", "other") };
+        sample.SetRepository(new("platform", PageSample.Commit, null, [error, otherError]));
+        await using var page = await ServedPage.StartAsync(sample);
+
+        var html = await page.GetAsync("/clusters/prometheus/default/main");
+
+        Assert.Matches("""(?s)id="errors" class="notice bad">.*spec.gruops: unknown field.*default/api is skipped.*<dl>""", html);
+        Assert.DoesNotContain("spec.other", html, StringComparison.Ordinal);
+        Assert.Matches("""(?s)2 errors in manifests.*class="bad">1 selected resource rejected""", await page.GetAsync("/"));
+    }
+
+    private static void AssertCommits(string html, string running, string refused) =>
+        Assert.Matches($"(?s)>running</dt>.*{running}.*>refused</dt>.*{refused}.*</dl>", html);
+}
