@@ -174,7 +174,7 @@ spec:
                     clusterDomain: {type: string, description: "DNS domain of the Kubernetes cluster, which the operator uses for the names in member certificates. Default: cluster.local."}
                 auth:
                   type: object
-                  description: "etcd users and roles. Every user needs a client certificate, so tls.client.mode must be Required. An empty mapping ({}) grants access only to the operator. If omitted, every client that can connect has full access."
+                  description: "etcd users and roles. Every user needs a client certificate, so tls.client.mode must be Required. An empty mapping ({}) grants access only to the operator and to users that etcd already has. If omitted, every client that can connect has full access."
                   nullable: true
                   x-kubernetes-map-type: atomic
                   x-kubernetes-preserve-unknown-fields: true
@@ -269,6 +269,14 @@ spec:
                     file: {type: string, description: "Snapshot to restore. Use a file name on the PVC, such as snapshot-1.db, or the full object key if restore.s3 is set. Required unless endpoint is set."}
                     endpoint: {type: string, description: "Client URL of a running etcd cluster to copy. Later writes to the source cluster are not copied. Cannot be combined with file, claim or s3."}
                     clientSecret: {type: string, description: "Name of a Secret with tls.crt, tls.key and ca.crt for connecting to the source cluster over TLS. If omitted, the connection uses plaintext."}
+                    rootPassword:
+                      type: object
+                      description: "Password of the user root in the source cluster, if that cluster has authentication enabled. Requires spec.auth, with which the copy keeps the source's users, roles and passwords."
+                      nullable: true
+                      x-kubernetes-preserve-unknown-fields: true
+                      properties:
+                        secret: {type: string, description: "Name of a Secret in the cluster's namespace. Required if rootPassword is set."}
+                        key: {type: string, description: "Key of the password in the Secret. Default: password."}
                     claim: {type: string, description: "Name of the PVC that contains the snapshot file. The PVC must be in the cluster's namespace. Default: NAME-snapshots."}
                     s3:
                       type: object

@@ -230,7 +230,18 @@ public static partial class EtcdRendering
         var usesTls = externalEtcd.Secret is not null;
         var saveCommand = RenderSaveCommand(desired, externalEtcd.Endpoint, usesTls, snapshotPath);
         V1VolumeMount[] mounts = usesTls ? [MountSnapshots(), MountCertificates()] : [MountSnapshots()];
-        return RenderToolContainer("copy", desired.Spec.Image, saveCommand, mounts);
+        var container = RenderToolContainer("copy", desired.Spec.Image, saveCommand, mounts);
+        if (externalEtcd.RootPassword is { } password)
+        {
+            var source = new V1EnvVarSource
+            {
+                SecretKeyRef = new() { Name = password.Secret, Key = password.Key },
+            };
+            container.Env.Add(new() { Name = "ETCDCTL_USER", Value = EtcdAuth.Root });
+            container.Env.Add(new() { Name = "ETCDCTL_PASSWORD", ValueFrom = source });
+        }
+
+        return container;
     }
 
     public static string GetRestoreKey(ClusterKey cluster, int memberIndex, EtcdRestore restore)

@@ -77,6 +77,7 @@ internal static class EtcdForeignFieldNames
         ["enableAuth"] = "use auth: {users: […], roles: […]} to enable authentication",
         ["authSecretRef"] = "use auth: {users: […], roles: […]} to enable authentication",
         ["rootSecret"] = "the root user is reserved for the operator and has no password",
+        ["rootPassword"] = "to copy a cluster that has a root password, use restore: {endpoint: …, rootPassword: {secret: …}}",
         ["enabled"] =
             "to enable a feature with its defaults, add an empty mapping such as tls: {}. To disable the feature, omit the mapping",
         ["store"] = "use backup.s3: {bucket: …} to upload snapshots to an object store",

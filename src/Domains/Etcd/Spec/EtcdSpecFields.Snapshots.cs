@@ -87,6 +87,11 @@ public static partial class EtcdSpecFields
     {
         var node = new JsonObject { ["endpoint"] = etcd.Endpoint };
         AddTextIfSet(node, "clientSecret", etcd.Secret);
+        if (etcd.RootPassword is { } password)
+        {
+            node["rootPassword"] = new JsonObject { ["secret"] = password.Secret, ["key"] = password.Key };
+        }
+
         return node;
     }
 }

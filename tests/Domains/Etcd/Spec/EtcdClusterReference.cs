@@ -200,6 +200,14 @@ internal static partial class EtcdClusterReference
             return Outcome(changed, @base);
         }
 
+        if (path.StartsWith("restore.rootPassword", StringComparison.Ordinal))
+        {
+            const string BaseWithAuth = "{size: 3, version: 3.5.33, storage: {size: 1Gi}, tls: {}, auth: {}}";
+            changed = Yaml(BaseWithAuth);
+            changed["restore"] = Yaml("{endpoint: \"http://old.example:2379\", rootPassword: {secret: old}}");
+            return Outcome(changed, BaseWithAuth);
+        }
+
         if (path.StartsWith("importFrom.", StringComparison.Ordinal))
         {
             // importFrom conflicts with other fields of the example manifest, so it needs its own value.

@@ -41,6 +41,20 @@ public sealed class EtcdSpecFieldsTests
               importFrom: {endpoint: "https://old:2379", clientSecret: old}
             """
     )]
+    [InlineData(
+        """
+            apiVersion: gitops-operator.dev/v1alpha1
+            kind: EtcdCluster
+            metadata: {name: cache}
+            spec:
+              size: 1
+              version: 3.5.33
+              storage: {size: 1Gi}
+              tls: {}
+              auth: {}
+              restore: {endpoint: "http://old:2379", rootPassword: {secret: old, key: etcd-root-password}}
+            """
+    )]
     public void Spec_round_trips_through_manifest_fields(string document)
     {
         var spec = SpecManifests.ParseSpec(document);

@@ -27,3 +27,8 @@ spec:
   resources: {requests: {memory: 1Gi}}
   hibernate: true
   restore: {endpoint: "old:2379", file: snapshot-1.db}
+---
+apiVersion: gitops-operator.dev/v1alpha1
+kind: EtcdCluster
+metadata: {name: open-copy}
+spec: {size: 3, version: 3.5.30, storage: {size: 8Gi}, restore: {endpoint: "http://old:2379", rootPassword: {secret: old}}}

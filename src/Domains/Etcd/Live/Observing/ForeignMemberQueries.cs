@@ -66,7 +66,8 @@ internal sealed class ForeignMemberQueries(
         var (membership, listError) = await ListMembersAsync(request.From.Endpoint, identity, cancellationToken);
         if (membership is null)
         {
-            return CreateFailedObservation(members: [], listError);
+            var needsUser = listError?.Failure == EtcdFailure.NeedsUser;
+            return new(new ImportLive(Members: []) { Error = listError?.Message, NeedsUser = needsUser }, MemberLists: []);
         }
 
         StoreClientUrls(membership);
@@ -118,7 +119,7 @@ internal sealed class ForeignMemberQueries(
 
         var (membership, listError) = await ListMembersAsync(request.From.Endpoint, identity, cancellationToken);
         StoreClientUrls(membership);
-        return listError;
+        return listError?.Message;
     }
 
     private void StoreClientUrls(MembershipLive? membership)
@@ -129,7 +130,7 @@ internal sealed class ForeignMemberQueries(
         }
     }
 
-    private async Task<(MembershipLive? Membership, string? Error)> ListMembersAsync(
+    private async Task<(MembershipLive? Membership, EtcdCallException? Error)> ListMembersAsync(
         string url,
         EtcdIdentity? identity,
         CancellationToken cancellationToken
@@ -142,7 +143,7 @@ internal sealed class ForeignMemberQueries(
         }
         catch (EtcdCallException exception)
         {
-            return (null, exception.Message);
+            return (null, exception);
         }
         finally
         {

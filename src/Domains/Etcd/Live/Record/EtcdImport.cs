@@ -52,6 +52,10 @@ public sealed record ImportLive(ImmutableArray<ForeignMemberLive> Members)
     /// </summary>
     [JsonPropertyName("IsAskedAfterMerge")]
     public bool IsQueriedAfterMerge { get; init; }
+
+    /// <summary>True if the imported cluster lists its members only to an etcd user.</summary>
+    [JsonPropertyName("NeedsUser")]
+    public bool NeedsUser { get; init; }
 }
 
 /// <param name="Url">The client URL at which this specific member responds.</param>

@@ -24,6 +24,19 @@ internal static class ImportRules
             return new Progress(WaitKind.Response, $"the member list of the source cluster at {sourceCluster.Endpoint}");
         }
 
+        // New members would adopt the source's authentication, and the operator can log in only with a certificate from its own CA.
+        if (
+            import.NeedsUser || import.Members.Any(member => member.Endpoint is EndpointLive.Closed || member.Status is { NeedsUser: true })
+        )
+        {
+            return new Blocked(
+                EtcdBlockers.ImportUnsuitable,
+                $"cannot import the cluster at {sourceCluster.Endpoint}: the source cluster has authentication enabled",
+                "Copy the cluster with its users and roles instead. Replace spec.importFrom with spec.restore.endpoint and "
+                    + "spec.restore.rootPassword (docs/etcd/migration.md)"
+            );
+        }
+
         if (import.Error is { } error)
         {
             return new Blocked(
@@ -51,7 +64,7 @@ internal static class ImportRules
         MembershipLive membership
     )
     {
-        if (FindSourceClusterObstacle(context, import, membership) is { } obstacle)
+        if ((FindMembershipObstacle(context, membership) ?? FindMemberStatusObstacle(context, import)) is { } obstacle)
         {
             return new Blocked(
                 EtcdBlockers.ImportUnsuitable,
@@ -93,19 +106,6 @@ internal static class ImportRules
     /// </summary>
     private static int FindFreeIndex(EtcdPlanningContext context, ImportLive import) =>
         import.Members.Select(member => context.Names.ParseMemberIndex(member.Member.Name) + 1 ?? 0).Max();
-
-    private static ImportObstacle? FindSourceClusterObstacle(EtcdPlanningContext context, ImportLive import, MembershipLive membership)
-    {
-        if (import.Members.Any(member => member.Endpoint is EndpointLive.Closed || member.Status is { NeedsUser: true }))
-        {
-            return new(
-                "the source cluster has authentication enabled, and the operator has no etcd user",
-                "Run etcdctl auth disable as the root user of the source cluster"
-            );
-        }
-
-        return FindMembershipObstacle(context, membership) ?? FindMemberStatusObstacle(context, import);
-    }
 
     private static ImportObstacle? FindMembershipObstacle(EtcdPlanningContext context, MembershipLive membership)
     {

@@ -70,6 +70,11 @@ internal static class RestoreRules
                     UnscheduledPodUid = podUid,
                 }
             ),
+            _ when restore.Etcd is not null => pod.CreateBlocker(
+                EtcdBlockers.RestoreFailed,
+                $"restore {description}",
+                $"{alternativeFix}. If the log of container copy shows an authentication error, set or correct spec.restore.rootPassword"
+            ),
             _ => pod.CreateBlocker(EtcdBlockers.RestoreFailed, $"restore {description}", $"{alternativeFix}"),
         };
     }

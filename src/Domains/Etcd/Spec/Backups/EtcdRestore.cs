@@ -26,7 +26,7 @@ public sealed record EtcdRestore([property: JsonPropertyName("Claim")] string? C
         this with
         {
             Store = Store is null ? null : Store with { Secret = null, Authorities = null },
-            Etcd = Etcd is null ? null : Etcd with { Secret = null },
+            Etcd = Etcd is null ? null : Etcd with { Secret = null, RootPassword = null },
         };
 
     /// <param name="defaultClaim">The name of the cluster's own snapshot PVC.</param>
@@ -62,4 +62,10 @@ public sealed record EtcdRestore([property: JsonPropertyName("Claim")] string? C
 public sealed record ExternalEtcd(
     [property: JsonPropertyName("Endpoint")] string Endpoint,
     [property: JsonPropertyName("Secret")] string? Secret
-);
+)
+{
+    /// <summary>The password with which a copy logs in as root. Null if the cluster needs none.</summary>
+    [JsonPropertyName("RootPassword")]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public EtcdPassword? RootPassword { get; init; }
+}

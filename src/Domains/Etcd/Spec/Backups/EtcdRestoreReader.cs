@@ -26,6 +26,16 @@ internal static partial class EtcdRestoreReader
             );
         }
 
+        if (restore.Has("rootPassword") && !spec.Has("auth"))
+        {
+            restore.AddError(
+                "rootPassword",
+                "missing spec.auth, without which the copy would have authentication disabled. To keep the source's users and roles, "
+                    + "add auth: {} and tls: {}",
+                EtcdValidationRules.Restore
+            );
+        }
+
         if (ReadExternalEtcd(restore) is { } externalEtcd)
         {
             return new EtcdRestore(Claim: null, File: "") { Etcd = externalEtcd };
@@ -40,7 +50,7 @@ internal static partial class EtcdRestoreReader
         var clientSecretName = restore["clientSecret"].Text;
         if (endpoint is null)
         {
-            if (clientSecretName is not null)
+            if (clientSecretName is not null || restore.Has("rootPassword"))
             {
                 restore.ReportMissing("endpoint", restore.GetAdvice("endpoint"));
             }
@@ -58,7 +68,11 @@ internal static partial class EtcdRestoreReader
             );
         }
 
-        return new(endpoint, clientSecretName);
+        var password = restore.GetSection("rootPassword");
+        return new(endpoint, clientSecretName)
+        {
+            RootPassword = password?["secret"].Text is { } secret ? new(secret, password["key"].Text ?? EtcdPassword.DefaultKey) : null,
+        };
     }
 
     private static EtcdRestore? ReadSnapshotSource(SpecSection restore)

@@ -77,6 +77,7 @@ public sealed class EtcdFieldPairTests
                 Parse("{tls: {issuer: {secret: company-ca}}}"),
                 Parse("{tls: {certificates: {memberSecret: members, clientSecret: clients}}}"),
                 Parse("{restore: {endpoint: 'https://old.example:2379', clientSecret: old}}"),
+                Parse("{tls: {}, auth: {}, restore: {endpoint: 'http://old.example:2379', rootPassword: {secret: old, key: root}}}"),
                 Parse("{importFrom: {endpoint: 'https://old.example:2379', clientSecret: old}}"),
             ];
 

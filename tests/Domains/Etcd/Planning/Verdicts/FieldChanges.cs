@@ -114,6 +114,13 @@ internal static class FieldChanges
         {
             NeedsMissingResource = true,
         },
+        ["copy with users"] = new(
+            "{restore: {file: null, endpoint: 'http://old.example:2379', rootPassword: {secret: old, key: root}}, tls: {}, auth: {}, "
+                + "importFrom: null}"
+        )
+        {
+            NeedsMissingResource = true,
+        },
         ["import"] = new("{importFrom: {endpoint: 'https://old.example:2379', clientSecret: old}, tls: null, auth: null, restore: null}")
         {
             NeedsMissingResource = true,
