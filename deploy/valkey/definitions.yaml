@@ -83,7 +83,8 @@ spec:
                   nullable: true
                   x-kubernetes-preserve-unknown-fields: true
                   properties:
-                    secretName: {type: string, description: "Secret whose key \"password\" holds the password of the default user. If omitted, the operator generates a password."}
+                    secretName: {type: string, description: "Secret with the password of the default user. If omitted, the operator generates a password."}
+                    key: {type: string, description: "Key of the password in that Secret. A password under \"previous-KEY\" is accepted too. Default: password."}
                     defaultUser:
                       type: object
                       description: "Restricts, disables or opens the user that a client gets if it names none."
@@ -232,6 +233,7 @@ spec:
                     type: {type: string, enum: [ClusterIP, NodePort, LoadBalancer], description: "Type of the Service. Default: ClusterIP."}
                     annotations: {type: object, additionalProperties: {type: string, nullable: true}, nullable: true, description: "Annotations for the Service, for example to configure a cloud load balancer."}
                     additionalName: {type: string, description: "Name of a second ClusterIP Service for the primary. The operator creates it when no other Service has that name."}
+                    replicasName: {type: string, description: "Name of a ClusterIP Service for reading from the replicas. The operator creates it when no other Service has that name."}
                 networkPolicy:
                   type: object
                   description: "Settings for the cluster's NetworkPolicy."

@@ -33,6 +33,17 @@ public sealed class ConnectionSecretTests
         await run.CommitAsync(run.Carts.WriteManifest(1, fields: ["auth: {secretName: own}", "tls: {client: {mode: Allowed}}"]));
         await WaitForUriAsync(run, $"redis://default:own@{Host}:6379");
         Assert.Equal(await run.ReadSecretAsync("valkey-carts-certificate", "ca.crt"), await run.ReadSecretAsync(Secret, "ca.crt"));
+
+        await run.CommitAsync(
+            run.Carts.WriteManifest(
+                2,
+                fields: ["auth: {secretName: own}", "tls: {client: {mode: Allowed}}", "clientService: {replicasName: reads}"]
+            )
+        );
+        await run.WaitUntilAsync(
+            "the replicas' host",
+            async () => await run.ReadSecretAsync(Secret, "replicasHost") == "reads.default.svc"
+        );
     }
 
     [Fact]

@@ -76,7 +76,10 @@ internal sealed record PodLive(string Uid, string? Hash, bool IsRunning, bool Is
     /// <summary>The limit that the pod's replacement gets, which a resize does not change.</summary>
     public string? TemplateMemoryLimit { get; init; }
 
-    public string? PasswordSecret { get; init; }
+    public (string Secret, string Key)? Password { get; init; }
+
+    /// <summary>True if the pod has the label that the Service for the replicas selects.</summary>
+    public bool ServesReads { get; init; }
 
     public TlsMode Tls { get; init; }
 

@@ -17,6 +17,7 @@ internal enum ObjectType
     PeerService,
     ClientService,
     AdditionalService,
+    ReplicaService,
     NetworkPolicy,
     DisruptionBudget,
     StatefulSet,
@@ -27,13 +28,19 @@ internal enum ObjectType
 internal readonly record struct ObjectId(ObjectType Type, int Index = 0)
 {
     public static readonly ObjectId AdditionalService = new(ObjectType.AdditionalService);
+    public static readonly ObjectId ReplicaService = new(ObjectType.ReplicaService);
+
+    /// <summary>The Services whose names the manifest sets. Such a name can still belong to the server that the cluster replaces.</summary>
+    public static readonly ImmutableArray<ObjectId> NamedByUser = [AdditionalService, ReplicaService];
+
+    public bool IsNamedByUser => NamedByUser.Contains(this);
 
     public string Kind =>
         Type switch
         {
             ObjectType.Authority or ObjectType.Certificate => V1Secret.KubeKind,
             ObjectType.Settings => "ConfigMap",
-            ObjectType.PeerService or ObjectType.ClientService or ObjectType.AdditionalService => "Service",
+            ObjectType.PeerService or ObjectType.ClientService or ObjectType.AdditionalService or ObjectType.ReplicaService => "Service",
             ObjectType.DisruptionBudget => "PodDisruptionBudget",
             _ => $"{Type}",
         };
@@ -57,6 +64,8 @@ internal readonly record struct ObjectId(ObjectType Type, int Index = 0)
             // Until the cluster serves, the name may belong to the server that it imports, even if that Service is briefly missing.
             ObjectType.AdditionalService => record is { AdditionalService: { } name, Operation: not Operation.Bootstrap }
                 && name == record.Spec.AdditionalService,
+            ObjectType.ReplicaService => record is { ReplicaService: { } name, Operation: not Operation.Bootstrap }
+                && name == record.Spec.ReplicaService,
             _ => true,
         };
 
@@ -69,6 +78,7 @@ internal readonly record struct ObjectId(ObjectType Type, int Index = 0)
             ObjectType.Settings => names.Settings,
             ObjectType.PeerService => names.PeerService,
             ObjectType.AdditionalService => names.AdditionalService ?? "",
+            ObjectType.ReplicaService => names.ReplicaService ?? "",
             ObjectType.StatefulSet => names.GetMember(Index),
             _ => names.ClientService,
         };
@@ -99,7 +109,15 @@ internal readonly record struct ObjectId(ObjectType Type, int Index = 0)
         return ResultCache
             .For(record.Spec)
             .GetOrCompute(
-                (type, record.Size, restore, record.HeldMaxMemory, record.AdditionalService, record.ReadsForeignFiles),
+                (
+                    type,
+                    record.Size,
+                    restore,
+                    record.HeldMaxMemory,
+                    record.AdditionalService,
+                    record.ReplicaService,
+                    record.ReadsForeignFiles
+                ),
                 inputs: null,
                 () => ContentDigest.Compute([.. ListHashedSettings(type, record, restore).OfType<string>()])
             );
@@ -118,9 +136,10 @@ internal readonly record struct ObjectId(ObjectType Type, int Index = 0)
             [
                 JsonSerializer.Serialize(tls with { IsRequired = true }),
                 tls.MemberSecret is null ? record.AdditionalService : null,
+                tls.MemberSecret is null ? record.ReplicaService : null,
             ],
             ObjectType.Settings => [record.Settings.Text, spec.DefaultUser is null ? null : JsonSerializer.Serialize(spec.DefaultUser)],
-            ObjectType.PeerService or ObjectType.AdditionalService => [tlsMode],
+            ObjectType.PeerService or ObjectType.AdditionalService or ObjectType.ReplicaService => [tlsMode],
             ObjectType.ClientService => [tlsMode, spec.ClientService?.Type, spec.ClientService?.Annotations],
             ObjectType.NetworkPolicy => [spec.Clients ?? "", tlsMode, metricsMarker],
             ObjectType.DisruptionBudget => [$"{record.Size}"],
@@ -136,6 +155,7 @@ internal readonly record struct ObjectId(ObjectType Type, int Index = 0)
                 tlsMode,
                 spec.Metrics is null ? null : JsonSerializer.Serialize(spec.Metrics),
                 spec.WritesNoFiles ? "no files" : null,
+                spec.PasswordKey is null ? null : $"key {spec.PasswordKey}",
             ],
             _ => [],
         };

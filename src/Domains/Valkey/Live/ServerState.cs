@@ -84,8 +84,11 @@ internal sealed record ServerState(string RunId, int? Follows, Version Version)
     /// <summary>True if the fence was raised manually, so that the loss of one replica can stop writes.</summary>
     public bool RequiresSeveralReplicas { get; init; }
 
-    /// <summary>True if applications are connected to a replica, which rejects their writes.</summary>
+    /// <summary>True if applications are connected to a replica, which rejects their writes. Its readers do not count.</summary>
     public bool HasStrandedClients { get; init; }
+
+    /// <summary>The IDs of the applications' connections to a replica whose last command was a write.</summary>
+    public ValueList<string> WriterIds { get; init; } = [];
 
     /// <summary>The connections of applications without and with TLS. Null unless the server accepts both.</summary>
     public (int Plaintext, int Tls)? ClientCounts { get; init; }

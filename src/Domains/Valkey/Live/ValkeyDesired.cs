@@ -49,6 +49,7 @@ internal sealed record ValkeyDesired(ValkeyManifest Manifest, ManifestRevision M
             Primary = 0,
             FollowsNamespace = true,
             AdditionalService = Spec.AdditionalService,
+            ReplicaService = Spec.ReplicaService,
             Operation = new Operation.Bootstrap(Spec.Import),
         };
 }

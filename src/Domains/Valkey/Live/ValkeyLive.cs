@@ -11,7 +11,7 @@ internal sealed record ValkeyLive(ClusterKey Cluster) : LiveState
 {
     private const double NearlyFullRatio = 0.9;
 
-    public ValkeyNames Names => new(Cluster) { AdditionalService = Record?.AdditionalService };
+    public ValkeyNames Names => Record?.GetNames(Cluster) ?? new(Cluster);
 
     public ValkeyRecord? Record { get; init; }
 
@@ -57,11 +57,12 @@ internal sealed record ValkeyLive(ClusterKey Cluster) : LiveState
     /// <summary>The additional names in the record and in the manifest that belong to a Service of another owner.</summary>
     public ImmutableArray<string> TakenServiceNames { get; init; } = [];
 
-    public bool IsAdditionalNameTaken => Record?.AdditionalService is { } name && TakenServiceNames.Contains(name);
+    public bool IsAdditionalNameTaken => ObjectId.NamedByUser.Any(IsNameTaken);
+
+    public bool IsNameTaken(ObjectId id) => id.IsNamedByUser && TakenServiceNames.Contains(id.GetName(Names));
 
     /// <summary>The objects that the record requires, without an additional Service whose name is taken.</summary>
-    public IEnumerable<ObjectId> RequiredObjects =>
-        ObjectId.ListRequired(Record!).Where(id => id != ObjectId.AdditionalService || !IsAdditionalNameTaken);
+    public IEnumerable<ObjectId> RequiredObjects => ObjectId.ListRequired(Record!).Where(id => !IsNameTaken(id));
 
     /// <summary>The server that is being imported. It was queried before the members.</summary>
     public (ServerState? State, string? Error) Source { get; init; }

@@ -131,6 +131,11 @@ internal sealed record ValkeyRecord
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? AdditionalService { get; init; }
 
+    /// <summary>The Service for the replicas that may exist. It follows the spec as <see cref="AdditionalService"/> does.</summary>
+    [JsonPropertyName("ReplicaService")]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? ReplicaService { get; init; }
+
     /// <summary>
     /// True if the cluster has imported Redis 7.4 or later. The member keeps the source's file as the base of its append-only file for an
     /// unknown time, and could not restart without <c>rdb-version-check relaxed</c>.
@@ -154,6 +159,13 @@ internal sealed record ValkeyRecord
             return HeldMaxMemory is null ? settings : settings.WithMaxMemory(HeldMaxMemory);
         }
     }
+
+    public ValkeyNames GetNames(ClusterKey cluster) =>
+        new(cluster) { AdditionalService = AdditionalService, ReplicaService = ReplicaService };
+
+    /// <summary>Returns true if the spec renames, adds or removes a Service that the user names.</summary>
+    public bool ChangesName(ObjectId id) =>
+        id == ObjectId.ReplicaService ? ReplicaService != Spec.ReplicaService : AdditionalService != Spec.AdditionalService;
 
     public BackupCatalog ReadCatalog() => new(Catalog ?? Backups?.ListLegacyBackups() ?? []);
 

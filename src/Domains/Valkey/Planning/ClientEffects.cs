@@ -20,6 +20,7 @@ internal static class ClientEffects
         }
 
         var outages = ListClosedConnections(record.Spec, desired.Spec, live)
+            .Concat(ListLostReads(record.Spec, desired.Spec, steps))
             .Concat(ListLostLogins(record.Spec, desired.Spec))
             .Concat(ListLostPermissions(record.Spec, desired.Spec, areIncidental: false));
         return [.. exposures, .. outages.Select(PlanEffect.Outage), .. ListMemoryEffects(desired.Spec.Settings, live, steps)];
@@ -100,6 +101,15 @@ internal static class ClientEffects
         }
     }
 
+    private static IEnumerable<string> ListLostReads(ValkeySpec accepted, ValkeySpec desired, ImmutableArray<ValkeyStep> steps)
+    {
+        var restartsOnlyReplica = desired.Size == 2 && steps.Any(step => step is RestartMember);
+        if (restartsOnlyReplica && accepted.ReplicaService is { } name && name == desired.ReplicaService)
+        {
+            yield return $"Service {name} has no endpoint while the only replica restarts. To keep it serving, set size to 3";
+        }
+    }
+
     private static string? DescribeFailedVerification(ValkeyTls accepted, ValkeyTls desired, ValkeyNames names)
     {
         if (accepted.MemberSecret != desired.MemberSecret)
@@ -114,7 +124,7 @@ internal static class ClientEffects
 
     private static IEnumerable<string> ListLostLogins(ValkeySpec accepted, ValkeySpec desired)
     {
-        if (accepted.PasswordSecret != desired.PasswordSecret)
+        if ((accepted.PasswordSecret, accepted.PasswordKey) != (desired.PasswordSecret, desired.PasswordKey))
         {
             yield return "clients need the new password as soon as the primary has moved or restarted";
         }

@@ -55,18 +55,20 @@ internal static class ObjectRules
         return isNeededForRepairs || (context.MayRun(step) && (restoresMember || !followsFailedWrite));
     }
 
-    /// <summary>Deletes the previous additional Service before the record forgets its name.</summary>
+    /// <summary>Deletes a renamed or removed Service before the record forgets its name.</summary>
     public static Decision<ValkeyStep>? DecideAdditionalServiceChange(PlanningContext context)
     {
-        var (id, name) = (ObjectId.AdditionalService, context.AcceptedSpec.AdditionalService);
-        if (name == context.Record.AdditionalService)
+        var (live, spec) = (context.Live, context.AcceptedSpec);
+        var changedServices = ObjectId.NamedByUser.Where(context.Record.ChangesName).ToList();
+        if (changedServices.Count == 0)
         {
             return null;
         }
 
-        return context.Live.Objects.ContainsKey(id) && !context.Live.Terminating.Contains(id)
-            ? new Act(new DeleteObject(id, EndsService: false))
-            : new Act(new WriteRecord(context.Record with { AdditionalService = name }, "the additional Service has changed"));
+        var record = context.Record with { AdditionalService = spec.AdditionalService, ReplicaService = spec.ReplicaService };
+        return changedServices.FindAll(id => live.Objects.ContainsKey(id) && !live.Terminating.Contains(id)) is [var oldService, ..]
+            ? new Act(new DeleteObject(oldService, EndsService: false))
+            : new Act(new WriteRecord(record, "the name of a Service has changed"));
     }
 
     /// <summary>Deletes the objects of removed members, so that a member that is added later starts without an old role.</summary>

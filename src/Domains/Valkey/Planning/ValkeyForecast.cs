@@ -199,7 +199,7 @@ internal static class ValkeyForecast
 
     private static IEnumerable<string> ListWarnings(ValkeyDesired desired, ValkeyLive live)
     {
-        if (desired.Spec.AdditionalService is { } name && live.TakenServiceNames.Contains(name))
+        foreach (var name in new[] { desired.Spec.AdditionalService, desired.Spec.ReplicaService }.Intersect(live.TakenServiceNames))
         {
             yield return $"Service {name} has another owner, so the operator creates its own only after that Service is deleted";
         }

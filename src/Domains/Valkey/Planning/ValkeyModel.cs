@@ -32,6 +32,10 @@ internal static class ValkeyModel
                         Pod = member.Pod! with { Hash = kept.DesiredHash, TemplateMemoryLimit = live.Record!.Spec.FormatMemoryLimit() },
                     }
             ),
+            Write.RouteReads(var index, var isIncluded, _) => live.WithMember(
+                index,
+                member => member with { Pod = member.Pod! with { ServesReads = isIncluded } }
+            ),
             Write.Revert(var target) => WithoutDrift(live, target),
             Write.Delete(var id) when IsStranded(live, id) => live with { Terminating = live.Terminating.Add(id) },
             Write.Delete(var id) => live with { Objects = live.Objects.Remove(id) },
@@ -94,7 +98,8 @@ internal static class ValkeyModel
         var (oldSpec, newSpec) = (live.Record?.Spec ?? record.Spec, record.Spec);
         var togglesMetrics = (oldSpec.Metrics is null) != (newSpec.Metrics is null);
         var changesUsers = oldSpec.Users != newSpec.Users || oldSpec.DefaultUser != newSpec.DefaultUser || togglesMetrics;
-        var keepsPasswords = oldSpec.PasswordSecret == newSpec.PasswordSecret && !changesUsers;
+        var keepsPasswords =
+            (oldSpec.PasswordSecret, oldSpec.PasswordKey) == (newSpec.PasswordSecret, newSpec.PasswordKey) && !changesUsers;
         var keepsCertificate = newSpec.Tls is not null && oldSpec.Tls?.MemberSecret == newSpec.Tls.MemberSecret;
         var keepsSource =
             live.Record is null

@@ -31,6 +31,11 @@ internal static class ValkeyPlanner
             new("free-space", DecideExpansionAfterFailedStep),
             new("resume", RoleRules.DecideInterruptedOperation),
             new("fail-over", context => FailoverRules.Decide(context) as Decision<ValkeyStep>.Act),
+            // A failed label waits for "await-reads", so that it does not starve the rules in between.
+            new(
+                "reads",
+                context => context.Live.FailedStep == nameof(RouteReads) ? null : ReadRules.Decide(context) as Decision<ValkeyStep>.Act
+            ),
             new("roles", RoleRules.DecideRoleRepair),
             // Accept a new manifest before objects and pods are repaired, because it may be their fix. "refuse" reports a refusal.
             new(
@@ -78,6 +83,7 @@ internal static class ValkeyPlanner
                     DecideWaitOrVolumeExpansion(context, TemplateGuard.AddStoppedRolloutAdvice(context, RolloutRules.Decide(context)))
             ),
             new("retry-volumes", ObjectRules.DecideVolumeExpansion),
+            new("await-reads", ReadRules.Decide),
             new(FinishRule, LifecycleRules.DecideRolloutCompletion)
         );
 
@@ -162,7 +168,8 @@ internal static class ValkeyPlanner
                 ?? FailoverRules.Decide(context)
                 ?? RoleRules.DecideRoleRepair(context)
                 ?? RoleRules.DecideHandoverFromUnreadyPrimary(context)
-                ?? ObjectRules.DecideVolumeExpansion(context);
+                ?? ObjectRules.DecideVolumeExpansion(context)
+                ?? ReadRules.Decide(context) as Decision<ValkeyStep>.Act;
 
     /// <summary>A failover can end an outage without the repair, so its approval comes first.</summary>
     private static Decision<ValkeyStep>? DecideRepairUnlessFailoverAwaitsApproval(PlanningContext context)

@@ -149,12 +149,13 @@ internal static class ValkeyPod
     private static V1Container RenderServer(ValkeyNames names, ValkeySpec spec, int memberIndex)
     {
         var container = RenderContainer(ValkeyNames.Application, "start.sh", spec, mountedVolume: "config");
+        var defaultUser = ValkeyUser.CreateDefault(spec, names);
         container.Ports = ListPorts(spec);
         container.Env =
         [
             new() { Name = "MEMBER_HOST", Value = names.GetHost(memberIndex) },
             new() { Name = ValkeyNames.MemoryLimitVariable, Value = spec.FormatMemoryLimit() },
-            RenderSecretVariable(ValkeyNames.PasswordVariable, spec.PasswordSecret ?? names.Secret, ValkeyNames.PasswordKey),
+            RenderSecretVariable(ValkeyNames.PasswordVariable, defaultUser.Secret, defaultUser.Key),
             RenderSecretVariable("MEMBER_INTERNAL_PASSWORD", names.Secret, ValkeyNames.InternalPasswordKey),
         ];
         if (spec.StartSettings is { } settings)

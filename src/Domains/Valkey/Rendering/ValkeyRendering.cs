@@ -14,7 +14,7 @@ internal sealed class ValkeyRendering(ValkeyDesired desired, ValkeyRecord record
 {
     private NamespaceIsolation Isolation => isolation ?? NamespaceIsolation.None;
 
-    private ValkeyNames Names => new(desired.Cluster) { AdditionalService = record.AdditionalService };
+    private ValkeyNames Names => record.GetNames(desired.Cluster);
 
     private Dictionary<string, string> Selector =>
         new() { [ObjectLabels.Application] = ValkeyNames.Application, [ObjectLabels.Cluster] = desired.Cluster.Name };
@@ -38,6 +38,7 @@ internal sealed class ValkeyRendering(ValkeyDesired desired, ValkeyRecord record
                 record.Spec.ClientService?.Annotations
             ),
             ObjectType.AdditionalService => AddMetadata(id, RenderClientService(routedIndex, ClientServiceSettings.DefaultType)),
+            ObjectType.ReplicaService => AddMetadata(id, RenderReplicaService()),
             ObjectType.NetworkPolicy => Isolation.Annotate(AddMetadata(id, RenderNetworkPolicy())),
             ObjectType.DisruptionBudget => AddMetadata(id, RenderDisruptionBudget()),
             _ => RenderStatefulSet(id.Index, existing as V1StatefulSet),
@@ -153,6 +154,17 @@ internal sealed class ValkeyRendering(ValkeyDesired desired, ValkeyRecord record
             },
         };
     }
+
+    private V1Service RenderReplicaService() =>
+        new()
+        {
+            Spec = new()
+            {
+                Type = ClientServiceSettings.DefaultType,
+                Selector = new Dictionary<string, string>(Selector) { [ObjectLabels.Role] = ValkeyNames.ReplicaRole },
+                Ports = RenderPorts(),
+            },
+        };
 
     private V1PodDisruptionBudget RenderDisruptionBudget()
     {

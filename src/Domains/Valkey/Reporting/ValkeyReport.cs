@@ -108,18 +108,22 @@ internal static class ValkeyReport
         var healthyCount = live.Members.Count(member => DescribeMember(live, member).Healthy);
         var memberCount = Math.Max(desired.Spec.Size, live.Members.Count());
         var primaryText = live.HasPrimary ? $"primary {live.Names.GetMember(live.Primary.Index)}" : "no primary";
-        var serviceText = live.IsAdditionalNameTaken ? $", Service {live.Names.AdditionalService} has another owner" : "";
+        var serviceText = string.Concat(ListTakenNames(live).Select(name => $", Service {name} has another owner"));
         var manualText = isManual ? " was promoted manually and is serving" : "";
         return $"{healthyCount}/{memberCount} healthy, {primaryText}{manualText}{serviceText}";
     }
+
+    private static IEnumerable<string> ListTakenNames(ValkeyLive live) =>
+        ObjectId.NamedByUser.Where(live.IsNameTaken).Select(id => id.GetName(live.Names));
 
     private static IEnumerable<Condition> ReportTakenServiceName(ValkeyLive live)
     {
         if (live.IsAdditionalNameTaken)
         {
             var message =
-                $"Service {live.Names.AdditionalService} has another owner, so its clients do not reach this cluster. "
-                + "Delete that Service, and the operator creates its own. Otherwise, change spec.clientService.additionalName";
+                string.Concat(
+                    ListTakenNames(live).Select(name => $"Service {name} has another owner, so its clients do not reach this cluster. ")
+                ) + "Delete such a Service, and the operator creates its own. Otherwise, change the name in spec.clientService";
             yield return new("AdditionalService", false, "NameTaken", message);
         }
     }

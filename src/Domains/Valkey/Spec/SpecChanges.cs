@@ -37,6 +37,7 @@ internal static class SpecChanges
             ["podAnnotations"] = FormatJson(spec.Pods.Annotations),
             ["podTemplate"] = FormatJson(spec.Pods.Template),
             ["auth.secretName"] = spec.PasswordSecret,
+            ["auth.key"] = spec.PasswordKey,
             ["auth.defaultUser.mode"] = spec.DefaultUser?.Mode ?? LoginMode.Password,
             ["auth.defaultUser.rules"] =
                 spec.DefaultUser is { Mode: not LoginMode.Disabled, Rules: var rules } && rules != DefaultUser.Standard.Rules
@@ -53,6 +54,7 @@ internal static class SpecChanges
             ["clientService.type"] = spec.ClientService?.Type ?? ClientServiceSettings.DefaultType,
             ["clientService.annotations"] = FormatJson(spec.ClientService?.Annotations),
             ["clientService.additionalName"] = spec.AdditionalService,
+            ["clientService.replicasName"] = spec.ReplicaService,
             ["networkPolicy.clients"] = spec.Clients,
             ["failover"] = $"{(spec.HasManualFailover ? "Manual" : "Automatic")} after {Duration.Format(spec.FailoverDelay)}",
             ["restore"] = spec.Restore,

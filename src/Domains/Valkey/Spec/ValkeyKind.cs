@@ -39,7 +39,7 @@ internal sealed class ValkeyKind : ManifestKind
         }
 
         Validate(section, parsedSpec);
-        ValidateAdditionalService(section, parsedSpec.AdditionalService, new(metadata.Key));
+        ValidateServiceNames(section, parsedSpec, new(metadata.Key));
         return new ValkeyManifest(metadata.Key, metadata.Location, metadata.BlobId, metadata.Labels, metadata.Annotations, parsedSpec)
         {
             WrittenSpec = UntypedValue.ToJson(spec.Mapping),
@@ -76,9 +76,13 @@ internal sealed class ValkeyKind : ManifestKind
             Settings = config.ReadAndValidateRuntimeSettings(resources, failoverDelay),
             StartSettings = config.ReadStartSettings(),
             PasswordSecret = spec.GetSection("auth")?["secretName"].Text,
+            PasswordKey = ReadPasswordKey(spec.GetSection("auth"), ValkeyFields.Users) is { } key and not ValkeyNames.PasswordKey
+                ? key
+                : null,
             Clients = spec.GetSection("networkPolicy")?["clients"] is { Exists: true } clients ? $"{clients}" : null,
             ClientService = ClientServiceSettings.Read(spec),
             AdditionalService = spec.GetSection("clientService")?["additionalName"].Text,
+            ReplicaService = spec.GetSection("clientService")?["replicasName"].Text,
             HasManualFailover = failover?["mode"].Text == "Manual",
             FailoverDelay = failoverDelay,
             Restore = spec.GetSection("restore") is { } restore ? ReadRestore(restore, names) : null,
@@ -99,21 +103,21 @@ internal sealed class ValkeyKind : ManifestKind
         return image?["digest"].Text is { } digest ? $"{tag}@{digest}" : tag;
     }
 
-    private static ImportSource? ReadImportSource(SpecSection? import)
+    private static string? ReadPasswordKey(SpecSection? section, Rule rule)
     {
-        if (import is not null && import.Has("key") && !import.Has("secretName"))
+        if (section is not null && section.Has("key") && !section.Has("secretName"))
         {
-            import.AddError("key", "missing Secret for this key. Add secretName, or remove the key", ValkeyFields.Source);
+            section.AddError("key", "missing Secret for this key. Add secretName, or remove the key", rule);
         }
 
+        return section?["key"].Text;
+    }
+
+    private static ImportSource? ReadImportSource(SpecSection? import)
+    {
+        var passwordKey = ReadPasswordKey(import, ValkeyFields.Source);
         var importSource = ValkeyFields.ParseEndpoint(import?["endpoint"].Text);
-        return importSource is null
-            ? null
-            : importSource with
-            {
-                PasswordSecret = import?["secretName"].Text,
-                PasswordKey = import?["key"].Text,
-            };
+        return importSource is null ? null : importSource with { PasswordSecret = import?["secretName"].Text, PasswordKey = passwordKey };
     }
 
     private static RestoreSource ReadRestore(SpecSection restore, ValkeyNames names)
@@ -161,12 +165,22 @@ internal sealed class ValkeyKind : ManifestKind
         }
     }
 
-    private static void ValidateAdditionalService(SpecSection section, string? name, ValkeyNames names)
+    private static void ValidateServiceNames(SpecSection section, ValkeySpec spec, ValkeyNames names)
     {
-        if (name == names.ClientService || name == names.PeerService)
+        void AddError(string field, string error) => section.GetSection("clientService")!.AddError(field, error, MemberRules.ClientService);
+
+        HashSet<string> usedNames = [names.ClientService, names.PeerService];
+        foreach (var (field, name) in new[] { ("additionalName", spec.AdditionalService), ("replicasName", spec.ReplicaService) })
         {
-            const string Error = "the cluster already has a Service with this name. Choose another name, or remove the field";
-            section.GetSection("clientService")!.AddError("additionalName", Error, MemberRules.ClientService);
+            if (name is not null && !usedNames.Add(name))
+            {
+                AddError(field, "the cluster already has a Service with this name. Choose another name, or remove the field");
+            }
+        }
+
+        if (spec is { ReplicaService: not null, Size: 1 })
+        {
+            AddError("replicasName", "a single member has no replica to read from. Raise size, or remove the field");
         }
     }
 

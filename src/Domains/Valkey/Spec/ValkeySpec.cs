@@ -41,6 +41,11 @@ internal sealed record ValkeySpec
     [JsonPropertyName("PasswordSecret")]
     public string? PasswordSecret { get; init; }
 
+    /// <summary>The key of the password in <see cref="PasswordSecret"/>, or null for "password".</summary>
+    [JsonPropertyName("PasswordKey")]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? PasswordKey { get; init; }
+
     /// <summary>The allowed clients as a JSON list of NetworkPolicy peers, or null to leave the decision to the namespace.</summary>
     [JsonPropertyName("Clients")]
     public string? Clients { get; init; }
@@ -53,6 +58,11 @@ internal sealed record ValkeySpec
     [JsonPropertyName("AdditionalService")]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? AdditionalService { get; init; }
+
+    /// <summary>The name of the Service for reading from the replicas, or null.</summary>
+    [JsonPropertyName("ReplicaService")]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? ReplicaService { get; init; }
 
     [JsonPropertyName("HasManualFailover")]
     public bool HasManualFailover { get; init; }

@@ -57,7 +57,7 @@ internal sealed record ValkeyTls(
         string[] requestedNames =
         [
             .. ListServiceNames(names.ClientService),
-            .. names.AdditionalService is { } additionalName ? ListServiceNames(additionalName) : [],
+            .. new[] { names.AdditionalService, names.ReplicaService }.OfType<string>().SelectMany(ListServiceNames),
             members,
             $"{members}.{ClusterDomain}",
             "localhost",

@@ -36,7 +36,7 @@ internal sealed record ValkeyUser(
     public static ValkeyUser CreateDefault(ValkeySpec spec, ValkeyNames names)
     {
         var (mode, rules) = spec.DefaultUser ?? DefaultUser.Standard;
-        return new(DefaultName, rules, spec.PasswordSecret ?? names.Secret, ValkeyNames.PasswordKey) { Mode = mode };
+        return new(DefaultName, rules, spec.PasswordSecret ?? names.Secret, spec.PasswordKey ?? ValkeyNames.PasswordKey) { Mode = mode };
     }
 
     /// <summary>Lists all users of a cluster except the operator's own.</summary>

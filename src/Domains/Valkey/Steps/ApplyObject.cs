@@ -24,10 +24,11 @@ internal sealed record ApplyObject(ObjectId Id) : ValkeyStep
             case ObjectType.Certificate:
                 return description with { Sentence = $"store a new certificate in Secret {liveBefore.Names.Certificate}", IsMinor = false };
             case ObjectType.ClientService
-            or ObjectType.AdditionalService when liveBefore.Primary.Pod is { Tls: TlsMode.Allowed } && spec.TlsMode != TlsMode.Allowed:
+            or ObjectType.AdditionalService
+            or ObjectType.ReplicaService when liveBefore.Primary.Pod is { Tls: TlsMode.Allowed } && spec.TlsMode != TlsMode.Allowed:
                 var closedPort = spec.Tls is null ? ValkeyNames.TlsPort : ValkeyNames.Port;
                 return AddCutOffRisk(description, safeCondition: $"they no longer use port {closedPort}");
-            case ObjectType.AdditionalService when !liveBefore.Objects.ContainsKey(Id):
+            case ObjectType.AdditionalService or ObjectType.ReplicaService when !liveBefore.Objects.ContainsKey(Id):
                 return description with { IsMinor = false };
             case ObjectType.NetworkPolicy when liveBefore.Routed is not null && spec.Clients is not null:
                 return AddCutOffRisk(description, safeCondition: "networkPolicy.clients lists them");

@@ -17,7 +17,7 @@ internal sealed record DeleteObject(ObjectId Id, bool EndsService) : ValkeyStep
         {
             Symbol = StepSymbol.Remove,
         };
-        if (Id == ObjectId.AdditionalService)
+        if (Id.IsNamedByUser)
         {
             return description with
             {

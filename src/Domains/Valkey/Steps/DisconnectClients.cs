@@ -4,8 +4,8 @@ using GitOpsOperator.Reconcile.Decisions;
 namespace GitOpsOperator.Domains.Valkey.Steps;
 
 /// <summary>
-/// Disconnects the applications from the replicas. One step covers all replicas, because a client that keeps reconnecting to two of them
-/// would otherwise starve the later rules.
+/// Disconnects the applications from the replicas, except the readers of a replica that serves reads. One step covers all replicas, because
+/// a client that keeps reconnecting to two of them would otherwise starve the later rules.
 /// </summary>
 internal sealed record DisconnectClients : ValkeyStep
 {
@@ -13,5 +13,9 @@ internal sealed record DisconnectClients : ValkeyStep
         DescribeHarmless(liveBefore, memberIndex: null, "disconnect the applications from the replicas", isMinor: true);
 
     public override ImmutableArray<Write> ListWrites(ValkeyLive live) =>
-        [.. from member in live.Replicas where member.Server is { HasStrandedClients: true } select new Write.Disconnect(member.Index)];
+        [
+            .. from member in live.Replicas
+            where member.Server is { HasStrandedClients: true }
+            select new Write.Disconnect(member.Index, KeepsReaders: member.Pod is { ServesReads: true }),
+        ];
 }

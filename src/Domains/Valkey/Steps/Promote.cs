@@ -70,6 +70,7 @@ internal sealed record Promote(int Index, bool IsFailover = false) : ValkeyStep
 
         return
         [
+            .. RouteReads.ListWritesBeforePromotion(live.Slots[Index], isUrgent: true),
             new Write.Store(record),
             new Write.SetRole(Index, Follows: null),
             new Write.Route(),

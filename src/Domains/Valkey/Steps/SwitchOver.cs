@@ -32,6 +32,7 @@ internal sealed record SwitchOver(int Index) : ValkeyStep
             new Write.Route(),
             new Write.SetFence(oldPrimaryIndex, record.IsFenced),
             new Write.SetFence(Index, record.IsFenced),
+            .. RouteReads.ListWritesBeforePromotion(live.Slots[Index], isUrgent: !live.IsHealthy(live.Primary)),
             new Write.Store(record with { Operation = new Operation.Switchover(live.Primary.Server!.RunId) }),
             new Write.HandOver(oldPrimaryIndex, Index),
             new Write.SetRole(Index, Follows: null),

@@ -10,6 +10,9 @@ namespace GitOpsOperator.Domains.Valkey.Steps;
 /// </summary>
 internal abstract record Write
 {
+    /// <summary>True if a failure does not fail the step, because a later step repeats the write and reports its error.</summary>
+    public bool IsOptional { get; init; }
+
     public sealed record Store(ValkeyRecord Record) : Write;
 
     public sealed record Apply(ObjectId Id) : Write;
@@ -21,6 +24,10 @@ internal abstract record Write
     /// <summary>Points the client Service, and then any additional Service, at the recorded primary.</summary>
     public sealed record Route : Write;
 
+    /// <summary>Sets or removes the label that the Service for the replicas selects.</summary>
+    /// <param name="AwaitsNodes">True to give the nodes time to apply the change before the next write.</param>
+    public sealed record RouteReads(int Index, bool IsIncluded, bool AwaitsNodes = false) : Write;
+
     public sealed record KeepPod(int Index, MatchingPod Pod) : Write;
 
     public sealed record DeletePod(int Index) : Write;
@@ -30,11 +37,7 @@ internal abstract record Write
     public sealed record ExpandClaim(int Index, Quantity Size) : Write;
 
     /// <summary>A write to a server. It fails if the process is not the one that was observed.</summary>
-    public abstract record ToServer(int Index) : Write
-    {
-        /// <summary>True if a failure does not fail the step, because a later step repeats the write and reports its error.</summary>
-        public bool IsOptional { get; init; }
-    }
+    public abstract record ToServer(int Index) : Write;
 
     /// <summary>Sets the role and the recorded fence, and stores both on the volume. See <see cref="ServerState.Follows"/>.</summary>
     public sealed record SetRole(int Index, int? Follows) : ToServer(Index);
@@ -55,5 +58,6 @@ internal abstract record Write
     /// <summary>Starts to rewrite the append-only file in the background.</summary>
     public sealed record RewriteFiles(int Index) : ToServer(Index);
 
-    public sealed record Disconnect(int Index) : ToServer(Index);
+    /// <param name="KeepsReaders">True to disconnect only the clients in <see cref="ServerState.WriterIds"/>.</param>
+    public sealed record Disconnect(int Index, bool KeepsReaders = false) : ToServer(Index);
 }

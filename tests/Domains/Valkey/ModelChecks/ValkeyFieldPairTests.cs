@@ -61,12 +61,13 @@ public sealed class ValkeyFieldPairTests
                     "{auth: {users: [{name: shop, password: {secret: shop, key: valkey}, rules: '~* +@read +@write'}]}}",
                     "{auth: {users: [{name: shop, password: {secret: other}, rules: '~* +@read'}]}}",
                     "{auth: {secretName: password}}",
+                    "{auth: {secretName: password, key: redis-password}}",
                     "{auth: {defaultUser: {mode: NoPassword}}}",
                     "{auth: {defaultUser: {rules: '~* +@read'}}}"
                 ),
                 FieldValues.Of("{storage: {ephemeral: true, size: null, persistence: false}, backup: null}"),
                 FieldValues.Of("{failover: {mode: Manual, after: 30s}}"),
-                FieldValues.Of("{clientService: {additionalName: redis}}"),
+                FieldValues.Of("{clientService: {additionalName: redis}}", "{clientService: {replicasName: redis}}"),
             ];
 
         protected override IEnumerable<JsonObject> OrdinaryValues =>
@@ -140,7 +141,9 @@ public sealed class ValkeyFieldPairTests
         protected override IEnumerable<string> ListClients(JsonNode spec)
         {
             var defaultUser = spec["auth"]?["defaultUser"];
-            var password = defaultUser?["mode"] is null ? $"the password in Secret '{spec["auth"]?["secretName"]}'" : "no password";
+            var password = defaultUser?["mode"] is null
+                ? $"the password in Secret '{spec["auth"]?["secretName"]}/{spec["auth"]?["key"]}'"
+                : "no password";
             return
             [
                 .. base.ListClients(spec),
@@ -148,6 +151,7 @@ public sealed class ValkeyFieldPairTests
                 $"the default user with {password}",
                 .. defaultUser?["rules"] is null ? ["writes of the default user"] : Array.Empty<string>(),
                 .. spec["clientService"]?["additionalName"] is null ? [] : (string[])["clients of the additional Service"],
+                .. spec["clientService"]?["replicasName"] is null ? [] : (string[])["readers of the replicas"],
                 .. spec["tls"] is { } tls
                     ? [$"clients that trust the CA of '{tls["certificates"]?["memberSecret"]}'"]
                     : Array.Empty<string>(),

@@ -18,6 +18,8 @@ public sealed class ClientServiceTests
     [InlineData("{additionalName: valkey-carts}", "already has a Service")]
     [InlineData("{additionalName: valkey-carts-peers}", "already has a Service")]
     [InlineData("{additionalName: redis.shop}", "not a valid Service name")]
+    [InlineData("{additionalName: redis, replicasName: redis}", "already has a Service")]
+    [InlineData("{replicasName: valkey-carts}", "already has a Service")]
     [InlineData("{type: ExternalName}", "not a supported Service type")]
     public void Invalid_setting_names_its_reason(string value, string reason) =>
         Assert.Contains(

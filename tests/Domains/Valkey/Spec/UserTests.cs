@@ -192,6 +192,23 @@ public sealed class UserTests
         Assert.Equal(restarts, forecast.Actions.OfType<RestartMember>().Count());
     }
 
+    [Theory]
+    [InlineData("password", 0)]
+    [InlineData("redis-password", 3)]
+    public void Only_another_password_key_restarts_the_members(string key, int restarts)
+    {
+        var forecast = ValkeyForecast.Simulate(
+            Desire($"auth: {{secretName: own, key: {key}}}"),
+            Converge(Desire("auth: {secretName: own}"))
+        );
+
+        Assert.Equal(restarts, forecast.Actions.OfType<RestartMember>().Count());
+    }
+
+    [Fact]
+    public void Password_key_needs_a_Secret() =>
+        Assert.Contains("Add secretName", Assert.Single(Read("auth: {key: redis-password}").Findings).Message);
+
     private static string WriteUser(string name, string rules) =>
         $"auth: {{users: [{{name: {name}, password: {{secret: own}}, rules: '{rules}'}}]}}";
 }

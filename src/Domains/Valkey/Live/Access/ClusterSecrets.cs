@@ -100,10 +100,10 @@ internal sealed class ClusterSecrets(DomainServices services, KubernetesView vie
 /// <summary>The result of reading a user's passwords. After a transient failure, it has neither passwords nor an error.</summary>
 internal sealed record UserPasswords(ValkeyUser User, string[]? Passwords, string? Error)
 {
-    /// <summary>A pod that refers to another Secret gets the default user's password with its restart.</summary>
+    /// <summary>A pod that refers to another Secret or key gets the default user's password with its restart.</summary>
     public bool AppliesTo(MemberLive member) =>
         Passwords is not null
-        && (User is not { Name: ValkeyUser.DefaultName, Mode: LoginMode.Password } || member.Pod?.PasswordSecret == User.Secret)
+        && (User is not { Name: ValkeyUser.DefaultName, Mode: LoginMode.Password } || member.Pod?.Password == (User.Secret, User.Key))
         && !AwaitsReadinessProbe(member);
 
     /// <summary>The default user has these settings from the start of a member until its first successful probe.</summary>

@@ -38,7 +38,7 @@ internal static class ConnectionDetails
         var (scheme, port) = usesTls ? ("rediss", ValkeyNames.TlsPort) : ("redis", ValkeyNames.Port);
         var host = $"{live.Names.ClientService}.{live.Cluster.Namespace}.svc";
         var credentials = password.Length == 0 ? "" : $"{username}:{Uri.EscapeDataString(password)}@";
-        return new()
+        var entries = new Dictionary<string, string>
         {
             ["host"] = host,
             ["port"] = $"{port}",
@@ -50,5 +50,14 @@ internal static class ConnectionDetails
             ["tls"] = usesTls ? "true" : "false",
             ["ca.crt"] = hasTls ? secrets.TrustBundle : "",
         };
+
+        // Some tools restart an application when its Secret gains a key, and a pod cannot start if a key that it uses is missing.
+        if (spec.ReplicaService is not null || oldEntries.ContainsKey("replicasHost"))
+        {
+            var hasReplicaService = live.Names.ReplicaService is not null && !live.IsNameTaken(ObjectId.ReplicaService);
+            entries["replicasHost"] = hasReplicaService ? $"{live.Names.ReplicaService}.{live.Cluster.Namespace}.svc" : host;
+        }
+
+        return entries;
     }
 }

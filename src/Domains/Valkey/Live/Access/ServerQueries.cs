@@ -139,6 +139,7 @@ internal sealed class ServerQueries(DomainServices services, KubernetesView view
         var podSettings = new PodDeterminedSettings(member.Pod, config);
         var clients = clientList.Split('\n').Select(line => line.Split(' ')).Where(fields => IsApplicationClient(fields, users)).ToList();
         var settings = podSettings.ReadManifestSettings();
+        ValueList<string> writerIds = server.IsPrimary ? [] : [.. clients.Where(HasSentWrite).Select(fields => fields[0]["id=".Length..])];
         return server with
         {
             Users = users,
@@ -149,7 +150,8 @@ internal sealed class ServerQueries(DomainServices services, KubernetesView view
             RequiresSeveralReplicas = config[FenceSetting] is not ("0" or "1"),
             Settings = settings,
             Edits = podSettings.ListManualEdits(server, Secrets.InternalPassword),
-            HasStrandedClients = !server.IsPrimary && clients.Count > 0,
+            HasStrandedClients = !server.IsPrimary && (member.Pod.ServesReads ? writerIds.Count : clients.Count) > 0,
+            WriterIds = writerIds,
             ClientCounts = acceptsBothPorts ? (CountOnPort(clients, ValkeyNames.Port), CountOnPort(clients, ValkeyNames.TlsPort)) : null,
         };
     }
@@ -188,6 +190,9 @@ internal sealed class ServerQueries(DomainServices services, KubernetesView view
     /// <summary>A connection belongs to the default user until it has authenticated, so new connections are ignored.</summary>
     private static bool IsApplicationClient(string[] clientFields, ServerUsers users) =>
         !clientFields.Contains("age=0") && users.Applications.Any(user => clientFields.Contains($"user={user}"));
+
+    private static bool HasSentWrite(string[] clientFields) =>
+        clientFields.Any(field => field.Split('=') is ["cmd", var command] && AccessRules.CategoriesByCommand[command].Contains("@write"));
 
     private static int CountOnPort(List<string[]> clients, int port) =>
         clients

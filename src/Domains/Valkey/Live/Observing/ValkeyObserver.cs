@@ -32,7 +32,13 @@ internal sealed class ValkeyObserver(DomainServices services, KubernetesView vie
         var live = ReadObjects(desired.Cluster);
         live = live with
         {
-            TakenServiceNames = ListTakenServiceNames(live.Cluster, live.Names.AdditionalService, desired.Spec.AdditionalService),
+            TakenServiceNames = ListTakenServiceNames(
+                live.Cluster,
+                live.Names.AdditionalService,
+                live.Names.ReplicaService,
+                desired.Spec.AdditionalService,
+                desired.Spec.ReplicaService
+            ),
         };
         var queries = new ServerQueries(services, view, live.Names);
 
@@ -162,15 +168,12 @@ internal sealed class ValkeyObserver(DomainServices services, KubernetesView vie
         var recordConfigMap = view.ConfigMaps.Find(cluster.Namespace, new ValkeyNames(cluster).Record);
         var isRecordForeign = recordConfigMap is not null && !BelongsTo(recordConfigMap, cluster);
         var record = recordConfigMap is null || isRecordForeign ? null : ParseRecord(recordConfigMap);
-        var names = new ValkeyNames(cluster) { AdditionalService = record?.AdditionalService };
+        var names = record?.GetNames(cluster) ?? new(cluster);
         var objectById = new OrderedDictionary<ObjectId, IKubernetesObject<V1ObjectMeta>>();
         foreach (var id in ObjectId.List(ValkeyNames.MaxMembers))
         {
-            // A foreign Service with the additional name is expected during a migration, and must not prevent failovers.
-            if (
-                id.Find(view, names) is { } liveObject
-                && (id != ObjectId.AdditionalService || IsOwnService(liveObject, cluster, services.Owner))
-            )
+            // A foreign Service with a name that the user chose is expected during a migration, and must not prevent failovers.
+            if (id.Find(view, names) is { } liveObject && (!id.IsNamedByUser || IsOwnService(liveObject, cluster, services.Owner)))
             {
                 objectById.Add(id, liveObject);
             }
@@ -281,7 +284,8 @@ internal sealed class ValkeyObserver(DomainServices services, KubernetesView vie
                 TemplateMemoryLimit = hasAcceptedTemplate
                     ? record!.Spec.FormatMemoryLimit()
                     : FindVariable(pod, ValkeyNames.MemoryLimitVariable)?.Value,
-                PasswordSecret = FindVariable(pod, ValkeyNames.PasswordVariable)?.ValueFrom?.SecretKeyRef?.Name,
+                Password = FindVariable(pod, ValkeyNames.PasswordVariable)?.ValueFrom?.SecretKeyRef is { } key ? (key.Name, key.Key) : null,
+                ServesReads = pod.GetLabel(ObjectLabels.Role) == ValkeyNames.ReplicaRole,
                 Tls = Enum.TryParse<TlsMode>(FindVariable(pod, ValkeyNames.TlsVariable)?.Value, out var mode) ? mode : TlsMode.Disabled,
                 WritesNoFiles = FindVariable(pod, ValkeyNames.NoFilesVariable) is not null,
                 ForgetsUsers = !StartScriptContains(pod, "stored_users"),

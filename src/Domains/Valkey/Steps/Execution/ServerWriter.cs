@@ -54,6 +54,10 @@ internal sealed class ServerWriter(DomainServices services, ServerQueries querie
             Write.HandOver { Target: var targetIndex } => HandOverAsync(write.Index, targetIndex, cancellationToken),
             Write.RewriteFiles => server.SendAsync(["BGREWRITEAOF"], cancellationToken),
             Write.AbortHandover => server.SendAsync(["FAILOVER", "ABORT"], cancellationToken),
+            Write.Disconnect { KeepsReaders: true } => server.SendTransactionAsync(
+                [.. live.Slots[write.Index].Server!.WriterIds.Select(id => new[] { "CLIENT", "KILL", "ID", id })],
+                cancellationToken
+            ),
             Write.Disconnect => server.SendTransactionAsync(
                 [.. live.Slots[write.Index].Server!.Users!.Applications.Select(user => new[] { "CLIENT", "KILL", "USER", user })],
                 cancellationToken

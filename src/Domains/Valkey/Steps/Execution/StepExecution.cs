@@ -7,6 +7,7 @@ using GitOpsOperator.Domains.Valkey.Live.Observing;
 using GitOpsOperator.Domains.Valkey.Rendering;
 using GitOpsOperator.Domains.Valkey.Spec;
 using GitOpsOperator.Drift.Cache;
+using GitOpsOperator.Drift.Owners;
 using GitOpsOperator.Reconcile.Decisions;
 using GitOpsOperator.Reconcile.Engine;
 using GitOpsOperator.Reconcile.Members;
@@ -20,6 +21,9 @@ namespace GitOpsOperator.Domains.Valkey.Steps.Execution;
 /// <summary>Sends the writes of one step.</summary>
 internal sealed partial class StepExecution(DomainServices services, KubernetesView view, ValkeyDesired desired, ValkeyLive live)
 {
+    /// <summary>kube-proxy applies changed endpoints at most once a second by default, and does not report when it has done so.</summary>
+    private static readonly TimeSpan EndpointPropagation = TimeSpan.FromSeconds(2);
+
     private readonly OwnedObjects _objects = new(services.Kubernetes, view, services.Leadership, services.Time);
     private ValkeyRecord? _record = live.Record;
     private string? _recordVersion = live.RecordVersion;
@@ -130,17 +134,15 @@ internal sealed partial class StepExecution(DomainServices services, KubernetesV
 
     private async Task SendWriteAsync(Write write, ServerWriter servers, CancellationToken cancellationToken)
     {
-        if (write is not Write.ToServer serverWrite)
-        {
-            await SendToKubernetesAsync(write, cancellationToken);
-            return;
-        }
-
         try
         {
-            await servers.SendAsync(serverWrite, _record!, cancellationToken);
+            await (
+                write is Write.ToServer serverWrite
+                    ? servers.SendAsync(serverWrite, _record!, cancellationToken)
+                    : SendToKubernetesAsync(write, cancellationToken)
+            );
         }
-        catch (IOException) when (serverWrite.IsOptional)
+        catch (Exception error) when (write.IsOptional && error is IOException or KubernetesCallException or ForeignObjectException)
         {
             // A later step repeats this write and reports its error.
         }
@@ -151,9 +153,10 @@ internal sealed partial class StepExecution(DomainServices services, KubernetesV
         {
             Write.Store(var record) => StoreRecordAsync(record, cancellationToken),
             Write.Apply({ Kind: V1Secret.KubeKind } id) => ApplySecretAsync(id, cancellationToken),
-            Write.Apply({ Type: ObjectType.AdditionalService }) => ApplyAdditionalServiceAsync(live.Routed, cancellationToken),
+            Write.Apply({ IsNamedByUser: true } id) => ApplyNamedServiceAsync(id, live.Routed, cancellationToken),
             Write.Apply(var id) => ApplyAsync(Render(id, live.Routed), cancellationToken),
             Write.Route => RouteAsync(cancellationToken),
+            Write.RouteReads routeReads => RouteReadsAsync(routeReads, cancellationToken),
             Write.Revert(var target) => _objects.RevertAsync(RenderTarget(target), live.Drifts, desired.Owner, cancellationToken),
             Write.KeepPod(_, var pod) => _objects.KeepPodAsync(live.Cluster.Namespace, pod, desired.Owner, cancellationToken),
             Write.Delete(var id) => DeleteObjectAsync(id, cancellationToken),
@@ -184,7 +187,7 @@ internal sealed partial class StepExecution(DomainServices services, KubernetesV
 
         try
         {
-            await ApplyAdditionalServiceAsync(_record.Primary, cancellationToken);
+            await ApplyNamedServiceAsync(ObjectId.AdditionalService, _record.Primary, cancellationToken);
         }
         catch (Exception error) when (error is KubernetesCallException or ForeignObjectException)
         {
@@ -193,16 +196,27 @@ internal sealed partial class StepExecution(DomainServices services, KubernetesV
     }
 
     /// <summary>Asks the API server for the owner, because another cluster of this operator may just have taken the name.</summary>
-    private async Task ApplyAdditionalServiceAsync(int? routed, CancellationToken cancellationToken)
+    private async Task ApplyNamedServiceAsync(ObjectId id, int? routed, CancellationToken cancellationToken)
     {
-        var key = GetKey(live.Names.AdditionalService!);
+        var key = GetKey(id.GetName(live.Names));
         var existing = await OwnedObjects.FindAsync(Kinds.Services, key, cancellationToken);
         if (existing is not null && !ValkeyObserver.IsOwnService(existing, live.Cluster, desired.Owner))
         {
             throw new ForeignObjectException(V1Service.KubeKind, key);
         }
 
-        await ApplyAsync(Render(ObjectId.AdditionalService, routed), cancellationToken);
+        await ApplyAsync(Render(id, routed), cancellationToken);
+    }
+
+    private async Task RouteReadsAsync(Write.RouteReads write, CancellationToken cancellationToken)
+    {
+        var role = write.IsIncluded ? ValkeyNames.ReplicaRole : null;
+        var patch = new { metadata = new { labels = new Dictionary<string, string?> { [ObjectLabels.Role] = role } } };
+        await _objects.PatchAsync(Kinds.Pods, GetKey(live.Names.GetPod(write.Index)), desired.Owner, patch, cancellationToken);
+        if (write.AwaitsNodes)
+        {
+            await Task.Delay(EndpointPropagation, services.Time, cancellationToken);
+        }
     }
 
     private async Task StoreRecordAsync(ValkeyRecord record, CancellationToken cancellationToken)
@@ -266,7 +280,7 @@ internal sealed partial class StepExecution(DomainServices services, KubernetesV
             ObjectType.Settings => DeleteOfKindAsync(Kinds.ConfigMaps),
             ObjectType.NetworkPolicy => DeleteOfKindAsync(Kinds.NetworkPolicies),
             ObjectType.DisruptionBudget => DeleteOfKindAsync(Kinds.DisruptionBudgets),
-            ObjectType.PeerService or ObjectType.ClientService or ObjectType.AdditionalService => DeleteOfKindAsync(Kinds.Services),
+            _ when id.Kind == V1Service.KubeKind => DeleteOfKindAsync(Kinds.Services),
             _ => throw new ArgumentOutOfRangeException(nameof(id)),
         };
     }
