@@ -5,7 +5,7 @@ using GitOpsOperator.Sandbox.Launch;
 
 namespace GitOpsOperator.Bench.Failover;
 
-/// <summary>Three Valkey pods, three Sentinels and a writing client. The Sentinels run outside the nodes, so no fault affects them.</summary>
+/// <summary>Three Valkey pods, three Sentinels and a writing client. The Sentinels run outside the nodes that fail.</summary>
 internal sealed class SentinelGroup(FailoverRun run) : IAsyncDisposable
 {
     public const string Primary = "sentinel-0";
@@ -24,9 +24,8 @@ internal sealed class SentinelGroup(FailoverRun run) : IAsyncDisposable
     public async Task StartAsync(string[] nodes, FailoverCase failure)
     {
         _primaryAddress = await StartServerAsync(index: 0, nodes[0], "", restarts: failure.Fault == Fault.Deletion);
-        await Task.WhenAll(
-            nodes.Index().Skip(1).Select(node => StartServerAsync(node.Index, node.Item, $"--replicaof {_primaryAddress} 6379", restarts: false))
-        );
+        var role = $"--replicaof {_primaryAddress} 6379";
+        await Task.WhenAll(nodes.Index().Skip(1).Select(node => StartServerAsync(node.Index, node.Item, role, restarts: false)));
         await run.UntilAsync(async () => (await SendToPrimaryAsync("INFO", "replication")).AsSpan().Count("state=online") == 2);
         foreach (var port in Ports)
         {
@@ -78,7 +77,8 @@ internal sealed class SentinelGroup(FailoverRun run) : IAsyncDisposable
     private async Task<string> StartServerAsync(int index, string node, string role, bool restarts)
     {
         var server =
-            $"valkey-server --dir /data --appendonly yes --save '' --repl-diskless-sync-delay 0 --requirepass {Password} --primaryauth {Password} {role}";
+            $"valkey-server --dir /data --appendonly yes --save '' --repl-diskless-sync-delay 0 "
+            + $"--requirepass {Password} --primaryauth {Password} {role}";
         var script = restarts ? $"{server}; sleep 3; exec {server}" : $"exec {server}";
         var (name, file) = ($"sentinel-{index}", Path.Combine(run.Folder, $"sentinel-{index}.yaml"));
         await File.WriteAllTextAsync(

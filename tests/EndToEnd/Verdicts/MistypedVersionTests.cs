@@ -58,7 +58,7 @@ public sealed partial class MistypedVersionTests
         Assert.Equal(Enumerable.Repeat(correctTag, size), images);
     }
 
-    /// <summary>A trial without requests fits a quota on CPU and memory. A quota on the number of pods leaves no room for any trial.</summary>
+    /// <summary>A trial without requests fits a quota on CPU and memory. A quota on pods leaves no room for any trial.</summary>
     [GitHubTheory]
     [InlineData("limits.memory", "Partly checked", "cannot pull image")]
     [InlineData("pods", "Needs approval", "cannot create a trial pod")]

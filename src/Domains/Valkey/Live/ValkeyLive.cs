@@ -94,7 +94,7 @@ internal sealed record ValkeyLive(ClusterKey Cluster) : LiveState
     public TimeSpan FencedSilence =>
         (ObservedFenceLag ?? ServerSettings.DefaultFenceLag) + TimeSpan.FromSeconds(Record?.Spec.Settings.HasRaisedHz() == true ? 7 : 4);
 
-    /// <summary>The silence that permits a failover. A replica's count can be one too high, unless the operator's timer confirms it.</summary>
+    /// <summary>The silence that permits a failover. A replica's count can be one too high, unless our timer confirms it.</summary>
     public TimeSpan FailoverSilence
     {
         get

@@ -129,8 +129,8 @@ internal static class FailoverRules
     }
 
     /// <summary>
-    /// The kubelet reports an exit late, and does not restart the container of a deleted pod. If other pods terminate too, a promotion would
-    /// probably be interrupted.
+    /// The kubelet reports an exit late, and does not restart the container of a deleted pod. If other pods terminate too, a promotion
+    /// would probably be interrupted.
     /// </summary>
     private static bool HasDeletedPrimaryExited(ValkeyLive live, MemberLive primary) =>
         primary is { Pod.IsTerminating: true, HasExited: true } && live.Replicas.All(member => member.Pod is { IsTerminating: false });

@@ -122,7 +122,7 @@ internal sealed record ServerSettings([property: JsonPropertyName("Text")] strin
         );
     }
 
-    /// <summary>Returns how long a fenced primary accepts writes without a replica. A manual edit beyond the usual range is ignored.</summary>
+    /// <summary>Returns how long a fenced primary accepts writes without a replica. An edit beyond the range is ignored.</summary>
     public TimeSpan GetFenceLag() =>
         FindValue(FenceLag) is [>= '1' and <= '4' and var digit] ? TimeSpan.FromSeconds(digit - '0') : DefaultFenceLag;
 

@@ -19,7 +19,7 @@ internal static class FlagChanges
             ? []
             : SettingChange.List(ReadSettings(accepted), ReadSettings(desired), Rules).Select(TightenRule);
 
-    /// <summary>The table accepts any usual retention as the first one. Clients may rely on all of a retention that is already set.</summary>
+    /// <summary>The table accepts any usual retention as the first one. Clients may rely on all of an existing one.</summary>
     private static SettingChange TightenRule(SettingChange change) =>
         change is { Name: Retention or Revisions, Before: not null }
             ? change with

@@ -18,6 +18,9 @@ internal sealed class ServerQueries(DomainServices services, KubernetesView view
 
     private static readonly TimeSpan ReplyDeadline = TimeSpan.FromSeconds(2);
 
+    /// <summary>A timer that fires early would cause a second ping in the same period.</summary>
+    private static readonly TimeSpan TimerPrecision = TimeSpan.FromMilliseconds(10);
+
     private TimeSpan Deadline => services.Connections is null ? ReplyDeadline : PodConnections.Deadline;
 
     public ClusterSecrets Secrets { get; } = new(services, view, names);
@@ -39,7 +42,10 @@ internal sealed class ServerQueries(DomainServices services, KubernetesView view
         while (true)
         {
             var reply = stream.ReadAsync(buffer, cancellationToken).AsTask();
-            if (await Task.WhenAny(reply, Task.Delay(interval, services.Time, cancellationToken)) != reply)
+
+            // All clusters ping at the same moments, because waking a thread costs more CPU than a ping.
+            var delay = interval - TimeSpan.FromTicks(services.Time.GetUtcNow().UtcTicks % interval.Ticks);
+            if (await Task.WhenAny(reply, Task.Delay(delay + TimerPrecision, services.Time, cancellationToken)) != reply)
             {
                 await stream.WriteAsync(Ping, cancellationToken);
                 await stream.FlushAsync(cancellationToken);
@@ -52,7 +58,7 @@ internal sealed class ServerQueries(DomainServices services, KubernetesView view
         }
     }
 
-    /// <summary>Makes a replica acknowledge its offset 20 times within the next second, instead of once. The command has no reply.</summary>
+    /// <summary>Makes a replica acknowledge its offset 20 times in the next second. The command has no reply.</summary>
     public async Task RequestAcknowledgmentsAsync(MemberLive replica, CancellationToken cancellationToken)
     {
         await using var stream = await OpenStreamAsync(replica, cancellationToken);
