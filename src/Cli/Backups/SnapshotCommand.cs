@@ -31,6 +31,16 @@ internal static class SnapshotCommand
         var keepOption = command.AddOption(
             TimeoutOption.Create("--keep-for", "How long to keep the snapshot", BackupCatalog.ProtectionPeriod, hasLimits: false)
         );
+
+        // A bare number means seconds in other flags, which would delete a snapshot that was meant to last for days.
+        keepOption.Description = "How long to keep the snapshot, such as 12h or 90d";
+        keepOption.Validators.Add(result =>
+        {
+            if (result.Tokens is [{ Value: not "0" and [.., >= '0' and <= '9'] and var number }])
+            {
+                result.AddError($"--keep-for: missing unit in '{number}'. Use a value such as 12h or 90d");
+            }
+        });
         var deleteOption = command.AddOption(
             new Option<string?>("--delete") { HelpName = "FILE", Description = "Delete this manual or safety snapshot instead" }
         );

@@ -34,6 +34,10 @@ public sealed class CommandLineTests : IDisposable
         "gitops-operator wait: --timeout: invalid duration 'soon'. Use a positive value up to one day, such as 90, 90s or 15m. "
             + "See gitops-operator wait --help"
     )]
+    [InlineData(
+        "snapshot etcd/orders --keep-for 90",
+        "gitops-operator snapshot: --keep-for: missing unit in '90'. Use a value such as 12h or 90d. See gitops-operator snapshot --help"
+    )]
     public async Task Usage_error_prints_one_line_to_standard_error_and_exits_with_2(string line, string expected)
     {
         var (code, output, error) = await RunAsync(line.Split(' '));
