@@ -1,7 +1,23 @@
+using System.Text.RegularExpressions;
+
 namespace GitOpsOperator.EndToEnd.Tests.Valkey;
 
 public sealed class ValkeySettingsTests
 {
+    [Fact]
+    public async Task Setting_that_the_server_rejects_blocks_the_cluster_until_it_is_reverted()
+    {
+        var limits = await File.ReadAllTextAsync("/proc/self/limits", ValkeyRun.Token);
+        Assert.SkipUnless(Regex.IsMatch(limits, @"open files +\d+ +\d{1,6} "), "A process may open a million files");
+        await using var run = await ValkeyRun.StartAsync();
+        await run.CommitAsync(run.Carts.WriteManifest(1));
+
+        var status = await run.CommitAsync(run.Carts.WriteManifest(1, fields: "config: {maxclients: 1000000}"), "write-refused");
+
+        Assert.Contains("rejects its settings", status.Blocked!.Reason, StringComparison.Ordinal);
+        await run.CommitAsync(run.Carts.WriteManifest(1));
+    }
+
     [Fact]
     public async Task Settings_apply_from_Git_and_manual_changes_are_reverted()
     {

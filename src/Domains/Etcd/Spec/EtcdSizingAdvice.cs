@@ -29,6 +29,24 @@ internal static class EtcdSizingAdvice
         }
     }
 
+    /// <summary>Lists the limits that a change leaves too small for an explicit quota, although they fitted before.</summary>
+    public static IEnumerable<string> ListNewRisks(EtcdSpec? accepted, EtcdSpec desired) =>
+        accepted is null || desired.Options.QuotaBackendBytes is null ? [] : ListRisks(desired).Except(ListRisks(accepted));
+
+    private static IEnumerable<string> ListRisks(EtcdSpec spec)
+    {
+        var quota = GetQuota(spec, isFitted: true);
+        if (GetVolumeSize(spec) < GetVolumeForQuota(quota))
+        {
+            yield return "the volume is too small for the database quota, so it can fill up before etcd raises the NOSPACE alarm";
+        }
+
+        if (spec.Resources.Limits.TryGetValue(Memory, out var limit) && limit.IsPositive && (long)limit.Units < GetMemoryForQuota(quota))
+        {
+            yield return "the memory limit is too low for the database quota, so members can be killed as the database grows";
+        }
+    }
+
     private static void WarnIfMemoryLimitTooLow(Fields spec, Quantity memoryLimit, long quota)
     {
         var limitBytes = (long)memoryLimit.Units;

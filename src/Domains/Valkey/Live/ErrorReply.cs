@@ -10,6 +10,9 @@ internal sealed record ErrorReply(string Text)
     /// <summary>True if the server has no password, and therefore accepts only local clients.</summary>
     public bool IsProtectedMode => Text.StartsWith("DENIED ", StringComparison.Ordinal);
 
+    public bool IsRejectedSetting =>
+        Text.StartsWith("ERR ", StringComparison.Ordinal) && Text.Contains("CONFIG SET", StringComparison.Ordinal);
+
     public bool AffectsAllClients => IsBusy || IsConnectionLimit;
 
     public override string ToString() => $"the server replies: {Text}";

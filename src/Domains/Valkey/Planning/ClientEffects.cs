@@ -23,7 +23,14 @@ internal static class ClientEffects
             .Concat(ListLostReads(record.Spec, desired.Spec, steps))
             .Concat(ListLostLogins(record.Spec, desired.Spec))
             .Concat(ListLostPermissions(record.Spec, desired.Spec, areIncidental: false));
-        return [.. exposures, .. outages.Select(PlanEffect.Outage), .. ListMemoryEffects(desired.Spec.Settings, live, steps)];
+        string[] newRisks = record.Spec.FindMemoryRisk() is null && desired.Spec.FindMemoryRisk() is { } risk ? [risk] : [];
+        return
+        [
+            .. exposures,
+            .. newRisks.Select(PlanEffect.AtRisk),
+            .. outages.Select(PlanEffect.Outage),
+            .. ListMemoryEffects(desired.Spec.Settings, live, steps),
+        ];
     }
 
     /// <param name="areIncidental">Selects the losses for which <see cref="AccessRules.FindLoss"/> returns this value.</param>

@@ -231,11 +231,9 @@ internal sealed class ValkeyKind : ManifestKind
                 ValkeyFields.Config
             );
         }
-        else if (spec.Size > 1 && spec.Settings.GetMaxMemory() > limit.Units * 3 / 4)
+        else if (spec.FindMemoryRisk() is { } risk)
         {
-            const string Risk =
-                "maxmemory exceeds 75% of the memory limit, so the primary can be killed while it copies its data to a replica";
-            section.Warn("config", $"{Risk}. Lower maxmemory, or raise the limit", ValkeyFields.Config);
+            section.Warn("config", $"{risk}. Lower maxmemory, or raise the limit", ValkeyFields.Config);
         }
     }
 }

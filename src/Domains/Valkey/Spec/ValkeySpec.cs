@@ -121,6 +121,11 @@ internal sealed record ValkeySpec
     public int CountDatabases() =>
         int.TryParse(StartSettings?.FindValue("databases"), CultureInfo.InvariantCulture, out var count) ? count : 16;
 
+    public string? FindMemoryRisk() =>
+        Size > 1 && Resources.Limits.TryGetValue("memory", out var limit) && Settings.GetMaxMemory() > limit.Units * 3 / 4
+            ? "maxmemory exceeds 75% of the memory limit, so the primary can be killed while it copies its data to a replica"
+            : null;
+
     public string FormatMemoryLimit() => Resources.Limits.TryGetValue("memory", out var limit) ? $"{limit.Units}" : "0";
 }
 

@@ -28,6 +28,8 @@ internal sealed record ApplyObject(ObjectId Id) : ValkeyStep
             or ObjectType.ReplicaService when liveBefore.Primary.Pod is { Tls: TlsMode.Allowed } && spec.TlsMode != TlsMode.Allowed:
                 var closedPort = spec.Tls is null ? ValkeyNames.TlsPort : ValkeyNames.Port;
                 return AddCutOffRisk(description, safeCondition: $"they no longer use port {closedPort}");
+            case ObjectType.ClientService when liveBefore.Routed is not null && spec.ClientService is { HasNodePorts: true } service:
+                return description with { Sentence = $"{description.Sentence} (type {service.Type})", IsMinor = false };
             case ObjectType.AdditionalService or ObjectType.ReplicaService when !liveBefore.Objects.ContainsKey(Id):
                 return description with { IsMinor = false };
             case ObjectType.NetworkPolicy when liveBefore.Routed is not null && spec.Clients is not null:

@@ -47,6 +47,8 @@ public sealed class ClientEffectTests
     [InlineData("proto-max-bulk-len: 1gb", "", "^At risk: proto-max-bulk-len .* larger values are rejected$")]
     [InlineData("", "maxclients: 200", "^Safe")]
     [InlineData("", "maxclients: 199", "^At risk: maxclients changes from 10000 to 199")]
+    [InlineData("", "maxmemory: 1000mb", "^At risk: maxmemory exceeds 75%")]
+    [InlineData("maxmemory: 1000mb", "maxmemory: 1000mb, hz: 20", "^Safe")]
     [InlineData("timeout: 300", "", "^Safe")]
     [InlineData("", "timeout: 300", "^At risk: timeout")]
     [InlineData("", "appendfsync: always", "^Safe")]

@@ -63,6 +63,7 @@ public static class EtcdForecast
             [
                 .. desired.Tombstone is null ? ExposureRules.ListEffects(desired.Spec, start) : [],
                 .. ClientEffects.ListFailedVerifications(start.Record?.Accepted?.Spec.Tls, desired.Spec.Tls),
+                .. EtcdSizingAdvice.ListNewRisks(start.Record?.Accepted?.Spec, desired.Spec).Select(PlanEffect.AtRisk),
             ],
 
             // The plan counts minor steps, such as a certificate replacement, but does not list them. Warn if one causes an outage.

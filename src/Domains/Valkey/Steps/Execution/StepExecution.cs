@@ -55,6 +55,7 @@ internal sealed partial class StepExecution(DomainServices services, KubernetesV
         var queries = new ServerQueries(services, view, live.Names);
         using var servers = new ServerWriter(services, queries, live);
         Write? currentWrite = null;
+        var hasRejectedValue = false;
         try
         {
             if (step is RestartMember or AddReplica)
@@ -88,12 +89,13 @@ internal sealed partial class StepExecution(DomainServices services, KubernetesV
         catch (Exception error) when (error is IOException or KubernetesCallException { StatusCode: HttpStatusCode.TooManyRequests })
         {
             Failure = new(error.Message, currentWrite, error is RejectedChangeException);
+            hasRejectedValue = error is ErrorReplyException { Reply.IsRejectedSetting: true };
         }
 
         return Failure switch
         {
             null => new StepOutcome.Done(),
-            { IsRejected: true, Write: Write.SetSettings settings } when step is ApplySettings => new StepOutcome.Refused(
+            { Write: Write.SetSettings settings } when hasRejectedValue => new StepOutcome.Refused(
                 new(
                     ReconcileBlockers.WriteRefused,
                     $"{live.Names.GetMember(settings.Index)} rejects its settings: {Failure.Reason.TrimEnd('.')}",
@@ -105,7 +107,7 @@ internal sealed partial class StepExecution(DomainServices services, KubernetesV
         };
     }
 
-    /// <summary>A replica without a primary is unready, so the Service excludes it until its next probe. No error may hide the failover.</summary>
+    /// <summary>The Service excludes a promoted replica until its next readiness probe. No error may hide the failover.</summary>
     private async Task RequestProbeAsync(int memberIndex)
     {
         using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(2), services.Time);

@@ -65,6 +65,20 @@ public sealed class FlagChangesTests
             )
         );
 
+    [Fact]
+    public void Quota_that_outgrows_the_volume_is_at_risk_once()
+    {
+        static EtcdSpec WithQuota(EtcdSpec spec, long bytes) => spec with { Options = spec.Options with { QuotaBackendBytes = bytes } };
+        var fitting = WithQuota(EtcdTestStates.Running(3).Record!.Accepted!.Spec, 64 << 20);
+        var oversized = WithQuota(fitting, 800L << 30);
+
+        Assert.Contains(
+            EtcdSizingAdvice.ListNewRisks(fitting, oversized),
+            risk => risk.StartsWith("the volume is too small", StringComparison.Ordinal)
+        );
+        Assert.Empty(EtcdSizingAdvice.ListNewRisks(oversized, oversized));
+    }
+
     private static string Describe(EtcdOptions before, EtcdOptions after)
     {
         var step = new PlannedStep('~', "Restart", "orders-0", "restart orders-0", [], "", RiskClass.None, "undo it", Minor: false);
