@@ -51,7 +51,10 @@ internal sealed class AppliedReviewer(
     {
         // The alert preview of a server in Git also needs the applied servers.
         List<ReleaseChange> releases = [.. chartReview.Releases, .. chartReview.Kustomizations];
-        if (!IsEnabled || (releases.Count == 0 && !proposal.Changes.Any(change => ChangeSet.IsServer(change.Cluster))))
+        var mayAffectObjects = proposal.Changes.Any(change =>
+            change.Change == ManifestChangeKind.Removed || ChangeSet.IsServer(change.Cluster)
+        );
+        if (!IsEnabled || (releases.Count == 0 && !mayAffectObjects))
         {
             return ChangeSet.FromDiagnostics([], []);
         }

@@ -124,6 +124,10 @@ internal sealed partial class Reviewer(
     private IEnumerable<ClusterManifest> ExceptForeign(IReadOnlyList<ClusterManifest> manifests) =>
         manifests.ExceptBy(clusters.FindOwnedByOthers(manifests).Keys, manifest => manifest.Key);
 
+    private static bool MovesToGit(ProposedChange change) =>
+        change.Change == ManifestChangeKind.Added
+        && change.Manifest?.Annotations.GetValueOrDefault(AppliedSource.Annotation) == AppliedSource.Git;
+
     private static bool IsInput(string path, ReleaseChange release) =>
         release.Inputs.Append(release.Location.Path).Any(input => $"{path}/".StartsWith($"{input}/", StringComparison.Ordinal));
 
@@ -219,6 +223,7 @@ internal sealed partial class Reviewer(
             let review = DescribeChange(change, charts) with
             {
                 IsDeleted = clusters.FindReport(change.Cluster) is { IsDeleted: true },
+                Move = MovesToGit(change) ? "moves to Git" : null,
             }
             let canBePlanned = change.Manifest is not null && charts.Find(change.Cluster)?.CanBePlanned != false
             select new ClusterChange(review, canBePlanned ? new(change.Manifest!, source, inputs) : null),

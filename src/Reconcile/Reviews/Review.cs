@@ -147,6 +147,9 @@ public sealed record ClusterReview(
     /// <summary>True if a tombstone has deleted the cluster before this change.</summary>
     public bool IsDeleted { get; init; }
 
+    /// <summary>Describes how a running cluster changes its source, or is null. The fields then do not show what changes.</summary>
+    public string? Move { get; init; }
+
     /// <summary>The most severe verdict that applies to this cluster.</summary>
     public ReviewVerdict Verdict => VerdictRules.Decide(this);
 

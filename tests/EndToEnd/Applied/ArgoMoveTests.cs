@@ -74,6 +74,21 @@ public sealed class ArgoMoveTests
         await AssertRunningAsync(valkey, pods);
     }
 
+    [Fact]
+    public async Task Removal_from_Git_is_planned_with_the_object_that_waits_for_the_cluster()
+    {
+        await using var run = await StartAsync();
+        var valkey = new AppliedValkey(run, "carts");
+        await run.CommitAsync("carts.yaml", valkey.WriteManifest());
+        await valkey.WaitForAsync("{.status.phase}", "Converged");
+        await PlanAsync(run, "Stops managing 1", ("clusters/carts.yaml", null));
+        await run.Sandbox.Clone.SwitchAsync("main", AppliedRun.Token);
+
+        await run.Sandbox.KubectlAsync(["annotate", "valkey/carts", $"{Source}=Applied"], TestContext.Current.CancellationToken);
+
+        await PlanAsync(run, "No changes needed", ("clusters/carts.yaml", null));
+    }
+
     private static async Task<AppliedRun> StartAsync()
     {
         var run = await AppliedRun.StartWithoutOperatorAsync();

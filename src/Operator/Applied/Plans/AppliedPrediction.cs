@@ -14,6 +14,7 @@ using GitOpsOperator.Reconcile.Reviews;
 using GitOpsOperator.Specs.Charts;
 using GitOpsOperator.Specs.Yaml;
 using k8s;
+using k8s.Models;
 
 namespace GitOpsOperator.Operator.Applied;
 
@@ -59,7 +60,41 @@ internal sealed class AppliedPrediction(
             }
         }
 
+        foreach (var key in change.RemovedFromGit.Where(key => !effects.ContainsKey(key) && _policy.AllowsNamespace(key.Namespace)))
+        {
+            try
+            {
+                if (await PredictTakeoverAsync(key, cancellationToken) is { } effect)
+                {
+                    effects[key] = effect;
+                }
+            }
+            catch (Exception error) when (change.DescribeError(key, error) is { } message)
+            {
+                NotChecked.Add($"whether an applied object takes over {key}: {message}");
+            }
+        }
+
         return [.. effects.Values];
+    }
+
+    /// <summary>An object that is already applied takes over its cluster as soon as the manifest leaves Git.</summary>
+    private async Task<AppliedEffect?> PredictTakeoverAsync(ClusterKey key, CancellationToken cancellationToken)
+    {
+        var kind = configuration.AppliedKinds.FirstOrDefault(kind => kind.Domain == key.Domain);
+        var live = kind is null ? null : await AppliedObjectReader.FindAsync(client, kind, key, cancellationToken);
+        var isClaimed = live?.GetAnnotation(AppliedSource.Annotation) == AppliedSource.Applied && IsForThisOperator(kind!, live);
+        if (isClaimed && AppliedManifest.Read(kind!, live!, _policy) is { Manifest: { } manifest } applied)
+        {
+            var review = new ClusterReview(key, ManifestChangeKind.Changed, Fields: [])
+            {
+                ChartManifest = manifest,
+                Move = "moves to its applied object",
+            };
+            return new(review) { Object = applied };
+        }
+
+        return null;
     }
 
     /// <summary>A pull request sees only the applied servers that its repository may plan. A user's own command sees all servers.</summary>

@@ -28,7 +28,7 @@ internal static class AdviceMessages
         cluster.Verdict switch
         {
             _ when cluster.Verdict == ReviewVerdict.AtRisk || overallVerdict == ReviewVerdict.AtRisk =>
-                "Remove the risk that is listed under Effects before you merge. The operator does not wait for that.",
+                "Remove the risk that is listed under Effects, or merge only if it is acceptable. The operator does not prevent it.",
             _ when cluster.Verdict == ReviewVerdict.Outage || overallVerdict == ReviewVerdict.Outage =>
                 "Merge only if the loss that is listed under Effects is acceptable. The operator does not prevent it.",
             ReviewVerdict.NeedsApproval when cluster.Plan!.Stop!.ApprovalSkipsCheck => "The restart waits until its checks pass.",

@@ -90,6 +90,7 @@ internal static class ClusterReviewMarkdown
     private static string DescribeChange(ClusterReview review) =>
         review switch
         {
+            { Move: { } move } => Escape(string.Join(", ", [move, .. review.Plan?.Change ?? []])),
             { Change: ManifestChangeKind.Added } => "new cluster",
             { Change: ManifestChangeKind.Removed } => review.IsDeleted ? "already deleted, now removed from Git" : "removed from Git",
             { Fields.IsEmpty: true } => "its manifest is unchanged",

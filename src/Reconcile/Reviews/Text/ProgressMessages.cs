@@ -34,7 +34,7 @@ public static class ProgressMessages
             ProgressStage.Done when cluster.Caveat is { } caveat => $"updated, but {caveat}",
             ProgressStage.Done => "updated",
             ProgressStage.Suspended => "suspended",
-            ProgressStage.Unmanaged => "no longer managed",
+            ProgressStage.Unmanaged => "no longer managed by this repository",
             ProgressStage.OfAnotherShard => "handled by another operator shard",
             ProgressStage.FollowsChart => "left to follow its Helm release",
             _ => "superseded by a later commit",
