@@ -69,7 +69,7 @@ public sealed class BacktestTests(BacktestTests.History history) : IClassFixture
     public async Task Alerts_are_routed_after_external_labels_and_relabeling()
     {
         await using var alertmanager = await PreviewCheckout.ServeRoutesAsync(Routes);
-        using var checkout = new PreviewCheckout(history.Server.Url, ("rules.yaml", PreviewManifests.Rules("alert: Gone, expr: load > 5")));
+        using var checkout = new PreviewCheckout(history.Server.Url, ("rules.yaml", PreviewManifests.Rules("alert: Gone, expr: load > 4")));
         checkout.Write("rules.yaml", PreviewManifests.Rules("alert: Some, expr: load > 5", "alert: Dropped, expr: load > 5"));
 
         var (_, text, _) = await checkout.RunAsync("--alertmanager-url", $"http://127.0.0.1:{alertmanager.Port}");
@@ -108,11 +108,8 @@ public sealed class BacktestTests(BacktestTests.History history) : IClassFixture
             .Write("alertmanager.yml", Routes.Replace("prod-a", "prod-c", StringComparison.Ordinal))
             .RunAsync();
 
-        Assert.Contains(
-            "before: pager\n      receivers after: nobody (no integrations)\n  ! A: no notification",
-            text,
-            StringComparison.Ordinal
-        );
+        Assert.Contains("! A would no longer notify any receiver", text, StringComparison.Ordinal);
+        Assert.Contains("before: pager\n      receivers after: nobody (no integrations)\n", text, StringComparison.Ordinal);
     }
 
     public sealed class History : IAsyncLifetime
