@@ -64,7 +64,7 @@ internal sealed class PrimaryMonitor(Func<ServerQueries> createQueries, ChangeSi
     /// <summary>A ping and its timeout end before a failover is due. The server closes a connection that is idle for too long.</summary>
     private static TimeSpan ChooseInterval(ValkeySpec spec)
     {
-        var seconds = Math.Max(1, spec.FailoverDelay.TotalSeconds - 4);
+        var seconds = Math.Max(1, spec.FailoverDelay.TotalSeconds - 3);
         var idleLimit = double.Parse(spec.Settings.FindValue("timeout"), CultureInfo.InvariantCulture);
         return TimeSpan.FromSeconds(idleLimit > 0 ? Math.Min(seconds, idleLimit / 2) : seconds);
     }
