@@ -203,7 +203,6 @@ internal sealed class ClusterSupervisor(
     /// Keeps reconciling a repository's running clusters if every attempt to read the repository has failed after an operator restart. Each
     /// cluster uses its last accepted spec. Clusters that were suspended or orphaned before the restart are not reconciled.
     /// </summary>
-    /// <param name="error">The reason why the repository cannot be read.</param>
     /// <param name="inactiveClusters">
     /// The clusters that were suspended or orphaned. If this set is unknown (null), the operator does not reconcile any of the repository's
     /// clusters.
@@ -211,12 +210,12 @@ internal sealed class ClusterSupervisor(
     /// <param name="manifestRevision">The repository's URL and settings, which apply to all of its clusters.</param>
     public void KeepAcceptedWhileUnreadable(
         string repository,
-        string error,
         IReadOnlySet<ClusterKey>? inactiveClusters,
         ManifestRevision manifestRevision
     )
     {
-        var reason = $"the operator has not been able to read repository '{repository}' since startup: {error}";
+        // The repository's error can quote any manifest, which a viewer of this cluster may not be allowed to read.
+        var reason = $"the operator has not been able to read repository '{repository}' since startup. Its status shows the error";
         var acceptedBlocker = new Blocker(
             ReconcileBlockers.ManifestUnread,
             reason,

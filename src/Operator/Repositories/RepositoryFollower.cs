@@ -150,7 +150,6 @@ internal sealed partial class RepositoryFollower(
         {
             clusters.KeepAcceptedWhileUnreadable(
                 Name,
-                syncError,
                 await inactiveClusters.ReadAsync(Name, cancellationToken),
                 manifestReader.FallbackSource
             );

@@ -42,12 +42,7 @@ public sealed class OrphanRenewalTests
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => running);
 
         void KeepUnread() =>
-            clusters.KeepAcceptedWhileUnreadable(
-                "fleet",
-                "no answer",
-                new HashSet<ClusterKey> { Orders },
-                new("https://git.example/fleet.git", "")
-            );
+            clusters.KeepAcceptedWhileUnreadable("fleet", new HashSet<ClusterKey> { Orders }, new("https://git.example/fleet.git", ""));
     }
 
     [Fact]
