@@ -95,8 +95,15 @@ internal sealed partial class PullRequestPass(
         await _mergedSearch.RunWithBackoffAsync(() => MergedPullUpdater.ResumeTrackingAsync(targetRevision, cancellationToken));
         var pulls = await ListOpenPullsAsync(cancellationToken);
         await Publisher.CheckOldestCommentForEditsAsync(pulls, cancellationToken);
-        await Scheduler.ReviewAllAsync(pulls, targetRevision, cancellationToken);
-        pullReports.SetOpen(settings.Repository, [.. ListReviewedPulls(pulls)]);
+        try
+        {
+            await Scheduler.ReviewAllAsync(pulls, targetRevision, cancellationToken);
+        }
+        finally
+        {
+            pullReports.SetOpen(settings.Repository, [.. ListReviewedPulls(pulls)]);
+        }
+
         await UpdateClosedPullsAsync(pulls, cancellationToken);
         if (Rollouts is not null)
         {
@@ -121,9 +128,9 @@ internal sealed partial class PullRequestPass(
     {
         foreach (var pull in pulls)
         {
-            if (_tracker.Find(pull.Number) is { Review: { } review, ReviewText: { } text })
+            if (_tracker.Find(pull.Number) is { Review: { } review, ReviewText: { } text } cache)
             {
-                yield return PullReport.FromReview(settings.Repository, pull, review, text);
+                yield return PullReport.FromReview(settings.Repository, pull, review, text, hasFailed: cache.Error is not null);
             }
         }
     }

@@ -21,10 +21,11 @@ public sealed record PullReport(
 
     public bool IsActive => IsOpen || Stage == PullStage.RollingOut;
 
-    public static PullReport FromReview(string repository, PullRequest pull, Review review, string text)
+    /// <param name="hasFailed">True if a later attempt to review the pull request has failed.</param>
+    public static PullReport FromReview(string repository, PullRequest pull, Review review, string text, bool hasFailed = false)
     {
         var (stage, symbol, summary) =
-            pull.Head == review.Head
+            pull.Head == review.Head && !hasFailed
                 ? (PullStage.Reviewed, ReviewMarkdown.GetSymbol(review), ReviewMessages.DescribeVerdict(review))
                 : (PullStage.Outdated, Headline.Waiting, "Outdated: the latest commit has not been reviewed yet");
         return new(repository, pull, stage, symbol, summary, text, [.. review.Clusters.Select(cluster => cluster.Cluster)]);

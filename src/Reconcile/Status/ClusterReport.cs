@@ -119,6 +119,9 @@ public sealed record ClusterReport
     /// <summary>Null unless a backup has failed, has lost most keys, or could not prune its predecessors.</summary>
     public Condition? BackupWarning => BackedUp is { Status: false } or { Status: true, Reason: not "Verified" } ? BackedUp : null;
 
+    /// <summary>Lists the problems that endanger data, which a converged cluster can have too.</summary>
+    public IEnumerable<string> ListDataRisks() => new[] { DataRisk?.Message, BackupWarning?.Message }.OfType<string>();
+
     private Condition? BackedUp => Conditions.FirstOrDefault(condition => condition.Type == "BackedUp");
 
     /// <summary>The state of scheduled backups, or null if the cluster has no backup schedule.</summary>

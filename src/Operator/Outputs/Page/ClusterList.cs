@@ -48,7 +48,7 @@ public sealed record ClusterList(
             cluster.Report.PhaseText,
             cluster.Report.Summary,
             cluster.Report.Desired,
-            cluster.Report.ActivityInTable,
+            ClusterRow.DescribeActivity(cluster.Report),
             cluster.Report.CountDrift(),
             cluster.Report.Findings.Length
         );
@@ -69,6 +69,9 @@ public sealed record ClusterList(
 public sealed record ClusterRow(string Key, ImmutableArray<ReportedCluster> Clusters)
 {
     public ClusterReport First => Clusters[0].Report;
+
+    public static string DescribeActivity(ClusterReport report) =>
+        string.Join(". ", report.ListDataRisks().Prepend(report.ActivityInTable).Where(text => text.Length > 0));
 }
 
 /// <summary>The user's filter for the cluster table.</summary>
@@ -98,7 +101,7 @@ public sealed record OverviewFilter(string Text, string? Phase)
     {
         var (report, key, commits) = (cluster.Report, cluster.Report.Cluster, cluster.FindCommits());
         string?[] names = [$"{key}", $"{key.Domain}/{key.Namespace}/{key.Name}", cluster.Repository, report.Path];
-        string?[] columns = [report.PhaseText, report.Summary, report.Desired, report.ActivityInTable];
+        string?[] columns = [report.PhaseText, report.Summary, report.Desired, ClusterRow.DescribeActivity(report)];
         string?[] commitIds = word.Length < MinCommitLength ? [] : [commits.Running, commits.Refused];
         string?[] texts = [.. names, .. columns, .. commitIds, .. report.Members.Select(member => member.Name)];
         return texts.Any(text => text?.Contains(word, StringComparison.OrdinalIgnoreCase) == true);

@@ -45,6 +45,7 @@ internal sealed class PageRoutes(
     private static readonly Lazy<byte[]> Script = new(() => ReadResource("page.js"));
 
     private readonly FigureHistory _figures = new();
+    private readonly DriftHistory _drifts = new();
     private readonly LeaderClient _leaderClient = new(time);
     private readonly ReportRoutes _reports = new(operatorId, Version, configMap, state, time);
     private readonly CommandRoutes _commands = new(state, domains, time, settings);
@@ -86,8 +87,14 @@ internal sealed class PageRoutes(
     }
 
     /// <summary>Starts recording the measurements for the charts. Recording continues until this object is disposed.</summary>
-    private void StartSampling() =>
-        _sampleTimer = time.CreateTimer(_ => _figures.RecordSamples(state.Clusters.All), null, TimeSpan.Zero, FigureHistory.Interval);
+    private void StartSampling() => _sampleTimer = time.CreateTimer(_ => RecordSamples(), null, TimeSpan.Zero, FigureHistory.Interval);
+
+    private void RecordSamples()
+    {
+        var reports = state.Clusters.All;
+        _figures.RecordSamples(reports);
+        _drifts.Record(reports);
+    }
 
     public void Dispose()
     {
@@ -127,7 +134,12 @@ internal sealed class PageRoutes(
 
         return RenderAsync<ClusterPage>(
             context,
-            new() { [nameof(ClusterPage.Cluster)] = cluster, [nameof(ClusterPage.Charts)] = _figures.GetSeries(cluster.Report) },
+            new()
+            {
+                [nameof(ClusterPage.Cluster)] = cluster,
+                [nameof(ClusterPage.Charts)] = _figures.GetSeries(cluster.Report),
+                [nameof(ClusterPage.Drifts)] = _drifts.List(cluster.Report),
+            },
             cluster.Repository
         );
     }
@@ -149,8 +161,15 @@ internal sealed class PageRoutes(
         );
     }
 
-    private Task<IResult> RenderNotFoundAsync(HttpContext context) =>
-        RenderAsync<NotFoundPage>(context, [], statusCode: StatusCodes.Status404NotFound);
+    /// <summary>An operator that has just started knows no clusters yet. With status 503, an open page keeps its content.</summary>
+    private Task<IResult> RenderNotFoundAsync(HttpContext context)
+    {
+        var isStarting = state.Repositories.All.Any(repository =>
+            repository is { Name: not AppliedSource.Name, LastPolled: null, Report.Error: null }
+        );
+        var statusCode = isStarting || !state.Leadership.IsLeader ? StatusCodes.Status503ServiceUnavailable : StatusCodes.Status404NotFound;
+        return RenderAsync<NotFoundPage>(context, [], statusCode: statusCode);
+    }
 
     private IEnumerable<ReportedCluster> ListClusters(HttpContext context) =>
         ReportedCluster.ListAll(state).Where(cluster => CanView(context, cluster));

@@ -92,8 +92,7 @@ internal static partial class StatusOverview
         [
             hasFailedMember || report.Phase == ClusterPhase.Orphaned ? report.Summary : null,
             (report.Outage ?? report.Degradation)?.Message,
-            report.DataRisk?.Message,
-            report.BackupWarning?.Message,
+            .. report.ListDataRisks(),
             report.CountDrift() > 0 ? "The cluster has drifted from Git" : null,
             DriftEntry.RenderLinesToKeep(report.Drifts) is null
                 ? null

@@ -1,6 +1,9 @@
 using System.Diagnostics;
 using System.Text;
 using System.Text.RegularExpressions;
+using GitOpsOperator.Drift.Comparison;
+using GitOpsOperator.Drift.Ledger;
+using GitOpsOperator.Operator.Outputs.Page;
 using GitOpsOperator.Reconcile.Status;
 
 namespace GitOpsOperator.Operator.Tests.Outputs.Page;
@@ -72,6 +75,44 @@ public sealed partial class OverviewTests
         Assert.Contains("etcd/team-001", Row().Matches(html).Select(row => row.Groups[1].Value));
         Assert.Equal("etcd/team-001", Assert.Single(Row().Matches(await page.GetAsync("/?phase=Degraded"))).Groups[1].Value);
         Assert.Equal("etcd/billing", Assert.Single(Row().Matches(await page.GetAsync("/?phase=Blocked"))).Groups[1].Value);
+    }
+
+    [Fact]
+    public async Task Failing_backup_is_shown_although_the_cluster_has_converged()
+    {
+        var sample = new PageSample(healthy: 70);
+        var failure = new Condition("BackedUp", false, "Failed", "the bucket is missing");
+        sample.Add("platform", PageSample.Converged("team-001", 1) with { Conditions = [failure] });
+        await using var page = await ServedPage.StartAsync(sample);
+
+        Assert.Matches("class=\"bad\">[^<]*the bucket is missing", await page.GetAsync("/"));
+        Assert.Contains(
+            "notice bad\"><p>the bucket is missing",
+            await page.GetAsync("/clusters/etcd/default/team-001"),
+            StringComparison.Ordinal
+        );
+    }
+
+    [Fact]
+    public void Reverted_edit_outlasts_its_report()
+    {
+        var fact = new DriftFact(
+            "Service/a",
+            "spec.type",
+            DriftClass.Drift,
+            "ClusterIP",
+            "NodePort",
+            Actor: null,
+            Reverts: true,
+            "reverted"
+        );
+        var edit = new DriftEntry(fact, DateTimeOffset.UnixEpoch, ResolvedAt: DateTimeOffset.UnixEpoch, "reverted", When: null);
+        var (history, report) = (new DriftHistory(), PageSample.Converged("team-001", 1));
+
+        history.Record([report with { Drifts = [edit] }]);
+        history.Record([report]);
+
+        Assert.Equal([edit], history.List(report));
     }
 
     [Fact]

@@ -47,6 +47,11 @@ public sealed class PageTests
     {
         await using var world = await OperatorWorld.StartAsync();
         var host = await world.StartOperatorAsync("operator");
+        await OperatorWorld.UntilAsync(
+            async () => (await OperatorWorld.QueryAsync(host, path)).Code != HttpStatusCode.ServiceUnavailable,
+            "the first poll"
+        );
+
         Assert.Equal(HttpStatusCode.NotFound, (await OperatorWorld.QueryAsync(host, path)).Code);
     }
 

@@ -1,0 +1,24 @@
+using GitOpsOperator.Drift.Ledger;
+using GitOpsOperator.Reconcile.Status;
+
+namespace GitOpsOperator.Operator.Outputs.Page;
+
+/// <summary>Remembers the last reverted edits of each cluster. A report keeps them for only a minute.</summary>
+internal sealed class DriftHistory
+{
+    private const int MaxEntries = 20;
+
+    private volatile Dictionary<ClusterKey, ImmutableArray<DriftEntry>> _resolvedByCluster = [];
+
+    public void Record(IEnumerable<ClusterReport> reports) =>
+        _resolvedByCluster = reports.ToDictionary(report => report.Cluster, report => ListResolved(report).ToImmutableArray());
+
+    public ImmutableArray<DriftEntry> List(ClusterReport report) =>
+        [.. report.ListDriftResults().Where(drift => drift.ResolvedAt is null), .. ListResolved(report)];
+
+    private IEnumerable<DriftEntry> ListResolved(ClusterReport report) =>
+        report
+            .Drifts.Where(drift => drift.ResolvedAt is not null)
+            .UnionBy(_resolvedByCluster.GetValueOrDefault(report.Cluster, []), drift => (drift.Fact.Target, drift.Fact.Path))
+            .Take(MaxEntries);
+}
