@@ -52,6 +52,17 @@ internal sealed record RolloutHold(Blocker Blocker, bool NeedsPerson)
         return new(new Blocker(ChangeControlBlockers.WaveNotStarted, $"{waveLabel}, in which {cause}", fix), NeedsPerson: true);
     }
 
+    /// <inheritdoc cref="CreateForSoak"/>
+    public static RolloutHold CreateForUnapprovedMember(string waveLabel, RolloutMember member) =>
+        new(
+            new(
+                ChangeControlBlockers.WaveNotStarted,
+                $"{waveLabel}, in which {member.Key} needs an approval",
+                $"Add the approval that the status of {member.Key} shows, or revert the change"
+            ),
+            NeedsPerson: true
+        );
+
     /// <summary>Returns the hold of a later wave that waits for the wave with this hold.</summary>
     public RolloutHold ToLaterWaveHold(string waveLabel) =>
         Blocker.Kind == ChangeControlBlockers.RolloutStopped

@@ -99,6 +99,9 @@ internal sealed record RolloutMember(ClusterKey Key, int WaveIndex, ManifestDige
     /// <summary>True if the cluster cannot reach its running spec without a fix or an approval, even outside a rollout.</summary>
     public bool IsBlocked { get; init; }
 
+    /// <summary>True if the cluster's current report asks for an approval.</summary>
+    public bool AsksForApproval { get; init; }
+
     /// <summary>The edits of the newest revision and any other differences from the running spec that are not recorded yet.</summary>
     public ImmutableArray<FieldEdit> Edits { get; init; } = [];
 
@@ -202,6 +205,12 @@ internal sealed record RolloutMember(ClusterKey Key, int WaveIndex, ManifestDige
 
     /// <summary>True if the pending spec may be the fix for a broken cluster. It waits only for the tests of its own edits.</summary>
     public bool IsUrgent => HasFailed || IsBlocked;
+
+    /// <summary>True if the cluster's update needs an approval, and Git has no new approval for the cluster.</summary>
+    public bool AwaitsApproval =>
+        AsksForApproval
+        && Stage == RolloutStage.Updating
+        && !(RunningManifest.Value is { } running && Desired!.HasApprovalMissingFrom(running));
 
     /// <summary>True if the cluster counts toward its wave's <c>atOnce</c> limit.</summary>
     public bool IsChanging =>

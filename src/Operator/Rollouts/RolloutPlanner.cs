@@ -174,6 +174,11 @@ internal sealed class RolloutPlanner
             return stopHold;
         }
 
+        if (members.FirstOrDefault(member => member.AwaitsApproval) is { } unapprovedMember)
+        {
+            return RolloutHold.CreateForUnapprovedMember(waveLabel, unapprovedMember);
+        }
+
         return members.All(IsFinished) ? null : RolloutHold.CreateForSoak(waveLabel, wave);
     }
 

@@ -38,6 +38,19 @@ public sealed class RolloutPlannerTests
     }
 
     [Fact]
+    public void Later_wave_needs_a_person_while_a_canary_needs_an_approval()
+    {
+        _fleet.Push("new");
+        _fleet.Report(0, ClusterPhase.Blocked, new(ReconcileBlockers.NeedsApproval, "data is lost", "Approve it") { Approval = "d1" });
+
+        var blocker = _fleet.Pass().Holds[Key(6)].Blocker;
+        Assert.Equal(ChangeControlBlockers.RolloutStopped, blocker.Kind);
+        Assert.Contains($"{Key(0)} needs an approval", blocker.Reason, StringComparison.Ordinal);
+        _fleet.Heal(0);
+        Assert.Equal(18, _fleet.CompleteWave().StartingClusters.Count());
+    }
+
+    [Fact]
     public void Soak_time_restarts_if_a_cluster_is_briefly_unhealthy()
     {
         _fleet.Push("new");
