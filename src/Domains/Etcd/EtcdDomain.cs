@@ -249,10 +249,14 @@ public sealed partial class EtcdDomain : ClusterDomain<EtcdDesired, EtcdLive, Et
         var usedTls = oldEntries.GetValueOrDefault("certificateSecret") is { Length: > 0 };
         var prefersTls = spec.Tls?.Clients == TlsMode.Required || (spec.Tls?.Clients == TlsMode.Allowed && usedTls);
         var usesTls = prefersTls && live.Members.All(member => member.Pod is null or { ServesTls: true });
+        var address = $"{names.ClientService}.{live.Cluster.Namespace}.svc:{EtcdNames.ClientPort}";
         return new()
         {
-            ["endpoints"] = $"{(usesTls ? "https" : "http")}://{names.ClientService}.{live.Cluster.Namespace}.svc:{EtcdNames.ClientPort}",
+            ["endpoints"] = $"{(usesTls ? "https" : "http")}://{address}",
             ["certificateSecret"] = usesTls ? names.ClientCertificate : "",
+            ["plainEndpoints"] = $"http://{address}",
+            ["tlsEndpoints"] = $"https://{address}",
+            ["tlsCertificateSecret"] = names.ClientCertificate,
         };
     }
 

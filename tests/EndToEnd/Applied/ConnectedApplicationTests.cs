@@ -57,12 +57,14 @@ public sealed class ConnectedApplicationTests
 
         await etcd.ApplyAndWaitAsync("tls: {client: {mode: Allowed}}");
         Assert.Equal("paid", await etcd.GetAsync("order"));
+        var duringSwitch = await run.ReadSecretAsync("default", "orders-connection");
+        Assert.Equal(duringSwitch["endpoints"], duringSwitch["plainEndpoints"]);
 
         await etcd.ApplyAndWaitAsync("tls: {client: {mode: Required}}");
-        var certificate = await run.ReadSecretAsync(
-            "default",
-            (await run.ReadSecretAsync("default", "orders-connection"))["certificateSecret"]
-        );
+        var connection = await run.ReadSecretAsync("default", "orders-connection");
+        Assert.Equal(connection["endpoints"], duringSwitch["tlsEndpoints"]);
+        Assert.Equal(connection["certificateSecret"], duringSwitch["tlsCertificateSecret"]);
+        var certificate = await run.ReadSecretAsync("default", connection["certificateSecret"]);
         string[] options =
         [
             $"--cacert={await run.WriteFileAsync("ca.crt", certificate["ca.crt"])}",
