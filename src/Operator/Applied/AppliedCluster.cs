@@ -136,6 +136,8 @@ internal sealed class AppliedCluster(AppliedKind kind, ClusterKey key, AppliedCo
 
     private async Task FollowObjectAsync(CustomObject resource, AppliedFacts facts, bool isNamedByGit, CancellationToken cancellationToken)
     {
+        // Git's leftovers could make the spec invalid, so they are removed first.
+        resource = await kind.ReleaseSpecAsync(resource, cancellationToken);
         context.State.Applied.References[key] = kind.CreateReference(resource);
         var isUnchanged = _parsed?.Revision == AppliedManifest.ComputeRevision(kind.Kind, resource);
         var manifest = _parsed = isUnchanged ? _parsed! : Read(resource);

@@ -83,61 +83,28 @@ internal sealed class AppliedKind
             ? (resource.GetAnnotation(annotation) ?? "") == controllerId
             : (resource.GetLabel(ObjectLabels.Owner) ?? owner.Label) == owner.Label;
 
-    /// <summary>
-    /// Labels the object, so that other instances of this operator ignore it. A former mirror also loses its annotations, the fields that
-    /// only Git has set, and the operator's ownership of the others, which would conflict with the user's next server-side apply.
-    /// </summary>
+    /// <summary>Returns the object after a former mirror has lost the fields that only Git has set.</summary>
+    public async Task<CustomObject> ReleaseSpecAsync(CustomObject resource, CancellationToken cancellationToken) =>
+        Kind.ControllerAnnotation is null
+            ? await new CustomResourceCalls(_client, Kind.Projected!).ReleaseSpecAsync(resource, cancellationToken)
+            : resource;
+
+    /// <summary>Labels the object, so that other instances of this operator ignore it. A former mirror loses its annotations.</summary>
     public async Task ClaimAsync(CustomObject resource, CancellationToken cancellationToken)
     {
         var isClaimed = resource.GetLabel(ObjectLabels.Owner) is not null && !UserCreatedObjects.IsMirror(resource);
-        if (Kind.ControllerAnnotation is not null || (isClaimed && resource.Metadata.ManagedFields?.Any(IsMirrorWrite) != true))
+        if (Kind.ControllerAnnotation is not null || isClaimed)
         {
             return;
-        }
-
-        if (DeliveryTools.ListSpecAppliers(resource).Contains(ObjectLabels.FieldManager))
-        {
-            var release = new CustomObject
-            {
-                ApiVersion = Kind.ApiVersion,
-                Kind = Kind.Name,
-                Metadata = new()
-                {
-                    Name = resource.Name(),
-                    NamespaceProperty = resource.Namespace(),
-                    Uid = resource.Uid(),
-                    ResourceVersion = resource.ResourceVersion(),
-                },
-                Spec = DeliveryTools.FindSpecToKeep(resource),
-            };
-            resource = await new CustomResourceCalls(_client, Kind.Projected!).ApplyAsync(release, cancellationToken);
         }
 
         var metadata = new JsonObject
         {
             ["labels"] = new JsonObject { [ObjectLabels.Owner] = _owner.Label },
             ["annotations"] = new JsonObject { [ObjectLabels.RepositoryAnnotation] = null, [ObjectLabels.PathAnnotation] = null },
+            ["resourceVersion"] = resource.ResourceVersion(),
         };
-        var labeled = await PatchMetadataAsync(resource, metadata, cancellationToken);
-        if (labeled.Metadata.ManagedFields is { } entries && entries.Any(IsMirrorWrite))
-        {
-            // The API server ignores an empty list, but resets the managers for a list with one empty entry.
-            var otherEntries = entries.Where(entry => !IsMirrorWrite(entry)).DefaultIfEmpty(new()).ToList();
-            await PatchMetadataAsync(
-                labeled,
-                new() { ["managedFields"] = JsonNode.Parse(KubernetesJson.Serialize(otherEntries)) },
-                cancellationToken
-            );
-        }
-    }
-
-    private static bool IsMirrorWrite(V1ManagedFieldsEntry entry) =>
-        entry is { Manager: ObjectLabels.FieldManager, Operation: "Apply", Subresource: null or "" };
-
-    private Task<CustomObject> PatchMetadataAsync(CustomObject resource, JsonObject metadata, CancellationToken cancellationToken)
-    {
-        metadata["resourceVersion"] = resource.ResourceVersion();
-        return _client.CustomObjects.PatchNamespacedCustomObjectAsync<CustomObject>(
+        await _client.CustomObjects.PatchNamespacedCustomObjectAsync<CustomObject>(
             new V1Patch(new JsonObject { ["metadata"] = metadata }.ToJsonString(), V1Patch.PatchType.MergePatch),
             _resource.Group,
             _resource.Version,

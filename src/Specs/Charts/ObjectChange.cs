@@ -9,10 +9,15 @@ namespace GitOpsOperator.Specs.Charts;
 /// <param name="After">Null if the object is deleted.</param>
 public sealed record ObjectChange(ReleaseChange Release, ChartObject? Before, ChartObject? After)
 {
+    public const string ResourcePolicy = "helm.sh/resource-policy";
+
     public ChartObject Latest => After ?? Before!;
 
     /// <summary>Compares all releases together, because an object can move to another release.</summary>
-    public static List<ObjectChange> List(IEnumerable<ReleaseChange> releases)
+    public static List<ObjectChange> List(IEnumerable<ReleaseChange> releases) => ListWithKept(releases).FindAll(change => !change.IsKept);
+
+    /// <summary>Includes the removed objects that their chart asks Helm to keep.</summary>
+    public static List<ObjectChange> ListWithKept(IEnumerable<ReleaseChange> releases)
     {
         var changes = new Dictionary<(string, string, string), ObjectChange>();
         foreach (var release in releases.Where(release => release.After is not null))
@@ -28,15 +33,15 @@ public sealed record ObjectChange(ReleaseChange Release, ChartObject? Before, Ch
             }
         }
 
-        return [.. changes.Values.Where(change => change.Before != change.After && !change.IsKept)];
+        return [.. changes.Values.Where(change => change.Before != change.After)];
     }
 
     /// <summary>Compares each release alone, so an object that moves is both deleted and added.</summary>
     public static IEnumerable<ObjectChange> ListByRelease(IEnumerable<ReleaseChange> releases) =>
         releases.SelectMany(release => List([release]));
 
-    private bool IsKept =>
-        After is null && Release.IsInstalledByHelm && Before!.Root["metadata"]["annotations"]["helm.sh/resource-policy"].Text == "keep";
+    public bool IsKept =>
+        After is null && Release.IsInstalledByHelm && Before!.Root["metadata"]["annotations"][ResourcePolicy].Text == "keep";
 
     public bool ChangesData => After is null || Before is null || !ReadData(Before).ToHashSet().SetEquals(ReadData(After));
 

@@ -1,3 +1,5 @@
+using GitOpsOperator.Drift.Cache;
+using GitOpsOperator.Operator.Tests.Running;
 using GitOpsOperator.Reconcile.Status;
 using GitOpsOperator.Specs;
 using GitOpsOperator.TestKit;
@@ -230,6 +232,89 @@ public sealed class AppliedMoveTests : IAsyncLifetime
 
         await _world.KubectlAsync("wait", "etcdcluster/carts", "--for=jsonpath={.spec.grace}=5m", TestWaitLimit.Argument);
         Assert.Null((await _world.ReadAsync("carts")).GetAnnotation(AppliedSource.Annotation));
+    }
+
+    [Fact]
+    public async Task Earlier_client_side_apply_does_not_undo_a_later_edit()
+    {
+        await CommitAsync($"{Spec}, grace: 5m", "5m");
+        await _world.KubectlAsync("apply", "-f", _world.Git.Write("object.yaml", Format("carts", $"{Spec}, grace: 7m", ForObject)));
+        await _world.WaitForConditionAsync("carts", "Ready", "False", "");
+        await PatchAsync("""{"grace": "9m"}""");
+
+        Assert.Equal("9m", $"{(await RemoveFromGitAsync()).Spec!["grace"]}");
+    }
+
+    [Fact]
+    public async Task Mirror_with_only_the_annotation_follows_Git_and_keeps_its_settings()
+    {
+        await _world.CreateClusterAsync("carts");
+
+        // The times of field managers are whole seconds.
+        var appliedAt = (await _world.ReadAsync("carts")).Metadata.ManagedFields.Max(entry => entry.Time)!.Value.ToUniversalTime();
+        await OperatorWorld.UntilAsync(
+            () => Task.FromResult(TimeProvider.System.GetUtcNow().UtcDateTime > appliedAt.AddSeconds(1)),
+            "a second has passed"
+        );
+        await CommitAsync($"{Spec}, grace: 5m", "5m", ForGit);
+        await _world.AnnotateAsync("carts", AppliedSource.Applied);
+        await CommitAsync($"{Spec}, grace: 7m, keepHistory: true", "7m");
+
+        var spec = (await RemoveFromGitAsync()).Spec!;
+        Assert.Equal("7m true", $"{spec["grace"]} {spec["keepHistory"]}");
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Partial_write_keeps_the_other_settings_from_Git(bool isServerSide)
+    {
+        await CommitAsync($"{Spec}, grace: 5m, keepHistory: true", "5m");
+        await _world.AnnotateAsync("carts", AppliedSource.Applied);
+        var file = _world.Git.Write("object.yaml", Format("carts", "grace: 7m"));
+        await (
+            isServerSide
+                ? _world.KubectlAsync("apply", "--server-side", "--force-conflicts", "-f", file)
+                : PatchAsync("""{"grace": "7m"}""")
+        );
+
+        var spec = (await RemoveFromGitAsync()).Spec!;
+        Assert.Equal("7m true", $"{spec["grace"]} {spec["keepHistory"]}");
+    }
+
+    [Fact]
+    public async Task Leftover_from_Git_does_not_invalidate_an_object()
+    {
+        await CommitAsync($"{Spec}, grace: 5m, image: {{tag: v3.5.16}}", "5m");
+        _world.Git.Commit("carts.yaml", _ => "");
+        await _world.EvaluateAsync();
+        await _world.StopAsync();
+        var file = _world.Git.Write("object.yaml", Format("carts", Spec.Replace("3.5.16", "3.5.21"), ForObject));
+        await _world.KubectlAsync("apply", "--server-side", "--force-conflicts", "-f", file);
+
+        await _world.StartAsync(withGit: true);
+
+        await _world.WaitForOwnerAsync("carts", AppliedSource.Url);
+        Assert.Null((await _world.ReadAsync("carts")).Spec!["image"]);
+    }
+
+    private async Task CommitAsync(string spec, string grace, string metadata = "")
+    {
+        _world.Git.Commit("carts.yaml", _ => Format("carts", spec, metadata));
+        await _world.EvaluateAsync();
+        await _world.WaitForMirrorAsync("carts");
+        await _world.KubectlAsync("wait", "etcdcluster/carts", $"--for=jsonpath={{.spec.grace}}={grace}", TestWaitLimit.Argument);
+    }
+
+    private Task<string> PatchAsync(string spec) =>
+        _world.KubectlAsync("patch", "etcdcluster/carts", "--type=merge", "-p", $$"""{"spec": {{spec}} }""");
+
+    private async Task<CustomObject> RemoveFromGitAsync()
+    {
+        _world.Git.Commit("carts.yaml", _ => "");
+        await _world.EvaluateAsync();
+        await _world.WaitForOwnerAsync("carts", AppliedSource.Url);
+        return await _world.ReadAsync("carts");
     }
 
     private async Task CreateWithFluxAsync(string spec)

@@ -30,7 +30,10 @@ internal sealed class AppliedPrediction(
     private readonly ManifestPolicy _policy = configuration.AppliedPolicy;
     private readonly RepositoryScopes _scopes = new(configuration.Scopes);
     private readonly Dictionary<ClusterKey, ClusterOrigin> _origins = domains.SelectMany(domain => domain.KnownOrigins).ToDictionary();
-    private readonly List<ObjectChange> _removals = [.. ObjectChange.ListByRelease(change.Releases).Where(item => item.After is null)];
+    private readonly List<ObjectChange> _removals =
+    [
+        .. change.Releases.SelectMany(release => ObjectChange.ListWithKept([release])).Where(item => item.After is null),
+    ];
 
     public List<Finding> Findings { get; } = [];
 
@@ -186,7 +189,7 @@ internal sealed class AppliedPrediction(
             from release in change.Releases
             from item in release.After?.Objects ?? []
             select new ObjectChange(release, item, item);
-        return from objects in ObjectChange.List(change.Releases).UnionBy(unchangedObjects, objects => objects.Latest.Key)
+        return from objects in ObjectChange.ListWithKept(change.Releases).UnionBy(unchangedObjects, objects => objects.Latest.Key)
             from kind in IsPullRequest ? configuration.AppliedKinds : Modules.AllKinds
             where kind.AppliedResource is not null && objects.Latest.Kind == kind.Name && objects.Latest.ApiVersion == kind.ApiVersion
             select new Candidate(kind, new(kind.Domain, objects.Latest.Namespace, objects.Latest.Name), objects.Release, objects);
@@ -238,11 +241,19 @@ internal sealed class AppliedPrediction(
         }
 
         var former = objects.After is null || live is null ? null : FindFormerRelease(candidate, live);
-        if (former is not null && await FindStoppingRecordAsync(candidate, live!, cancellationToken) is not null)
+        if (former is { IsInstalledByHelm: false } && await FindStoppingRecordAsync(candidate, live!, cancellationToken) is not null)
         {
             return candidate.Fail(
                 $"its object moves from {former.Source} to {release.Source}, so it may be deleted first, which stops all pods. "
                     + "Set deletionPolicy: Retain in an earlier change"
+            );
+        }
+
+        if (former is { IsInstalledByHelm: true } && FindOwner(key) == AppliedSource.Name)
+        {
+            return candidate.Fail(
+                $"its object moves from {former.Source} to {release.Source}, so Helm may delete it after the adoption, which ends "
+                    + $"failovers and backups. Add the annotation {ObjectChange.ResourcePolicy}: keep in an earlier change, and retain it"
             );
         }
 
@@ -255,8 +266,9 @@ internal sealed class AppliedPrediction(
         if (objects.After is null)
         {
             // Helm deletes what its release no longer renders, even if another release has adopted the object.
-            return live is not null && (isInstalled != false || release.IsInstalledByHelm) && FindOwner(key) == AppliedSource.Name
-                ? PredictDeletion(candidate, await FindStoppingRecordAsync(candidate, live, cancellationToken))
+            var isDeleted = live is not null && (isInstalled != false || release.IsInstalledByHelm) && !IsKept(objects, live);
+            return isDeleted && FindOwner(key) == AppliedSource.Name
+                ? PredictDeletion(candidate, await FindStoppingRecordAsync(candidate, live!, cancellationToken))
                 : null;
         }
 
@@ -266,7 +278,8 @@ internal sealed class AppliedPrediction(
         {
             return candidate.Fail(
                 $"{release.Source} adopts its object, and deletes it if the release fails, which stops all pods. "
-                    + "Set deletionPolicy: Retain on the live object first"
+                    + $"First annotate the live object with meta.helm.sh/release-name={release.Name} and meta.helm.sh/release-namespace, "
+                    + "and label it app.kubernetes.io/managed-by=Helm"
             );
         }
 
@@ -280,12 +293,27 @@ internal sealed class AppliedPrediction(
         };
     }
 
-    private ReleaseChange? FindFormerRelease(Candidate candidate, CustomObject live) =>
-        _removals
-            .Where(removal => removal.Latest.Key == candidate.Objects!.Latest.Key)
+    /// <summary>Helm reads the policy from the chart in an uninstallation, but from the live object in an upgrade.</summary>
+    private static bool IsKept(ObjectChange removal, CustomObject live) =>
+        removal.IsKept && live.GetAnnotation(ObjectChange.ResourcePolicy) == "keep";
+
+    /// <summary>Returns the release that deletes the object in the same change, or null.</summary>
+    private ReleaseChange? FindFormerRelease(Candidate candidate, CustomObject live)
+    {
+        var (release, objects) = (candidate.Release, candidate.Objects!);
+        ObjectChange[] renames = release.FormerSource is { } source
+            ? [new(release with { Source = source }, objects.Before ?? objects.After, After: null)]
+            : [];
+
+        // The new release removes the policy from the live object if its own chart lacks it.
+        var retainsPolicy = objects.Latest.Root["metadata"]["annotations"][ObjectChange.ResourcePolicy].Text == "keep";
+        return _removals
+            .Where(removal => removal.Latest.Key == objects.Latest.Key)
+            .Concat(renames)
+            .Where(removal => !(retainsPolicy && IsKept(removal, live)))
             .Select(removal => removal.Release)
-            .Concat(candidate.Release.FormerSource is { } source ? [candidate.Release with { Source = source }] : [])
-            .FirstOrDefault(release => ReleaseOwnership.IsInstalledBy(live.Metadata, release) != false);
+            .FirstOrDefault(former => ReleaseOwnership.IsInstalledBy(live.Metadata, former) != false);
+    }
 
     /// <summary>Returns the record that the operator would follow after the deletion, or null if the cluster would keep running.</summary>
     private async Task<AppliedRecord?> FindStoppingRecordAsync(Candidate candidate, CustomObject live, CancellationToken cancellationToken)

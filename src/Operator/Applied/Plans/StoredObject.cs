@@ -19,15 +19,30 @@ internal static class StoredObject
         var liveRoot = SpecNode.Parse(
             JsonSerializer.Serialize(new { metadata = new { annotations = live?.Annotations() }, spec = live?.Spec })
         );
-        JsonNode? MergeField(params string[] path)
+        JsonNode? MergeField(List<SpecNode> earlierApplies, params string[] path)
         {
             SpecNode Select(SpecNode root) => path.Aggregate(root, (node, name) => node[name]);
             return before is null || live is null
-                ? Apply(Select(after.Root), Select(liveRoot), [.. ListEarlierApplies(live).Select(root => path.Aggregate(root, FindField))])
+                ? Apply(Select(after.Root), Select(liveRoot), earlierApplies.ConvertAll(root => path.Aggregate(root, FindField)))
                 : merge.Merge(Select(before.Root), Select(after.Root), Select(liveRoot), string.Join('.', path));
         }
 
-        var annotations = SpecNode.Parse(MergeField("metadata", "annotations")?.ToJsonString() ?? "{}");
+        var applies = ListEarlierApplies(live, includesMirror: true);
+        var spec = MergeField(applies, "spec") as JsonObject;
+
+        // The operator removes Git's leftovers only after an apply of a whole manifest, which Helm 3 never makes.
+        if (before is null && change.Release.IsInstalledByHelm && live?.Metadata.ManagedFields?.Any(SpecWriters.IsMirrorWrite) == true)
+        {
+            var fullSpec = (JsonObject)MergeField(ListEarlierApplies(live, includesMirror: false), "spec")!;
+            var leftovers = fullSpec
+                .Where(field => !JsonNode.DeepEquals(field.Value, spec?[field.Key]))
+                .Select(field => field.Key)
+                .ToList();
+            merge.KeptFields.AddRange(leftovers.Count == 0 ? [] : [$"Git's settings in {string.Join(", ", leftovers)}"]);
+            spec = fullSpec;
+        }
+
+        var annotations = SpecNode.Parse(MergeField(applies, "metadata", "annotations")?.ToJsonString() ?? "{}");
         return new()
         {
             Metadata = new()
@@ -39,7 +54,7 @@ internal static class StoredObject
                 Labels = live?.Labels() ?? ObjectChange.ReadStrings(after.Root["metadata"]["labels"]),
                 Annotations = ObjectChange.ReadStrings(annotations),
             },
-            Spec = MergeField("spec") as JsonObject,
+            Spec = spec,
             Status = live?.Status,
         };
     }
@@ -75,12 +90,14 @@ internal static class StoredObject
     }
 
     /// <summary>Lists field sets, and then kubectl's last manifest. An update by Helm 3 or Argo CD is also an apply.</summary>
-    private static IEnumerable<SpecNode> ListEarlierApplies(CustomObject? live) =>
+    private static List<SpecNode> ListEarlierApplies(CustomObject? live, bool includesMirror) =>
         (live?.Metadata.ManagedFields ?? [])
             .Where(entry => entry.Subresource is null && (entry.Operation == "Apply" || entry.Manager is "helm" or "argocd-controller"))
+            .Where(entry => includesMirror || !SpecWriters.IsMirrorWrite(entry))
             .Select(entry => JsonSerializer.Serialize(entry.FieldsV1))
-            .Append(live?.GetAnnotation(DeliveryTools.LastApplied) is ['{', ..] json ? json : "{}")
-            .Select(SpecNode.Parse);
+            .Append(live?.GetAnnotation(SpecWriters.LastApplied) is ['{', ..] json ? json : "{}")
+            .Select(SpecNode.Parse)
+            .ToList();
 
     private static SpecNode FindField(SpecNode node, string name) => node[name].Exists ? node[name] : node[$"f:{name}"];
 }

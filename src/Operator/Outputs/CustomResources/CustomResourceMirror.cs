@@ -276,7 +276,7 @@ internal sealed partial class CustomResourceMirror
     {
         // Flux or Argo CD may have read a new manifest before the operator.
         var mayBeInGit =
-            DeliveryTools.IsManagedByFluxOrArgo(resource)
+            DeliveryTools.IsFromFluxOrArgo(resource)
             && (
                 _state.Clusters.FindRepository(cluster) is not null
                 || !_state.Repositories.All.All(repository => GetDelivery(cluster).IsPolled(resource, repository))

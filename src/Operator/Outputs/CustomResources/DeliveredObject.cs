@@ -18,7 +18,7 @@ internal sealed class DeliveredObject(ManifestKind kind, OperatorState state, Ti
 
     private (string? Uid, long? Number, long SeenAt, bool IsInGit) _generation;
 
-    private string? _comparedSpec;
+    private (string? Spec, bool IsSame) _comparison;
 
     /// <summary>Returns whether the operator has read a repository since it first saw the object's generation.</summary>
     public bool IsPolled(CustomObject live, RepositorySnapshot repository)
@@ -26,7 +26,7 @@ internal sealed class DeliveredObject(ManifestKind kind, OperatorState state, Ti
         if ((_generation.Uid, _generation.Number) != (live.Uid(), live.Generation()))
         {
             _generation = (live.Uid(), live.Generation(), time.GetTimestamp(), IsInGit: false);
-            _comparedSpec = null;
+            _comparison = default;
         }
 
         return repository.PollStartedAt >= _generation.SeenAt;
@@ -37,8 +37,10 @@ internal sealed class DeliveredObject(ManifestKind kind, OperatorState state, Ti
     {
         var isReportCurrent = IsPolled(live, repository) && !state.Clusters.IsPending(report.Cluster);
 
-        // The answer stays true if the operator moves on to a commit that the tool has not applied yet.
-        _generation.IsInGit = _generation.IsInGit || _conditions.HasEverCompleted(live) || HasReportedSpec(live, report);
+        // The answer stays true if the operator moves on to a commit that the tool has not applied yet. An object that waits for a move
+        // receives no such commit, and would undo it.
+        var wasInGit = !DeliveryTools.AsksToDefineCluster(live) && (_generation.IsInGit || _conditions.HasEverCompleted(live));
+        _generation.IsInGit = wasInGit || HasReportedSpec(live, report);
         var objectReport = _generation.IsInGit ? report : ExplainDifference(report, repository.Name, isReportCurrent);
         return report with { Conditions = _conditions.TrackAndCreate(objectReport, live, time.GetUtcNow()) };
     }
@@ -60,13 +62,14 @@ internal sealed class DeliveredObject(ManifestKind kind, OperatorState state, Ti
     /// <summary>Each reported spec is compared only once with a generation.</summary>
     private bool HasReportedSpec(CustomObject live, ClusterReport report)
     {
-        if (report.Spec is null || report.Spec == _comparedSpec)
+        if (report.Spec is not null && report.Spec != _comparison.Spec)
         {
-            return false;
+            var isSame =
+                Parse(live.Spec) is { } delivered && Parse(JsonNode.Parse(report.Spec)!.AsObject())?.HasSameSpec(delivered) == true;
+            _comparison = (report.Spec, isSame);
         }
 
-        _comparedSpec = report.Spec;
-        return Parse(live.Spec) is { } delivered && Parse(JsonNode.Parse(report.Spec)!.AsObject())?.HasSameSpec(delivered) == true;
+        return _comparison.IsSame;
 
         ClusterManifest? Parse(JsonObject? spec)
         {

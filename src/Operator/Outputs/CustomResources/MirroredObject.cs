@@ -69,7 +69,7 @@ internal sealed class MirroredObject(
         _lastWrite = (report, versionBeforeWrite);
     }
 
-    /// <returns>The resource after any write, or null if the resource does not exist.</returns>
+    /// <returns>The resource after any write, or null if the resource does not exist or has changed in the meantime.</returns>
     private async Task<CustomObject?> SyncSpecAndMetadataAsync(
         ClusterReport report,
         string repositoryUrl,
@@ -82,12 +82,17 @@ internal sealed class MirroredObject(
             return live;
         }
 
-        if (live is not null && DeliveryTools.HasOwnSpec(live))
+        try
         {
-            return await ApplyMetadataAndReleaseSpecAsync(desired, live, cancellationToken);
+            return live is not null && DeliveryTools.HasOwnSpec(live)
+                ? await ApplyMetadataAndReleaseSpecAsync(desired, live, cancellationToken)
+                : await WriteSpecAndRevertEditsAsync(report.Cluster, desired, live, cancellationToken);
         }
-
-        return await WriteSpecAndRevertEditsAsync(report.Cluster, desired, live, cancellationToken);
+        catch (HttpOperationException error) when (live is not null && error.Response.StatusCode == HttpStatusCode.Conflict)
+        {
+            // The watch reports the newer version, which may have its own spec.
+            return null;
+        }
     }
 
     /// <summary>
@@ -103,26 +108,11 @@ internal sealed class MirroredObject(
     {
         _appliedSpec = null;
         _driftLedger.RecordObservation([]);
-        var ownsSpecFields = DeliveryTools.ListSpecAppliers(live).Contains(ObjectLabels.FieldManager);
-        desired.Spec = ownsSpecFields ? DeliveryTools.FindSpecToKeep(live) : null;
-        if (HasSameMetadata(desired, live) && (!ownsSpecFields || JsonNode.DeepEquals(desired.Spec, live.Spec)))
-        {
-            return live;
-        }
+        var released = await calls.ReleaseSpecAsync(live, cancellationToken);
 
-        // These preconditions keep the request from recreating a pruned resource, and from overwriting a newer apply.
-        desired.Metadata.ResourceVersion = desired.Spec is null ? null : live.ResourceVersion();
-        desired.Metadata.Uid = live.Metadata.Uid;
-        try
-        {
-            return await calls.ApplyAsync(desired, cancellationToken);
-        }
-        catch (HttpOperationException error)
-            when (error.Response.StatusCode is HttpStatusCode.UnprocessableEntity or HttpStatusCode.Conflict)
-        {
-            // The resource has changed, or a required field has no other field manager yet. The operator retries after the next change.
-            return live;
-        }
+        // The UID keeps the request from recreating a pruned resource.
+        (desired.Spec, desired.Metadata.Uid) = (null, live.Uid());
+        return HasSameMetadata(desired, released) ? released : await calls.ApplyAsync(desired, cancellationToken);
     }
 
     private async Task<CustomObject> WriteSpecAndRevertEditsAsync(
@@ -142,7 +132,7 @@ internal sealed class MirroredObject(
         // from Git are not reported as manual edits.
         if (UserCreatedObjects.IsUserCreated(live, owner))
         {
-            await calls.ReplaceSpecAsync(desired, live, cancellationToken);
+            desired.Metadata.ResourceVersion = (await calls.ReplaceSpecAsync(desired, live, cancellationToken)).ResourceVersion();
             return await ApplyAndRecordSpecAsync(desired, desiredSpecJson, cancellationToken);
         }
 
@@ -162,6 +152,7 @@ internal sealed class MirroredObject(
             return live;
         }
 
+        desired.Metadata.ResourceVersion = live.ResourceVersion();
         var updatedResource = await ApplyAndRecordSpecAsync(desired, desiredSpecJson, cancellationToken);
         if (editToRevert is not null)
         {

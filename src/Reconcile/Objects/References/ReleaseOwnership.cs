@@ -37,12 +37,14 @@ public static class ReleaseOwnership
             return trackingId.Split(':')[0].Split('_')[^1] == release.SourceName;
         }
 
+        var instances = metadata.Labels?.Where(label => InstanceLabels.Contains(label.Key)).Select(label => label.Value).ToList() ?? [];
         if (GetAnnotation(HelmName) is not null)
         {
-            return false;
+            // Argo CD can track by label, and leaves Helm's marks on an object that it adopts.
+            var mayBeAdopted = release is { IsInstalledByHelm: false, IsKustomization: false } && instances.Contains(release.SourceName);
+            return mayBeAdopted ? null : false;
         }
 
-        var instances = metadata.Labels?.Where(label => InstanceLabels.Contains(label.Key)).Select(label => label.Value) ?? [];
         return instances.Intersect([release.Name, release.SourceName]).Any() ? true : null;
     }
 }

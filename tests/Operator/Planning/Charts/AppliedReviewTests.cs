@@ -97,10 +97,6 @@ public sealed class AppliedReviewTests : IAsyncLifetime
     [InlineData(", deletionPolicy: Delete", "may be deleted first")]
     public async Task Renamed_Application_deletes_the_objects_of_its_release(string policy, string verdict)
     {
-        string DefineApplication(string name) =>
-            $"apiVersion: argoproj.io/v1alpha1\nkind: Application\nmetadata: {{name: {name}, namespace: argocd}}\nspec:\n"
-            + "  destination: {server: 'https://kubernetes.default.svc', namespace: default}\n"
-            + $"  source: {{repoURL: '{_world.Git.RepositoryUrl}', targetRevision: HEAD, path: chart, helm: {{releaseName: cache}}}}\n";
         CommitChart();
         _world.Git.Commit("argo/cache.yaml", _ => DefineApplication("shop"));
         const string Tracked = ", annotations: {argocd.argoproj.io/tracking-id: 'shop:gitops-operator.dev/EtcdCluster:default/cache'}";
@@ -130,6 +126,50 @@ public sealed class AppliedReviewTests : IAsyncLifetime
         await ExpectAsync(["Stops managing 1"], ("flux/cache.yaml", Define("cache", "removed: true")));
     }
 
+    [Theory]
+    [InlineData("", "Stops managing 1", "may delete it after the adoption")]
+    [InlineData(", helm.sh/resource-policy: keep", "No clusters are affected", "No clusters are affected")]
+    public async Task Release_keeps_an_object_only_if_the_live_object_has_the_policy(string policy, string removal, string move)
+    {
+        const string Kept = "cache, annotations: {helm.sh/resource-policy: keep}";
+        CommitChart();
+        _world.Git.Commit("chart/templates/etcd.yaml", _ => Template.Replace("{{ .Release.Name }}", Kept));
+        _world.Git.Commit("flux/cache.yaml", _ => Define("cache", ""));
+        var metadata = $", annotations: {{meta.helm.sh/release-name: cache{policy}}}";
+        await _world.CreateClusterAsync("cache", $"{Spec}, deletionPolicy: Retain", metadata);
+        var removed = ("flux/cache.yaml", Define("cache", "removed: true"));
+
+        await ExpectAsync([removal], removed);
+        await ExpectAsync([move], removed, ("flux/other.yaml", Define("other", "")));
+    }
+
+    [Fact]
+    public async Task Release_that_replaces_a_manifest_in_Git_may_keep_its_settings()
+    {
+        CommitChart();
+        _world.Git.Commit("chart/templates/etcd.yaml", _ => Template.Replace("{{ .Release.Name }}", $"cache{Claim}"));
+        _world.Git.Commit("clusters/cache.yaml", _ => Format("cache", $"{Spec}, keepHistory: true"));
+        await _world.StopAsync();
+        await _world.StartAsync(withGit: true);
+        await _world.WaitForOwnerAsync("cache", _world.Git.RepositoryUrl);
+        await _world.WaitForMirrorAsync("cache");
+
+        var review = await ExpectAsync([], ("clusters/cache.yaml", ""), ("flux/cache.yaml", Define("cache", "")));
+
+        Assert.Matches("Git's settings in .*keepHistory", review.Replace("&#39;", "'"));
+    }
+
+    [Fact]
+    public async Task Application_that_tracks_by_label_prunes_an_object_that_has_the_marks_of_an_earlier_release()
+    {
+        const string Deleting = $"{Spec}, deletionPolicy: Delete";
+        CommitChart();
+        _world.Git.Commit("argo/cache.yaml", _ => DefineApplication("shop"));
+        await _world.CreateClusterAsync("cache", Deleting, $", labels: {{app.kubernetes.io/instance: shop}}{MarkRelease("earlier")}");
+
+        await ExpectAsync(["Outage"], ("argo/cache.yaml", ""));
+    }
+
     [Fact]
     public async Task Release_adopts_an_object_only_if_its_failure_would_stop_no_pod()
     {
@@ -137,7 +177,8 @@ public sealed class AppliedReviewTests : IAsyncLifetime
         await _world.CreateClusterAsync("cache");
 
         await ExpectAsync(["Unknown", "deletes it if the release fails"], ("flux/cache.yaml", Define("cache", "")));
-        await _world.ApplyAsync("cache", $"{Spec}, deletionPolicy: Retain");
+        await ExpectAsync(["meta.helm.sh/release-name=cache"], ("flux/cache.yaml", Define("cache", "")));
+        await _world.ApplyAsync("cache", metadata: MarkRelease("cache"));
         Assert.DoesNotContain("Unknown", await ExpectAsync([], ("flux/cache.yaml", Define("cache", ""))));
     }
 
@@ -271,6 +312,11 @@ public sealed class AppliedReviewTests : IAsyncLifetime
 
         Assert.True(reviewer.Charts!.Applied!.IsEnabled);
     }
+
+    private string DefineApplication(string name) =>
+        $"apiVersion: argoproj.io/v1alpha1\nkind: Application\nmetadata: {{name: {name}, namespace: argocd}}\nspec:\n"
+        + "  destination: {server: 'https://kubernetes.default.svc', namespace: default}\n"
+        + $"  source: {{repoURL: '{_world.Git.RepositoryUrl}', targetRevision: HEAD, path: chart, helm: {{releaseName: cache}}}}\n";
 
     private static string DefineKustomization(string folder) =>
         $"apiVersion: kustomize.toolkit.fluxcd.io/v1\nkind: Kustomization\nmetadata: {{name: {folder}, namespace: flux-system}}\n"
