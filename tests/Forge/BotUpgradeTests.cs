@@ -74,7 +74,8 @@ public sealed class BotUpgradeTests
     [GitHubFact]
     public async Task Upgrade_is_an_improvement_although_an_old_advisory_remains()
     {
-        await using var repository = await ProposeUpgradeAsync("bot", 3, "  tls: {}");
+        // The modeled cluster has no TLS, so only a suspension keeps the plan from being refused.
+        await using var repository = await ProposeUpgradeAsync("bot", 3, "  tls: {}\n  suspend: true");
 
         await repository.PassAsync();
 
