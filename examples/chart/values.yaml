@@ -1,7 +1,7 @@
 # The application only counts in a loop, so it needs nothing but a shell and valkey-cli.
 image: docker.io/valkey/valkey:9.1.0
 
-# Switches the application to TLS while valkey.tls.client.mode is Allowed. Otherwise, the application follows the connection Secret.
+# Switches the application to TLS while valkey.tls.client.mode is Allowed. With Required, it always uses TLS.
 useTls: false
 
 # docs/reference/valkey.md describes these fields.

@@ -1,4 +1,5 @@
 {{- $connection := printf "valkey-%s-connection" .Release.Name -}}
+{{- $tls := or .Values.useTls (and (kindIs "map" .Values.valkey.tls) (eq (dig "client" "mode" "Required" .Values.valkey.tls) "Required")) -}}
 {{- $client := `valkey-cli -h "$VALKEY_HOST" -p "$VALKEY_PORT" $([ "$VALKEY_TLS" = false ] || echo --tls --cacert /valkey/ca.crt)` -}}
 apiVersion: apps/v1
 kind: Deployment
@@ -34,17 +35,9 @@ spec:
             - name: VALKEY_HOST
               valueFrom:
                 secretKeyRef: {name: {{ $connection }}, key: host}
-            {{- if .Values.useTls }}
-            - {name: VALKEY_PORT, value: "6380"}
-            - {name: VALKEY_TLS, value: "true"}
-            {{- else }}
-            - name: VALKEY_PORT
-              valueFrom:
-                secretKeyRef: {name: {{ $connection }}, key: port}
-            - name: VALKEY_TLS
-              valueFrom:
-                secretKeyRef: {name: {{ $connection }}, key: tls}
-            {{- end }}
+            # A release restarts this pod before the operator has updated the Secret, so the protocol comes from the release's values.
+            - {name: VALKEY_PORT, value: {{ ternary "6380" "6379" $tls | quote }}}
+            - {name: VALKEY_TLS, value: {{ $tls | quote }}}
             # A release can change its own password Secret and restart this pod before the operator has copied the password.
             - name: REDISCLI_AUTH
               valueFrom:
