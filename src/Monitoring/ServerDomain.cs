@@ -308,12 +308,16 @@ public abstract class ServerDomain<TDesired, TLive, TContext>(
         }
 
         var report = CreateReport(desired, live, decision, note);
-        var isRefused = report.Phase == ClusterPhase.Refused || desired.SpecRejection is not null;
-        var accepted = isRefused ? ReadStoredManifest(desired.Cluster) : null;
+        var refusal = report.Refusal ?? desired.SpecRejection ?? live.PodCheck?.Rejection;
+        var accepted = (refusal ?? report.Blocker) is null ? null : ReadStoredManifest(desired.Cluster);
+        if (accepted is null || (refusal is null && $"{accepted.ParsedSpec}" == $"{desired.Spec}"))
+        {
+            return report;
+        }
 
         // If the spec comes from Kubernetes, a refusal concerns that spec instead of a commit.
-        var followsSpec = accepted?.Annotations.ContainsKey(ClusterManifest.SpecFromAnnotation) == true;
-        return report with { AcceptedRevision = followsSpec ? desired.Commit : accepted?.Commit };
+        var followsSpec = accepted.Annotations.ContainsKey(ClusterManifest.SpecFromAnnotation);
+        return report with { AcceptedRevision = followsSpec ? desired.Commit : accepted.Commit, Refusal = refusal };
     }
 
     /// <param name="note">The reason why the chosen step is incomplete, or null if there is no incomplete step.</param>

@@ -53,6 +53,11 @@ public sealed partial class AfterTheMergeTests
         Assert.Equal(2, repository.Forge.Requests.Count);
         Assert.DoesNotContain(repository.Forge.Requests, request => request.Contains("/7", StringComparison.Ordinal));
         AssertPageHasComment(repository, PullStage.RolledOut);
+
+        repository.Forget();
+        await repository.PassAsync();
+        AssertPageHasComment(repository, PullStage.RolledOut);
+        Assert.False(repository.Pulls.IsLoading("clusters"));
     }
 
     private static void AssertPageHasComment(ReviewedRepository repository, PullStage stage)

@@ -88,7 +88,7 @@ internal sealed class ReviewedRepository : IAsyncDisposable
 
     public string? RolloutRecord { get; set; }
 
-    public PullReports Pulls { get; } = new();
+    public PullReports Pulls { get; private set; } = new();
 
     public ModeledLiveClusters Clusters { get; } = new();
 
@@ -183,7 +183,12 @@ internal sealed class ReviewedRepository : IAsyncDisposable
             """;
 
     /// <summary>Simulates an operator restart by discarding the in-memory review state.</summary>
-    public void Forget() => Pass = NewPass();
+    public void Forget()
+    {
+        Pulls = new();
+        Pulls.SetLoading(Name, isLoading: true);
+        Pass = NewPass();
+    }
 
     public async Task FollowAsync()
     {

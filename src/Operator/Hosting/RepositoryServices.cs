@@ -191,6 +191,8 @@ internal static class RepositoryServices
             PageUrl = configuration.Http.PageUrl is { Length: > 0 } pageUrl ? pageUrl : null,
             VerdictRules = [.. repository.VerdictRules],
         };
+        var reports = provider.GetRequiredService<OperatorState>().PullRequests;
+        reports.SetLoading(repository.Name, isLoading: true);
         var forge = ForgeFactory.Open(forgeOptions, provider.GetRequiredService<TimeProvider>());
         return new(
             settings,
@@ -199,7 +201,7 @@ internal static class RepositoryServices
             proposals,
             clusters,
             provider.GetRequiredService<Reviewer>(),
-            provider.GetRequiredService<OperatorState>().PullRequests,
+            reports,
             provider.GetRequiredService<ReviewedPlans>(),
             () => statusBranch?.Conflict,
             provider.GetRequiredService<TimeProvider>(),

@@ -105,6 +105,7 @@ internal sealed partial class PullRequestPass(
         }
 
         await UpdateClosedPullsAsync(pulls, cancellationToken);
+        pullReports.SetLoading(Repository, isLoading: false);
         if (Rollouts is not null)
         {
             await Rollouts.UpdateAsync(targetRevision, cancellationToken);

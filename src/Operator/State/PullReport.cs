@@ -37,6 +37,10 @@ public sealed record PullReport(
         var (symbol, summary) = (ProgressMarkdown.GetSymbol(progress), $"Merged. {ProgressMessages.Summarize(progress)}");
         return new(repository, pull, stage, symbol, summary, text, [.. progress.Clusters.Select(cluster => cluster.Cluster)]);
     }
+
+    /// <summary>The overview lists no finished rollout, so the report needs no symbol.</summary>
+    public static PullReport FromFinalComment(string repository, PullRequest pull, string text) =>
+        new(repository, pull, PullStage.RolledOut, Symbol: "", "Merged", text, [.. ProgressMarkdown.ExtractClusters(text)]);
 }
 
 public enum PullStage

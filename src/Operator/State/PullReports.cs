@@ -5,10 +5,11 @@ namespace GitOpsOperator.Operator.State;
 /// <summary>The open and the recently closed pull requests. Each repository has one writer, and any thread may read.</summary>
 internal sealed class PullReports
 {
-    private const int MaxFinishedPerRepository = 20;
+    public const int MaxFinishedPerRepository = 20;
 
     private readonly ConcurrentDictionary<string, ImmutableArray<PullReport>> _byRepository = [];
     private readonly ConcurrentDictionary<string, string?> _errorsByRepository = [];
+    private readonly ConcurrentDictionary<string, bool> _isLoadingByRepository = [];
 
     public ImmutableArray<PullReport> List(string repository) => _byRepository.GetValueOrDefault(repository, []);
 
@@ -20,6 +21,14 @@ internal sealed class PullReports
     }
 
     public void SetMerged(PullReport report) => Store(report.Repository, [report, .. List(report.Repository)]);
+
+    /// <summary>Adds a pull request that has finished before all those that are already known.</summary>
+    public void Restore(PullReport report) => Store(report.Repository, [.. List(report.Repository), report]);
+
+    /// <summary>Returns true until the first complete poll of a repository whose pull requests are reviewed.</summary>
+    public bool IsLoading(string repository) => _isLoadingByRepository.GetValueOrDefault(repository);
+
+    public void SetLoading(string repository, bool isLoading) => _isLoadingByRepository[repository] = isLoading;
 
     private void Store(string repository, ImmutableArray<PullReport> newestFirst)
     {

@@ -14,25 +14,19 @@ public sealed record ReportedCluster(string Repository, ForgeLinks? Links, Clust
     /// <summary>The repository's current commit, or null if it has none.</summary>
     public string? RepositoryRevision { get; init; }
 
-    /// <summary>Returns the commit in effect, and a newer one that is refused. Each is null if there is none.</summary>
-    public (string? Running, string? Refused) FindCommits()
-    {
-        if (Repository == AppliedSource.Name)
-        {
-            return default;
-        }
+    public bool HasInvalidManifest => Report.FindingDetails.Any(finding => finding.Severity == FindingSeverity.Error);
 
-        // An invalid manifest never reaches the cluster, so its report still names an earlier commit.
-        if (Report.FindingDetails.Any(finding => finding.Severity == FindingSeverity.Error))
+    /// <summary>Returns the commit in effect, and a newer one that is refused or not accepted yet. Each is null if there is none.</summary>
+    public (string? Running, string? Newer) FindCommits() =>
+        Report switch
         {
-            return (Report.AcceptedRevision ?? Report.Revision, RepositoryRevision);
-        }
+            _ when Repository == AppliedSource.Name => default,
 
-        var isRefused = Report is { Phase: ClusterPhase.Refused } or { Blocker.RefusesManifest: true, AcceptedRevision: not null };
-        return isRefused && Report.AcceptedRevision != Report.Revision
-            ? (Report.AcceptedRevision, Report.Revision)
-            : (Report.Revision, null);
-    }
+            // An invalid manifest never reaches the cluster, so its report still names an earlier commit.
+            _ when HasInvalidManifest => (Report.AcceptedRevision, RepositoryRevision),
+            { Desired: ClusterReport.DeletedState, Refusal: null } => (Report.Revision, null),
+            _ => (Report.AcceptedRevision, Report.AcceptedRevision == Report.Revision ? null : Report.Revision),
+        };
 
     /// <summary>Returns all known clusters in no particular order, including clusters that exist only as an invalid manifest.</summary>
     internal static ImmutableArray<ReportedCluster> ListAll(OperatorState state)

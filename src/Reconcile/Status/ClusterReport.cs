@@ -138,8 +138,19 @@ public sealed record ClusterReport
     /// <summary>The commit whose manifest is fully applied while a newer one is on hold. Not serialized, and null if unknown.</summary>
     public string? CompletedRevision { get; init; }
 
-    /// <summary>The commit that keeps running if a newer one is refused. Not serialized, and null if unknown.</summary>
-    public string? AcceptedRevision { get; init; }
+    /// <summary>The commit that runs until <see cref="Revision"/> is accepted. Not serialized, and null if unknown.</summary>
+    public string? AcceptedRevision
+    {
+        get => field ?? (Refusal is null ? Revision : null);
+        init;
+    }
+
+    /// <summary>Why <see cref="Revision"/> is refused, even while a repair or a failure determines the phase. Not serialized.</summary>
+    public Blocker? Refusal
+    {
+        get => field ?? (Phase == ClusterPhase.Refused ? Blocker : null);
+        init;
+    }
 
     /// <summary>The steps that will follow, as currently planned.</summary>
     public ImmutableArray<string> Remaining { get; init; } = [];
@@ -350,6 +361,7 @@ public sealed record ClusterReport
             Remaining = [],
             Conditions = report.ListConditionsAsBlocked().RemoveAll(condition => condition.Type == UpToDate),
             Blocker = blocker,
+            Refusal = Refusal,
         };
     }
 

@@ -118,7 +118,12 @@ internal sealed class ClusterStatus(ClusterKey cluster, Action<ClusterEvent> not
     /// <param name="holdReason">The reason why the newest manifest is not active, or null if it is active.</param>
     public void PublishFailure(Exception error, string commit, bool isNewManifest = false, Blocker? holdReason = null)
     {
-        var report = LastReport.WithFailure(error) with { Revision = commit };
+        var report = LastReport.WithFailure(error) with { Revision = commit, AcceptedRevision = LastReport.AcceptedRevision };
+        if (commit != LastReport.Revision)
+        {
+            report = report with { Refusal = null };
+        }
+
         if (isNewManifest)
         {
             // The new manifest may correct a rejected manifest. Keeping the rejection would make `wait` give up on the correction.

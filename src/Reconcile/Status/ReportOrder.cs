@@ -24,7 +24,8 @@ public static class ReportOrder
     private static (int PhaseRank, bool IsHealthy, bool HasNoFindings, bool HasNoDrift) GetSortKey(ClusterReport report)
     {
         const int OutageRank = -1;
-        var phaseRank = report.Outage is null ? RanksByPhase[report.Phase] : OutageRank;
+        var phase = report.Degradation is null ? report.Phase : ClusterPhase.Progressing;
+        var phaseRank = report.Outage is null ? RanksByPhase[phase] : OutageRank;
         var isHealthy = report.Degradation is null && report.Members.All(member => member.Healthy);
         var hasNoDrift = !report.Drifts.Any(drift => drift.IsOpen);
 

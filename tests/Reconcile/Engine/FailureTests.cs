@@ -164,6 +164,21 @@ public sealed class FailureTests : IAsyncDisposable
         Assert.DoesNotContain(_control.Report.Conditions, condition => condition is { Type: "Accepted", Status: false });
     }
 
+    [Theory]
+    [InlineData("refused", true)]
+    [InlineData("newer", false)]
+    public void Failed_pass_keeps_the_running_commit_and_the_refusal_of_the_same_commit(string commit, bool isRefused)
+    {
+        var status = new ClusterStatus(new("etcd", "default", "orders"), _ => { }, () => { }, TimeProvider.System);
+        var refusal = new Blocker(ReconcileBlockers.StorageChange, "cannot shrink", "Keep the size");
+        var report = ClusterReport.CreateUnobserved(new("etcd", "default", "orders"), "refused");
+        status.Publish(report with { Phase = ClusterPhase.Refused, Blocker = refusal, AcceptedRevision = "running" });
+
+        status.PublishFailure(new TimeoutException(), commit);
+
+        Assert.Equal(("running", isRefused ? refusal : null), (status.Report!.AcceptedRevision, status.Report.Refusal));
+    }
+
     public async ValueTask DisposeAsync()
     {
         await _stop.CancelAsync();

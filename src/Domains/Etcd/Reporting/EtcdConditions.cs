@@ -49,7 +49,7 @@ internal static class EtcdConditions
     }
 
     private static Condition ReportAccepted(EtcdPlanningContext context, Decision<EtcdStep> decision) =>
-        FindRefusalOrDeferral(context, decision) is { } refusal
+        (FindRefusal(context, decision) ?? FindHibernationDeferral(context, decision)) is { } refusal
             ? new("Accepted", false, refusal.Rule, refusal.Reason)
             : new("Accepted", true, "Accepted", "The manifest is accepted");
 
@@ -58,32 +58,26 @@ internal static class EtcdConditions
             is { ClusterId: not null, Hibernates: false, Deleted: null }
                 or { Intent: EtcdIntent.Bootstrap { IsSuccessor: true }, Deleted: null };
 
-    /// <summary>
-    /// Returns the reason why the operator rejects the latest manifest or defers it during hibernation, or else null. A rejection is
-    /// reported even while the planner is handling a more urgent problem.
-    /// </summary>
-    private static Blocker? FindRefusalOrDeferral(EtcdPlanningContext context, Decision<EtcdStep> decision)
+    /// <summary>Returns why the latest manifest is rejected, even while the planner is handling a more urgent problem.</summary>
+    public static Blocker? FindRefusal(EtcdPlanningContext context, Decision<EtcdStep> decision)
     {
         if (decision is Decision<EtcdStep>.Refused refusal)
         {
             return refusal.Cause;
         }
 
-        var hasNewManifest = context.Desired.IsFromGit && context.Live.Record?.Accepted != context.Desired.Source;
-        var isExistingCluster = context.Live.Record is { ClusterId: not null, Accepted: not null };
-        if (!hasNewManifest || !isExistingCluster)
-        {
-            return null;
-        }
-
-        return VersionChangeRules.DecideManifestRefusal(context)?.Cause ?? FindHibernationDeferral(context, decision);
+        return HasNewerManifest(context) ? VersionChangeRules.DecideManifestRefusal(context)?.Cause : null;
     }
+
+    private static bool HasNewerManifest(EtcdPlanningContext context) =>
+        context is { Desired.IsFromGit: true, Live.Record: { ClusterId: not null, Accepted: { } accepted } }
+        && accepted != context.Desired.Source;
 
     private static Blocker? FindHibernationDeferral(EtcdPlanningContext context, Decision<EtcdStep> decision)
     {
         var record = context.Live.Record;
         var isHibernating = decision is Decision<EtcdStep>.Converged && record is { Hibernates: true, Deleted: null };
-        var isChangeDeferred = isHibernating && record?.Accepted?.Spec != context.Desired.Spec;
+        var isChangeDeferred = isHibernating && HasNewerManifest(context) && record?.Accepted?.Spec != context.Desired.Spec;
         return isChangeDeferred ? HibernationRules.DeferredChangeBlocker : null;
     }
 

@@ -29,6 +29,7 @@ public static class EtcdReport
             Revision = desired.Source.Commit,
             CompletedRevision = ReviewRules.FindCompletedCommit(context, decision),
             AcceptedRevision = live.Record?.Accepted?.Commit,
+            Refusal = EtcdConditions.FindRefusal(context, decision),
             Path = desired.Source.Path,
             Desired = DescribeDesiredState(desired),
             Spec = EtcdSpecFields.Write(desired.Spec),

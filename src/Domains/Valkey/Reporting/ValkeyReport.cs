@@ -35,6 +35,7 @@ internal static class ValkeyReport
         var manualPrimary = FindServingManualPrimary(live);
         var acting = manualPrimary is null ? live : live with { Record = live.Record! with { Primary = manualPrimary.Index } };
         var summary = SummarizeHealth(desired, acting, isManual: manualPrimary is not null);
+        var hasNewerSpec = !isDeleted && live.Record is not null && live.Record.Spec != desired.Spec;
         var reportedMembers = live.Members.Where(member => !isDeleted || member.Pod is not null);
         return new()
         {
@@ -42,7 +43,8 @@ internal static class ValkeyReport
             Uid = uid,
             Revision = desired.Commit,
             CompletedRevision = live.Record is { IsApplied: true } && live.Record.Spec != desired.Spec ? live.Record.Commit : null,
-            AcceptedRevision = live.Record?.Commit,
+            AcceptedRevision = hasNewerSpec || phase == ClusterPhase.Refused ? live.Record?.Commit : null,
+            Refusal = hasNewerSpec ? (AcceptanceRules.Decide(new(desired, live)) as Decision<ValkeyStep>.Refused)?.Cause : null,
             Path = desired.Manifest.Entry.Path,
             Desired = isDeleted ? ClusterReport.DeletedState : $"{Plural.Format(desired.Spec.Size, "member")} of {desired.Spec.Version}",
             Spec = desired.Manifest.WrittenSpec,

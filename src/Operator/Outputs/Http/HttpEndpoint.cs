@@ -1,4 +1,5 @@
 using GitOpsOperator.Drift.Cache;
+using GitOpsOperator.Operator.Outputs.CustomResources;
 using GitOpsOperator.Operator.Outputs.Metrics;
 using GitOpsOperator.Operator.Outputs.Page;
 using GitOpsOperator.Operator.Outputs.Viewers;
@@ -21,6 +22,7 @@ internal sealed class HttpEndpoint(
     OperatorState state,
     IEnumerable<IClusterDomain> domains,
     KubernetesCache cache,
+    IEnumerable<CustomResourceMirror> mirrors,
     IEnumerable<IAdditionalRoutes> additionalRoutes,
     ViewerFilter viewers,
     TimeProvider time
@@ -35,7 +37,16 @@ internal sealed class HttpEndpoint(
     private readonly OperatorMetrics _metrics = new(state, options.CommonId, options.Shard, [.. domains], cache, time);
     private readonly MetricsRoutes _metricsRoutes = new(options.Meters);
     private readonly PageRoutes? _page = options.HasPage
-        ? new(options.OperatorId, options.ConfigMap, state, domains, viewers, time, options.Settings)
+        ? new(
+            options.OperatorId,
+            options.ConfigMap,
+            state,
+            domains,
+            viewers,
+            time,
+            options.Settings,
+            new(cluster => mirrors.SelectMany(mirror => mirror.GetDrifts(cluster)))
+        )
         : null;
     private HttpServer? _server;
     private HttpServer? _healthServer;

@@ -27,6 +27,10 @@ public sealed record ClusterList(
         var sortedClusters = clusters.OrderBy(cluster => cluster.Report, ReportOrder.BySeverity).ToList();
         var matches = sortedClusters.FindAll(filter.Matches);
         var phaseCounts = sortedClusters.GroupBy(cluster => cluster.Report.PhaseText, (phase, group) => (phase, group.Count()));
+        if (filter.Phase is { } selected && !sortedClusters.Exists((filter with { Text = "" }).Matches))
+        {
+            phaseCounts = phaseCounts.Append((selected, 0));
+        }
 
         // The position of a group in the table is determined by the group's first cluster.
         var rows = matches.Count <= MaxSingleRows ? CreateSingleRows(matches) : matches.GroupBy(GetGroupKey).SelectMany(CreateGroupRows);
@@ -37,7 +41,9 @@ public sealed record ClusterList(
         clusters.Select(cluster => new ClusterRow($"{cluster.Report.Cluster}", [cluster]));
 
     private static IEnumerable<ClusterRow> CreateGroupRows(IGrouping<GroupKey, ReportedCluster> clusters) =>
-        clusters.Count() < MinGroupSize ? CreateSingleRows(clusters) : [new ClusterRow($"{clusters.Key}", [.. clusters])];
+        clusters.Count() < MinGroupSize
+            ? CreateSingleRows(clusters)
+            : [new ClusterRow($"{clusters.Key with { Summary = "", Activity = "" }}", [.. clusters])];
 
     /// <summary>
     /// Returns the key for grouping clusters into one row. The key contains every column except the name, timestamps and commit.
@@ -65,7 +71,7 @@ public sealed record ClusterList(
 }
 
 /// <summary>A table row for one cluster, or for several clusters with the same status.</summary>
-/// <param name="Key">Identifies the row when the page refreshes. A group keeps its key while clusters join and leave it.</param>
+/// <param name="Key">Identifies the row when the page refreshes. A group keeps its key while its clusters and steps change.</param>
 public sealed record ClusterRow(string Key, ImmutableArray<ReportedCluster> Clusters)
 {
     public ClusterReport First => Clusters[0].Report;
@@ -102,7 +108,7 @@ public sealed record OverviewFilter(string Text, string? Phase)
         var (report, key, commits) = (cluster.Report, cluster.Report.Cluster, cluster.FindCommits());
         string?[] names = [$"{key}", $"{key.Domain}/{key.Namespace}/{key.Name}", cluster.Repository, report.Path];
         string?[] columns = [report.PhaseText, report.Summary, report.Desired, ClusterRow.DescribeActivity(report)];
-        string?[] commitIds = word.Length < MinCommitLength ? [] : [commits.Running, commits.Refused];
+        string?[] commitIds = word.Length < MinCommitLength ? [] : [commits.Running, commits.Newer];
         string?[] texts = [.. names, .. columns, .. commitIds, .. report.Members.Select(member => member.Name)];
         return texts.Any(text => text?.Contains(word, StringComparison.OrdinalIgnoreCase) == true);
     }

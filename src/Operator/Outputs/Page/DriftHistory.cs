@@ -4,7 +4,8 @@ using GitOpsOperator.Reconcile.Status;
 namespace GitOpsOperator.Operator.Outputs.Page;
 
 /// <summary>Remembers the last reverted edits of each cluster. A report keeps them for only a minute.</summary>
-internal sealed class DriftHistory
+/// <param name="listMirrorEdits">Returns the edits of a cluster's custom resource, which its report does not contain.</param>
+internal sealed class DriftHistory(Func<ClusterKey, IEnumerable<DriftEntry>> listMirrorEdits)
 {
     private const int MaxEntries = 20;
 
@@ -14,11 +15,13 @@ internal sealed class DriftHistory
         _resolvedByCluster = reports.ToDictionary(report => report.Cluster, report => ListResolved(report).ToImmutableArray());
 
     public ImmutableArray<DriftEntry> List(ClusterReport report) =>
-        [.. report.ListDriftResults().Where(drift => drift.ResolvedAt is null), .. ListResolved(report)];
+        [.. ListCurrent(report).Where(drift => drift.ResolvedAt is null), .. ListResolved(report)];
+
+    private IEnumerable<DriftEntry> ListCurrent(ClusterReport report) => report.ListDriftResults().Concat(listMirrorEdits(report.Cluster));
 
     private IEnumerable<DriftEntry> ListResolved(ClusterReport report) =>
-        report
-            .Drifts.Where(drift => drift.ResolvedAt is not null)
+        ListCurrent(report)
+            .Where(drift => drift.ResolvedAt is not null)
             .UnionBy(_resolvedByCluster.GetValueOrDefault(report.Cluster, []), drift => (drift.Fact.Target, drift.Fact.Path))
             .Take(MaxEntries);
 }

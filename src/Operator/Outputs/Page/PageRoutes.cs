@@ -25,7 +25,8 @@ internal sealed class PageRoutes(
     IEnumerable<IClusterDomain> domains,
     ViewerFilter viewers,
     TimeProvider time,
-    Func<Viewer, IReadOnlySet<string>?, string> settings
+    Func<Viewer, IReadOnlySet<string>?, string> settings,
+    DriftHistory drifts
 ) : IDisposable
 {
     /// <summary>
@@ -45,7 +46,6 @@ internal sealed class PageRoutes(
     private static readonly Lazy<byte[]> Script = new(() => ReadResource("page.js"));
 
     private readonly FigureHistory _figures = new();
-    private readonly DriftHistory _drifts = new();
     private readonly LeaderClient _leaderClient = new(time);
     private readonly ReportRoutes _reports = new(operatorId, Version, configMap, state, time);
     private readonly CommandRoutes _commands = new(state, domains, time, settings);
@@ -93,7 +93,7 @@ internal sealed class PageRoutes(
     {
         var reports = state.Clusters.All;
         _figures.RecordSamples(reports);
-        _drifts.Record(reports);
+        drifts.Record(reports);
     }
 
     public void Dispose()
@@ -138,7 +138,7 @@ internal sealed class PageRoutes(
             {
                 [nameof(ClusterPage.Cluster)] = cluster,
                 [nameof(ClusterPage.Charts)] = _figures.GetSeries(cluster.Report),
-                [nameof(ClusterPage.Drifts)] = _drifts.List(cluster.Report),
+                [nameof(ClusterPage.Drifts)] = drifts.List(cluster.Report),
             },
             cluster.Repository
         );
@@ -149,7 +149,8 @@ internal sealed class PageRoutes(
         var report = ListPulls(context, repository).FirstOrDefault(candidate => $"{candidate.Pull.Number}" == number);
         if (report is null)
         {
-            return RenderNotFoundAsync(context);
+            var isLoading = ViewerFilter.GetViewer(context).CanViewPulls(repository) && state.PullRequests.IsLoading(repository);
+            return RenderNotFoundAsync(context, isLoading);
         }
 
         var clusters = ListClusters(context).IntersectBy(report.Clusters, cluster => cluster.Report.Cluster);
@@ -162,13 +163,14 @@ internal sealed class PageRoutes(
     }
 
     /// <summary>An operator that has just started knows no clusters yet. With status 503, an open page keeps its content.</summary>
-    private Task<IResult> RenderNotFoundAsync(HttpContext context)
+    private Task<IResult> RenderNotFoundAsync(HttpContext context, bool isLoading = false)
     {
         var isStarting = state.Repositories.All.Any(repository =>
             repository is { Name: not AppliedSource.Name, LastPolled: null, Report.Error: null }
         );
-        var statusCode = isStarting || !state.Leadership.IsLeader ? StatusCodes.Status503ServiceUnavailable : StatusCodes.Status404NotFound;
-        return RenderAsync<NotFoundPage>(context, [], statusCode: statusCode);
+        var mayExist = isLoading || isStarting || !state.Leadership.IsLeader;
+        var statusCode = mayExist ? StatusCodes.Status503ServiceUnavailable : StatusCodes.Status404NotFound;
+        return RenderAsync<NotFoundPage>(context, new() { [nameof(NotFoundPage.MayExist)] = mayExist }, statusCode: statusCode);
     }
 
     private IEnumerable<ReportedCluster> ListClusters(HttpContext context) =>
@@ -191,6 +193,7 @@ internal sealed class PageRoutes(
             )
             {
                 PullRequestError = viewer.Redact(state.PullRequests.FindError(repository.Name)),
+                AppliedRevision = repository.Applied?.Revision,
                 Rollout = repository.Report.Rollout,
             });
 

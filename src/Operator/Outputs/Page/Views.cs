@@ -25,6 +25,9 @@ public sealed record RepositoryView(
     ImmutableArray<Finding> Findings
 )
 {
+    /// <summary>Differs from <see cref="Revision"/> if that commit cannot be used.</summary>
+    public string? AppliedRevision { get; init; }
+
     /// <summary>The progress of the commit that is being rolled out in waves, or null if no rollout is in progress.</summary>
     public State.RolloutReport? Rollout { get; init; }
 

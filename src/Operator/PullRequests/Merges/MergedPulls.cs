@@ -20,12 +20,6 @@ internal sealed class MergedPulls(
     TimeProvider time
 )
 {
-    /// <summary>
-    /// The maximum number of merged pull requests whose comments the operator continues to update after a restart. The most recent pull
-    /// requests are chosen.
-    /// </summary>
-    private const int MaxResumed = 10;
-
     private readonly RebasedMerges _rebasedMerges = new(forge, mirror);
 
     private bool _hasResumed;
@@ -34,7 +28,8 @@ internal sealed class MergedPulls(
     private string? _searchedRevision;
 
     /// <summary>
-    /// After a restart, finds the merged pull requests whose comments do not show a final result yet, and starts tracking them again.
+    /// After a restart, reads the comments of recently merged pull requests. A final result restores the web UI's page, and any other
+    /// pull request is tracked again.
     /// </summary>
     public async Task ResumeTrackingAsync(string targetRevision, CancellationToken cancellationToken)
     {
@@ -47,7 +42,7 @@ internal sealed class MergedPulls(
 
         var mergedPulls = (await forge.ListRecentlyClosedPullsAsync(cancellationToken))
             .Where(pull => pull is { State: PullRequestState.Merged, MergeCommit: not null } && pull.Target == settings.Branch)
-            .Take(MaxResumed);
+            .Take(PullReports.MaxFinishedPerRepository);
         var untrackedPulls = mergedPulls.Where(pull => pulls.Find(pull.Number) is null);
         foreach (var pull in await _rebasedMerges.LocateAsync([.. untrackedPulls], targetRevision, cancellationToken))
         {
@@ -58,18 +53,25 @@ internal sealed class MergedPulls(
                 continue;
             }
 
-            await TrackIfUnfinishedAsync(pull, cancellationToken);
+            await RestoreOrTrackAsync(pull, cancellationToken);
         }
 
         _hasResumed = !isAnyMergeCommitMissing;
         _searchedRevision = targetRevision;
     }
 
-    private async Task TrackIfUnfinishedAsync(PullRequest pull, CancellationToken cancellationToken)
+    private async Task RestoreOrTrackAsync(PullRequest pull, CancellationToken cancellationToken)
     {
         var comment = await comments.FindCommentAsync(pull.Number, cancellationToken);
-        if (comment is null || ProgressMarkdown.IsDone(PlanComment.GetTextAfterMarker(comment.Body)))
+        if (comment is null)
         {
+            return;
+        }
+
+        var text = PlanComment.GetTextAfterMarker(comment.Body);
+        if (ProgressMarkdown.IsDone(text))
+        {
+            reports.Restore(PullReport.FromFinalComment(settings.Repository, pull, text));
             return;
         }
 
@@ -80,7 +82,7 @@ internal sealed class MergedPulls(
             Comment = comment,
             CommentDigest = digest,
             // If a user edited the comment, its text no longer represents the review.
-            ReviewText = digest is null ? null : ProgressMarkdown.ExtractReviewedPlan(PlanComment.GetTextAfterMarker(comment.Body)),
+            ReviewText = digest is null ? null : ProgressMarkdown.ExtractReviewedPlan(text),
             MergedPull = pull,
         };
         pulls.Set(pull.Number, cache);

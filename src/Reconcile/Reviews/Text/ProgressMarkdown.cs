@@ -1,3 +1,4 @@
+using System.Net;
 using System.Text;
 using GitOpsOperator.Reconcile.Decisions;
 using GitOpsOperator.Reconcile.Plans;
@@ -98,6 +99,18 @@ public static class ProgressMarkdown
 
         var isProgressComment = commentText.Split('\n')[0].Contains(MergedAs, StringComparison.Ordinal);
         return isProgressComment ? null : commentText;
+    }
+
+    /// <summary>Returns the clusters in the table of a comment that <see cref="Render"/> has written.</summary>
+    public static IEnumerable<ClusterKey> ExtractClusters(string commentText)
+    {
+        foreach (var line in WebUtility.HtmlDecode(commentText.Split(DetailsStart)[0]).Split('\n'))
+        {
+            if (line.Split('|') is ["", var name, ..] && ClusterKey.TryParse(name.Trim(), out var cluster))
+            {
+                yield return cluster;
+            }
+        }
     }
 
     private static string RenderRow(ClusterProgress cluster) =>

@@ -164,6 +164,21 @@ public sealed class ExternalChangeTests
     }
 
     [Fact]
+    public void Report_keeps_a_refusal_during_a_failover()
+    {
+        var (desired, live) = (Desire("storage: {size: 1Gi}"), LosePrimary(Healthy));
+        live = live with { Record = live.Record! with { Commit = "running" } };
+
+        var report = ValkeyReport.Create(desired, live, desired.Decide(live), note: null);
+
+        Assert.Equal((ClusterPhase.Progressing, "running"), (report.Phase, report.AcceptedRevision));
+        Assert.Equal(ReconcileBlockers.StorageChange, report.Refusal?.Kind);
+
+        // A commit that leaves the spec equal is never stored, but it runs.
+        Assert.Equal(Desire().Commit, ValkeyReport.Create(Desire(), live, Desire().Decide(live), note: null).AcceptedRevision);
+    }
+
+    [Fact]
     public void Import_that_cannot_start_can_be_withdrawn()
     {
         var start = new ValkeyLive(Healthy.Cluster) { Source = (Healthy.Primary.Server! with { Version = new(10, 0) }, null) };

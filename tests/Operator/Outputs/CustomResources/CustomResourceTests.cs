@@ -118,7 +118,7 @@ public sealed class CustomResourceTests
     public async Task Manual_edit_is_reverted_and_reported_without_changing_the_cluster()
     {
         await using var world = await DefinedAsync();
-        await world.StartOperatorAsync("edited", writeBack: true);
+        var host = await world.StartOperatorAsync("edited", writeBack: true);
         await WaitForResourceAsync(world, resource => resource["status"] is not null);
 
         await KubectlAsync(world, "patch", Cluster, "--type=merge", "-p", """{"spec": {"size": 7}}""");
@@ -139,6 +139,8 @@ public sealed class CustomResourceTests
                 ),
             "the edit is in git"
         );
+        var (_, html) = await OperatorWorld.QueryAsync(host, "/clusters/etcd/default/orders");
+        Assert.Matches("(?s)id=\"drift\".*EtcdCluster/orders.*spec.size.*kubectl-patch.*<h2>Events", html);
 
         // Removing a field must also be reverted, although the removal leaves no field manager to report.
         await KubectlAsync(world, "patch", Cluster, "--type=json", "-p", """[{"op": "remove", "path": "/spec/image"}]""");

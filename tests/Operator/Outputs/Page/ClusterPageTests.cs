@@ -1,4 +1,5 @@
 using GitOpsOperator.Operator.Tests.Running;
+using GitOpsOperator.Reconcile.Decisions;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Status;
 using GitOpsOperator.Specs;
@@ -9,15 +10,48 @@ public sealed class ClusterPageTests
 {
     private const string Path = "/clusters/etcd/default/orders";
 
+    private static readonly ClusterReport Refused = PageSample.Converged("orders", 0) with
+    {
+        Phase = ClusterPhase.Refused,
+        AcceptedRevision = "0123456789",
+        Blocker = new(ReconcileBlockers.StorageChange, "cannot shrink the volumes", "Keep their size"),
+    };
+
     [Fact]
     public async Task Refused_commit_is_shown_separately_from_the_running_commit()
     {
         var sample = new PageSample(healthy: 0);
-        sample.Add("platform", PageSample.Converged("orders", 0) with { Phase = ClusterPhase.Refused, AcceptedRevision = "0123456789" });
+        sample.Add("platform", Refused);
         await using var page = await ServedPage.StartAsync(sample);
 
         AssertCommits(await page.GetAsync(Path), running: "0123456789", refused: PageSample.Commit);
         Assert.Contains("<code>01234567</code>", await page.GetAsync("/?q=012345"), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Refused_commit_and_its_reason_are_shown_during_a_failure_or_repair(bool hasFailed)
+    {
+        var sample = new PageSample(healthy: 0);
+        var repairing = Refused with { Phase = ClusterPhase.Progressing, Blocker = null, Refusal = Refused.Blocker };
+        sample.Add("platform", hasFailed ? Refused.WithFailure(new TimeoutException()) : repairing);
+        await using var page = await ServedPage.StartAsync(sample);
+
+        var html = await page.GetAsync(Path);
+
+        AssertCommits(html, running: "0123456789", refused: PageSample.Commit);
+        Assert.Matches("(?s)>refused</dt>.*cannot shrink the volumes. Keep their size.*</dl>", html);
+    }
+
+    [Fact]
+    public async Task Commit_that_is_not_accepted_yet_is_pending()
+    {
+        var sample = new PageSample(healthy: 0);
+        sample.Add("platform", Refused with { Phase = ClusterPhase.Suspended, Blocker = null });
+        await using var page = await ServedPage.StartAsync(sample);
+
+        Assert.Matches($"(?s)>running</dt>.*0123456789.*>pending</dt>.*{PageSample.Commit}.*</dl>", await page.GetAsync(Path));
     }
 
     [Fact]
@@ -59,14 +93,15 @@ public sealed class ClusterPageTests
             new("prometheusrule", "default", "api")
         );
         var otherError = error with { Field = "spec.other", Subject = new("prometheusrule", "default", "other") };
-        sample.SetRepository(new("platform", PageSample.Commit, null, [error, otherError]));
+        var otherFileError = otherError with { Location = new("other.yaml", 1, 1), Subject = null };
+        sample.SetRepository(new("platform", PageSample.Commit, null, [error, otherError, otherFileError]));
         await using var page = await ServedPage.StartAsync(sample);
 
         var html = await page.GetAsync("/clusters/prometheus/default/main");
 
         Assert.Matches("""(?s)id="errors" class="notice bad">.*spec.gruops: unknown field.*default/api is skipped.*<dl>""", html);
         Assert.DoesNotContain("spec.other", html, StringComparison.Ordinal);
-        Assert.Matches("""(?s)2 errors in manifests.*class="bad">1 selected resource rejected""", await page.GetAsync("/"));
+        Assert.Matches("""(?s)3 errors in manifests.*class="bad">1 selected resource rejected""", await page.GetAsync("/"));
     }
 
     private static void AssertCommits(string html, string running, string refused) =>

@@ -4,6 +4,7 @@ using System.Text.RegularExpressions;
 using GitOpsOperator.Drift.Comparison;
 using GitOpsOperator.Drift.Ledger;
 using GitOpsOperator.Operator.Outputs.Page;
+using GitOpsOperator.Operator.State;
 using GitOpsOperator.Reconcile.Status;
 
 namespace GitOpsOperator.Operator.Tests.Outputs.Page;
@@ -94,6 +95,49 @@ public sealed partial class OverviewTests
     }
 
     [Fact]
+    public async Task Degraded_cluster_is_listed_before_a_progressing_one()
+    {
+        var sample = new PageSample(healthy: 0);
+        sample.Add("platform", PageSample.Degrade(PageSample.Converged("search", 0)));
+        await using var page = await ServedPage.StartAsync(sample);
+
+        Assert.Matches("(?s)>etcd/search<.*>etcd/orders<", await page.GetAsync("/"));
+    }
+
+    [Fact]
+    public async Task Selected_phase_keeps_its_tab_without_clusters()
+    {
+        await using var page = await ServedPage.StartAsync(new PageSample(healthy: 0));
+
+        Assert.Matches("aria-current=\"true\"[^>]*>Refused <b>0<", await page.GetAsync("/?phase=Refused"));
+    }
+
+    [Fact]
+    public async Task Repository_with_an_unusable_commit_also_shows_the_applied_one()
+    {
+        var sample = new PageSample(healthy: 0);
+        var applied = new Sync.Git.Mirror.RevisionInfo("0123456789", sample.Now, "alice", "Scale orders");
+        sample.State.Repositories.PublishPollResult(sample.State.Repositories["platform"] with { Applied = applied });
+        sample.SetRepository(new("platform", PageSample.Commit, "kustomize failed", []));
+        await using var page = await ServedPage.StartAsync(sample);
+
+        Assert.Matches("(?s)applied: .*<code>01234567</code>", await page.GetAsync("/"));
+    }
+
+    [Fact]
+    public void Group_keeps_its_key_when_its_summary_changes()
+    {
+        static string GetKey(string summary)
+        {
+            var reports = Enumerable.Range(0, 40).Select(number => PageSample.Converged($"team-{number}", 0) with { Summary = summary });
+            var list = ClusterList.Create([.. reports.Select(report => new ReportedCluster("platform", null, report))], new("", null));
+            return Assert.Single(list.Rows).Key;
+        }
+
+        Assert.Equal(GetKey("3/3 healthy"), GetKey("2/3 healthy"));
+    }
+
+    [Fact]
     public void Reverted_edit_outlasts_its_report()
     {
         var fact = new DriftFact(
@@ -107,7 +151,7 @@ public sealed partial class OverviewTests
             "reverted"
         );
         var edit = new DriftEntry(fact, DateTimeOffset.UnixEpoch, ResolvedAt: DateTimeOffset.UnixEpoch, "reverted", When: null);
-        var (history, report) = (new DriftHistory(), PageSample.Converged("team-001", 1));
+        var (history, report) = (new DriftHistory(_ => []), PageSample.Converged("team-001", 1));
 
         history.Record([report with { Drifts = [edit] }]);
         history.Record([report]);

@@ -1,7 +1,9 @@
 using System.Net;
 using System.Text.RegularExpressions;
 using GitOpsOperator.Operator.State;
+using GitOpsOperator.Operator.Tests.Running;
 using GitOpsOperator.Reconcile.Reviews;
+using GitOpsOperator.Specs;
 using GitOpsOperator.TestKit;
 
 namespace GitOpsOperator.Operator.Tests.Outputs.Page;
@@ -82,6 +84,32 @@ public sealed partial class PullPageTests
 
         Assert.DoesNotContain(Path, await page.GetAsync("/"), StringComparison.Ordinal);
         Assert.Contains("no longer open", await page.GetAsync(Path), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(true, HttpStatusCode.ServiceUnavailable, "Not loaded yet")]
+    [InlineData(false, HttpStatusCode.NotFound, "Not found")]
+    public async Task Unknown_pull_request_is_missing_only_after_the_first_review_pass(bool isLoading, HttpStatusCode code, string title)
+    {
+        var sample = new PageSample(healthy: 0).WithRoutineChanges();
+        sample.State.PullRequests.SetLoading("platform", isLoading);
+        await using var page = await ServedPage.StartAsync(sample);
+
+        var response = await OperatorWorld.QueryAsync(page.Address, Path);
+
+        Assert.Equal(code, response.Code);
+        Assert.Contains($"<h1>{title}</h1>", response.Text, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Clusters_of_a_merge_are_read_back_from_its_comment()
+    {
+        ClusterKey[] clusters = [new("etcd", "default", "orders"), new("valkey", "shop", "www.carts")];
+        var progress = new MergeProgress(PageSample.Commit, [.. clusters.Select(key => new ClusterProgress(key, ProgressStage.Done))]);
+
+        var text = ProgressMarkdown.Render(progress, "production", "| etcd/withdrawn | changed |", 65_000);
+
+        Assert.Equal(clusters, PullReport.FromFinalComment("platform", Report.Pull, text).Clusters);
     }
 
     [Fact]

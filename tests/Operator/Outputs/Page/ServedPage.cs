@@ -55,7 +55,8 @@ internal sealed class ServedPage : IAsyncDisposable
             [domain],
             new(viewers, sample.State.Leadership, NullLogger<ViewerFilter>.Instance),
             sample.Time,
-            (_, namespaces) => $"operatorId: production\nnamespaces: [{string.Join(", ", namespaces ?? new HashSet<string> { "all" })}]\n"
+            (_, namespaces) => $"operatorId: production\nnamespaces: [{string.Join(", ", namespaces ?? new HashSet<string> { "all" })}]\n",
+            new(_ => [])
         );
         return new(routes, await HttpServer.StartAsync(new(IPAddress.Loopback, 0), null, PageRoutes.AddServices, Map, Token));
 

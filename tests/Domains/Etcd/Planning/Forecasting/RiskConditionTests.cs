@@ -1,5 +1,6 @@
 using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Reporting;
+using GitOpsOperator.Reconcile.Decisions;
 using GitOpsOperator.Reconcile.Status;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Planning;
@@ -9,6 +10,21 @@ public sealed class RiskConditionTests
 {
     private static readonly EtcdDesired Three = EtcdTestStates.Desired(3);
     private static readonly EtcdLive Running = EtcdTestStates.Running(3);
+
+    [Fact]
+    public void Refusal_is_reported_during_a_repair()
+    {
+        var report = Report(
+            EtcdTestStates.Desired(3, ephemeral: true),
+            Running with
+            {
+                Shared = Running.Shared with { ClientServiceHash = null },
+            }
+        );
+
+        Assert.Equal(ClusterPhase.Progressing, report.Phase);
+        Assert.Equal(ReconcileBlockers.StorageChange, report.Refusal?.Kind);
+    }
 
     [Theory]
     [InlineData(VolumeProblem.Deleted, "VolumeDeleted")]
