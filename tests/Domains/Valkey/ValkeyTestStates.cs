@@ -78,8 +78,8 @@ internal static class ValkeyTestStates
 
     public static ValkeyLive LosePrimary(ValkeyLive live) =>
         live.WithServer(0, _ => null)
-            .WithServer(1, server => server with { Silence = TimeSpan.FromSeconds(10) })
-            .WithServer(2, server => server with { Silence = TimeSpan.FromSeconds(10), Offset = 101 });
+            .WithServer(1, server => server with { Silence = TimeSpan.FromSeconds(11) })
+            .WithServer(2, server => server with { Silence = TimeSpan.FromSeconds(11), Offset = 101 });
 
     /// <summary>Returns the state in which the planner first chooses a step of the given type.</summary>
     public static ValkeyLive RunUntil<TStep>(ValkeyDesired desired, ValkeyLive live)

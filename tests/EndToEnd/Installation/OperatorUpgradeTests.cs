@@ -69,6 +69,7 @@ public sealed partial class OperatorUpgradeTests
         await CommitAsync(run, manifest, comment: "\n# A changed file makes the new operator report a revision.\n");
 
         Assert.Equal(before, await ReadPodsAndRecordsAsync(run));
+        Assert.Equal("hz\n4", await run.Carts.AdministerAsync(0, "CONFIG", "GET", "hz"));
         await run.Carts.SendAsync("LPUSH", "upgrade", "done");
         Assert.Equal("upgrade\ndone", await blockedClient);
 
@@ -155,7 +156,7 @@ public sealed partial class OperatorUpgradeTests
     private static async Task<string[]> ReadPodsAndRecordsAsync(ValkeyRun run) =>
         [
             await run.KubectlAsync("get", "pods", "-o", "jsonpath={.items[*].metadata.uid} {..restartCount}"),
-            CommitRegex()
+            ExpectedChangeRegex()
                 .Replace(
                     await run.KubectlAsync("get", "configmap", "valkey-carts-record", "orders-record", "-o", "jsonpath={.items[*].data}"),
                     ""
@@ -170,7 +171,10 @@ public sealed partial class OperatorUpgradeTests
             ),
         ];
 
-    /// <summary>A record names the commit and the blob of its manifest, which the comment changes.</summary>
-    [GeneratedRegex(@"\b[0-9a-f]{40}\b")]
-    private static partial Regex CommitRegex();
+    /// <summary>
+    /// A record names the commit and the blob of its manifest, which the comment changes. Valkey's new default for <c>hz</c> counts as one
+    /// applied change.
+    /// </summary>
+    [GeneratedRegex(@"\b[0-9a-f]{40}\b|hz 4\\+n|(?<=AppliedCount\W+)\d+")]
+    private static partial Regex ExpectedChangeRegex();
 }

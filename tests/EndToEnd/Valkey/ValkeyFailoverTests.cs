@@ -6,10 +6,22 @@ public sealed class ValkeyFailoverTests(ITestOutputHelper output)
 {
     /// <summary>Each member has a client on its own loopback interface, which no partition affects. All share the host's clock.</summary>
     [Theory]
-    [InlineData(3)]
-    [InlineData(5)]
-    public async Task Isolated_primary_accepts_no_write_after_its_successor_has(int seconds)
+    [InlineData(3, 0)]
+    [InlineData(5, 800)]
+    [InlineData(10, 800)]
+    public async Task Isolated_primary_accepts_no_write_after_its_successor_has(int seconds, int commandMilliseconds)
     {
+        // TIME stands still during a script, but the statistics count the real duration of each call. The reply is the time of the end.
+        const string SlowWrite = """
+            local function clock()
+              redis.call('LCS', 'slow', 'slow', 'LEN')
+              return redis.call('INFO', 'commandstats'):match('cmdstat_lcs:calls=%d+,usec=(%d+)') / 1000
+            end
+            redis.call('SET', 'slow', string.rep('a', 1000))
+            local time, start = redis.call('TIME'), clock()
+            repeat until clock() - start >= tonumber(ARGV[1])
+            return time[1] * 1000 + time[2] / 1000 + clock() - start
+            """;
         const string Writer = "REDISCLI_AUTH=$MEMBER_INTERNAL_PASSWORD valkey-cli --user operator";
         await using var run = await ValkeyRun.StartAsync();
         await run.CommitAsync(run.Carts.WriteManifest(3));
@@ -17,15 +29,18 @@ public sealed class ValkeyFailoverTests(ITestOutputHelper output)
         await run.Carts.StartWritingAsync();
         Task<string> RunInPodAsync(int index, string arguments) =>
             run.KubectlAsync("exec", run.Carts.GetPod(index), "--", "sh", "-c", $"{Writer} {arguments}");
-        var writers = Task.WhenAll(Enumerable.Range(0, 3).Select(index => RunInPodAsync(index, $"-r 600 -i 0.02 XADD log{index} '*' a b")));
+        var repetition = $"-r {(seconds + 9) * 50} -i 0.02";
+        var writers = Task.WhenAll(Enumerable.Range(0, 3).Select(index => RunInPodAsync(index, $"{repetition} XADD log{index} '*' a b")));
         await run.WaitUntilAsync("the first write", async () => await run.Carts.SendAsync("EXISTS", "log0") == "1");
 
         await run.InjectAsync("partition", 0);
+        var slowReplies = await RunInPodAsync(0, $"-r 20 EVAL \"{SlowWrite}\" 0 {commandMilliseconds}");
         await run.WaitUntilAsync("the failover", async () => await run.Carts.FindPrimaryAsync() != 0);
         await writers;
 
         var successor = await run.Carts.FindPrimaryAsync();
-        var lastOldWrite = ParseTime(await RunInPodAsync(0, "XREVRANGE log0 + - COUNT 1"));
+        var lastSlowWrite = ParseTime(slowReplies.Split('\n').LastOrDefault(reply => reply is [>= '0' and <= '9', ..], "0"));
+        var lastOldWrite = Math.Max(lastSlowWrite, ParseTime(await RunInPodAsync(0, "XREVRANGE log0 + - COUNT 1")));
         var firstNewWrite = ParseTime(await RunInPodAsync(successor, $"XRANGE log{successor} - + COUNT 1"));
         output.WriteLine($"{firstNewWrite - lastOldWrite} ms between the primaries, pause {run.Carts.MeasureLongestPause(start: 1)}");
         Assert.True(lastOldWrite < firstNewWrite, $"both primaries accepted writes for {lastOldWrite - firstNewWrite} ms");

@@ -25,7 +25,7 @@ internal sealed record MemberLive(int Index)
     public bool HasExited { get; init; }
 
     /// <summary>True if the server is too slow for the operator's queries, but replies to a ping.</summary>
-    public bool AnswersPings { get; init; }
+    public bool RespondsToPings { get; init; }
 
     /// <summary>True if the server has been unreachable, crashing or stalled for the grace period, or its copies keep failing.</summary>
     public bool IsOverdue { get; init; }

@@ -84,15 +84,15 @@ internal sealed record ValkeyLive(ClusterKey Cluster) : LiveState
     /// <summary>True if the replicas have had no time to connect since the operator last assigned a role.</summary>
     public bool HasJustSetRoles { get; init; }
 
-    /// <summary>The lag of the primary's fence when its pod last responded, or null if it has never responded to this process.</summary>
-    public TimeSpan? ObservedFenceLag { get; init; }
+    /// <summary>The primary's settings when its pod last responded, or null if it has never responded to this process.</summary>
+    public ServerSettings? LastPrimarySettings { get; init; }
 
-    /// <summary>
-    /// The silence that a replica reports once an isolated primary rejects writes. Both servers count whole seconds, and the primary checks
-    /// its fence once per second. The rest is a reserve, because slow commands delay that check, and more so with a higher <c>hz</c>.
-    /// </summary>
-    public TimeSpan FencedSilence =>
-        (ObservedFenceLag ?? ServerSettings.DefaultFenceLag) + TimeSpan.FromSeconds(Record?.Spec.Settings.HasRaisedHz() == true ? 7 : 4);
+    /// <summary>Returns the silence that a replica reports once an isolated primary rejects writes. Both count whole seconds.</summary>
+    /// <param name="secondsPerTick">The reserve for slow commands, which delay the primary's timer.</param>
+    public TimeSpan EstimateFencedSilence(double secondsPerTick) =>
+        (LastPrimarySettings?.GetFenceLag() ?? ServerSettings.DefaultFenceLag)
+        + (LastPrimarySettings ?? Record!.Spec.Settings).EstimateFenceCheckInterval(secondsPerTick)
+        + TimeSpan.FromSeconds(2);
 
     /// <summary>The silence that permits a failover. A replica's count can be one too high, unless our timer confirms it.</summary>
     public TimeSpan FailoverSilence
@@ -101,7 +101,7 @@ internal sealed record ValkeyLive(ClusterKey Cluster) : LiveState
         {
             var delay = Record!.Spec.FailoverDelay + TimeSpan.FromSeconds(Primary.IsBrieflyUnresponsive ? 1 : 0);
             var scriptSilence = Record.Spec.Settings.GetScriptThreshold() + TimeSpan.FromSeconds(3);
-            return new[] { delay, FencedSilence, scriptSilence }.Max();
+            return new[] { delay, EstimateFencedSilence(secondsPerTick: 1), scriptSilence }.Max();
         }
     }
 

@@ -99,7 +99,7 @@ internal static class FailoverRules
         }
 
         // A primary sends no pings during a script, but acknowledges the script's writes when it ends. Slow commands delay them too.
-        if (primary is { IsOverdue: false } and ({ Reply: not null } or { AnswersPings: true }))
+        if (primary is { IsOverdue: false } and ({ Reply: not null } or { RespondsToPings: true }))
         {
             return false;
         }
@@ -122,7 +122,7 @@ internal static class FailoverRules
 
         // The silence of a replica without a link proves nothing either, because it may be waiting for its copy. A new leader has no timer
         // of its own, so it trusts a replica that has had a link and now cannot even connect, if Kubernetes also reports a failure.
-        var isUnknownAndUnready = live.ObservedFenceLag is null && primary.Pod is { IsReady: false };
+        var isUnknownAndUnready = live.LastPrimarySettings is null && primary.Pod is { IsReady: false };
         var confirmsSilence = isUnknownAndUnready && replica.IsUnconnected && replica.Silence != TimeSpan.MaxValue;
         var isSilenceConfirmed = isUnresponsiveTooLong && (confirmsSilence || !primary.IsBrieflyUnresponsive);
         return hasPrimaryTerminated || isSilenceConfirmed;

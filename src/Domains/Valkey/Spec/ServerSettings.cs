@@ -14,6 +14,7 @@ internal sealed record ServerSettings([property: JsonPropertyName("Text")] strin
     public static readonly TimeSpan DefaultFenceLag = TimeSpan.FromSeconds(5);
 
     private const string FenceLag = "min-replicas-max-lag";
+    private const string Hz = "hz";
     private const string ScriptThreshold = "busy-reply-threshold";
     private const long MinBacklog = 16 << 10;
     private const long MaxBacklog = 10 << 20;
@@ -107,7 +108,8 @@ internal sealed record ServerSettings([property: JsonPropertyName("Text")] strin
 
     /// <summary>
     /// Returns the defaults that depend on <c>failover.after</c>. Before a failover is due, an isolated primary must reject writes, and a
-    /// primary that runs a script must report that. A lag of 0 would disable the fence.
+    /// primary that runs a script must report that. A lag of 0 would disable the fence. The value of <c>hz</c> is a compromise: a lower
+    /// one closes the fence sooner under load, but lets the server block for longer while it deletes expired keys.
     /// </summary>
     public static ServerSettings CreateDefaults(TimeSpan failoverDelay)
     {
@@ -117,6 +119,7 @@ internal sealed record ServerSettings([property: JsonPropertyName("Text")] strin
             {
                 FenceLag => $"{seconds}",
                 ScriptThreshold => $"{seconds * 1000}",
+                Hz => failoverDelay.TotalSeconds < 10 ? "2" : "4",
                 _ => null,
             }
         );
@@ -130,8 +133,12 @@ internal sealed record ServerSettings([property: JsonPropertyName("Text")] strin
     public TimeSpan GetScriptThreshold() =>
         TimeSpan.FromMilliseconds(Math.Min(long.Parse(FindValue(ScriptThreshold), CultureInfo.InvariantCulture), 5000));
 
-    /// <summary>The server checks its fence after as many iterations of its event loop as <c>hz</c> specifies.</summary>
-    public bool HasRaisedHz() => int.Parse(FindValue("hz"), CultureInfo.InvariantCulture) > 10;
+    /// <summary>
+    /// Returns the time between two checks of the fence. The server counts <c>hz</c> timer ticks instead of a second, and a tick waits for
+    /// the running commands. A value above Valkey's default does not postpone failovers further.
+    /// </summary>
+    public TimeSpan EstimateFenceCheckInterval(double secondsPerTick) =>
+        TimeSpan.FromSeconds(Math.Max(2, secondsPerTick * Math.Min(10, int.Parse(FindValue(Hz), CultureInfo.InvariantCulture))));
 
     public ServerSettings WithFixedSettingsOf(ServerSettings expected) =>
         WithReplacedValues(name => IsFixed(name) ? expected.FindValue(name) : null);

@@ -20,7 +20,15 @@ internal sealed record ReconnectReplicas : ValkeyStep
             select new Write.SetRole(member.Index, follows),
         ];
 
-    /// <summary>A silent link may lead to an isolated process, whose fence must close before the new one can accept writes.</summary>
+    /// <summary>
+    /// A silent link may lead to an isolated process, whose fence must close before the new one can accept writes. Only a forced deletion
+    /// leaves such a process behind, so the reserve is smaller than for a failover.
+    /// </summary>
     private static bool AwaitsOldAddress(ValkeyLive live, ServerState replica) =>
-        replica.IsDialing || (replica.IsLinked && replica.Silence >= live.FencedSilence && replica.History != live.Primary.Server!.History);
+        replica.IsDialing
+        || (
+            replica.IsLinked
+            && replica.Silence >= live.EstimateFencedSilence(secondsPerTick: 0.5)
+            && replica.History != live.Primary.Server!.History
+        );
 }

@@ -13,34 +13,35 @@ public sealed class FailoverTimingTests
     private readonly ValkeyTimers _timers = new(new ManualClock(), TimeSpan.Zero, gracePeriod: TimeSpan.FromMinutes(1));
 
     [Theory]
-    [InlineData(3, 5, "1")]
-    [InlineData(5, 6, "2")]
-    [InlineData(7, 8, "4")]
-    [InlineData(10, 11, "5")]
-    [InlineData(30, 31, "5")]
-    public void Silent_primary_is_replaced_only_after_its_fence_has_closed(int after, int silence, string lag)
+    [InlineData(3, 5, "1", "2")]
+    [InlineData(5, 6, "2", "2")]
+    [InlineData(7, 8, "4", "2")]
+    [InlineData(10, 11, "5", "4")]
+    [InlineData(30, 31, "5", "4")]
+    public void Silent_primary_is_replaced_only_after_its_fence_has_closed(int after, int silence, string lag, string hz)
     {
         var desired = Desire($"failover: {{after: {after}s}}");
         var live = Converge(desired, Healthy);
         _timers.AddTimedFacts(live);
 
         Assert.All(live.Members, member => Assert.Equal(lag, member.Server!.Settings!.FindValue("min-replicas-max-lag")));
+        Assert.Equal(hz, live.Primary.Server!.Settings!.FindValue("hz"));
         Assert.Equal($"{lag}000", live.Primary.Server!.Settings!.FindValue("busy-reply-threshold"));
         Assert.False(FailsOver(desired, Silence(live, silence - 1)));
         Assert.True(FailsOver(desired, Silence(live, silence)));
     }
 
     [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public void Shorter_delay_applies_only_once_the_primary_has_reported_the_shorter_fence(bool hasObservedPrimary)
+    [InlineData(true, 11)]
+    [InlineData(false, 9)]
+    public void Shorter_delay_applies_only_once_the_primary_has_reported_the_shorter_fence(bool hasObservedPrimary, int silence)
     {
         var desired = Desire("failover: {after: 3s}");
         var live = Converge(desired).WithServer(0, server => server with { Settings = Healthy.Record!.Settings });
         _timers.AddTimedFacts(hasObservedPrimary ? live : Silence(live, 0));
 
-        Assert.False(FailsOver(desired, Silence(live, 8)));
-        Assert.True(FailsOver(desired, Silence(live, 9)));
+        Assert.False(FailsOver(desired, Silence(live, silence - 1)));
+        Assert.True(FailsOver(desired, Silence(live, silence)));
     }
 
     [Fact]
@@ -58,7 +59,8 @@ public sealed class FailoverTimingTests
 
     [Theory]
     [InlineData("lua-time-limit: 5000", 8)]
-    [InlineData("hz: 100", 8)]
+    [InlineData("hz: 5", 8)]
+    [InlineData("hz: 100", 13)]
     public void Setting_that_delays_a_safeguard_delays_the_failover(string setting, int silence)
     {
         var desired = Desire("failover: {after: 3s}", $"config: {{{setting}}}");
@@ -70,8 +72,8 @@ public sealed class FailoverTimingTests
     }
 
     [Fact]
-    public void Slow_primary_that_answers_pings_is_not_replaced() =>
-        Assert.False(FailsOver(Desire(), Silence(Healthy, 20).WithMember(0, member => member with { AnswersPings = true })));
+    public void Slow_primary_that_responds_to_pings_is_not_replaced() =>
+        Assert.False(FailsOver(Desire(), Silence(Healthy, 20).WithMember(0, member => member with { RespondsToPings = true })));
 
     [Fact]
     public void Deleted_primary_is_replaced_once_it_has_exited_unless_other_pods_terminate_too()

@@ -29,7 +29,7 @@ public sealed class SettingsTests
     }
 
     [Theory]
-    [InlineData("appendonly: true, save: '', hz: 10, databases: 16", "")]
+    [InlineData("appendonly: true, save: '', hz: 4, databases: 16", "")]
     [InlineData("maxmemory: 512mb", "maxmemory: 0.5Gi")]
     public void Other_spelling_is_not_a_change(string first, string second) =>
         Assert.Equal(Desire($"config: {{{first}}}").Spec, Desire($"config: {{{second}}}").Spec);

@@ -19,7 +19,7 @@ internal sealed class PrimaryMonitor(Func<ServerQueries> createQueries, ChangeSi
     /// <summary>Completes once the primary does not respond, with <see cref="EndOfStreamException"/> if it has exited.</summary>
     public Task<IOException>? Failure => _watch?.Failure.Task;
 
-    public bool IsAnswered => _watch is { IsConnected: true };
+    public bool IsResponsive => _watch is { IsConnected: true };
 
     /// <param name="primary">Null to stop monitoring.</param>
     public void Follow(MemberLive? primary, ValkeySpec? spec, CancellationToken cancellationToken)

@@ -15,14 +15,9 @@ namespace GitOpsOperator.Domains.Valkey.Live.Observing;
 /// <summary>Reads a cluster's objects from the watch cache, and queries each member.</summary>
 internal sealed class ValkeyObserver(DomainServices services, KubernetesView view)
 {
-    /// <summary>A kubelet expands a mounted file system within about two minutes, if the driver supports that.</summary>
-    private static readonly TimeSpan ResizeLimit = TimeSpan.FromMinutes(5);
-
-    /// <summary>A pod that was unready before its node failed shows that failure only by outlasting its deletion.</summary>
-    private static readonly TimeSpan DeletionLimit = TimeSpan.FromMinutes(2);
-
     private readonly ConcurrentDictionary<ClusterKey, ValkeyTimers> _timers = new();
     private readonly ConcurrentDictionary<ClusterKey, PrimaryMonitor> _monitors = new();
+    private readonly MemberReader _members = new(services, view);
     private readonly PodRefusals _refusals = new(services.Kubernetes, services.Time);
 
     /// <param name="monitorsPrimary">True for the reconcile loop, whose token also stops the monitor.</param>
@@ -49,7 +44,7 @@ internal sealed class ValkeyObserver(DomainServices services, KubernetesView vie
             live = await AddImportSourceAsync(live, desired, queries, import, cancellationToken);
         }
 
-        live = live with { Slots = [.. live.Slots.Select(slot => ReadMember(desired, live.Record, slot.Index))] };
+        live = live with { Slots = [.. live.Slots.Select(slot => _members.Read(desired, live.Record, slot.Index))] };
         var monitor = monitorsPrimary ? MonitorPrimary(live, cancellationToken) : null;
         var members = await Task.WhenAll(
             live.Slots.Select(member =>
@@ -152,7 +147,7 @@ internal sealed class ValkeyObserver(DomainServices services, KubernetesView vie
             Error = cause,
             Reply = (error as ErrorReplyException)?.Reply,
             HasExited = error is EndOfStreamException,
-            AnswersPings = server is null && monitor is { IsAnswered: true },
+            RespondsToPings = server is null && monitor is { IsResponsive: true },
         };
     }
 
@@ -166,7 +161,7 @@ internal sealed class ValkeyObserver(DomainServices services, KubernetesView vie
     public ValkeyLive ReadObjects(ClusterKey cluster)
     {
         var recordConfigMap = view.ConfigMaps.Find(cluster.Namespace, new ValkeyNames(cluster).Record);
-        var isRecordForeign = recordConfigMap is not null && !BelongsTo(recordConfigMap, cluster);
+        var isRecordForeign = recordConfigMap is not null && !_members.BelongsTo(recordConfigMap, cluster);
         var record = recordConfigMap is null || isRecordForeign ? null : ParseRecord(recordConfigMap);
         var names = record?.GetNames(cluster) ?? new(cluster);
         var objectById = new OrderedDictionary<ObjectId, IKubernetesObject<V1ObjectMeta>>();
@@ -219,7 +214,7 @@ internal sealed class ValkeyObserver(DomainServices services, KubernetesView vie
     private Blocker? FindForeignObjectsBlocker(IEnumerable<IKubernetesObject<V1ObjectMeta>?> liveObjects, ClusterKey cluster)
     {
         var foreignNames = liveObjects
-            .Where(liveObject => liveObject is not null && !BelongsTo(liveObject, cluster))
+            .Where(liveObject => liveObject is not null && !_members.BelongsTo(liveObject, cluster))
             .Select(liveObject => liveObject.Name())
             .ToList();
         if (foreignNames.Count == 0)
@@ -235,147 +230,5 @@ internal sealed class ValkeyObserver(DomainServices services, KubernetesView vie
     {
         var json = configMap.Data?.AsReadOnly().GetValueOrDefault(ValkeyRecord.Key);
         return ResultCache.For(configMap).GetOrCompute(ValkeyRecord.Key, inputs: null, () => ValkeyRecord.Parse(json));
-    }
-
-    private bool BelongsTo(IKubernetesObject<V1ObjectMeta> liveObject, ClusterKey cluster) =>
-        Ownership.IsOwned(liveObject.Metadata, services.Owner)
-        && (liveObject.GetLabel(ObjectLabels.Cluster) ?? cluster.Name) == cluster.Name;
-
-    private MemberLive ReadMember(ValkeyDesired desired, ValkeyRecord? record, int memberIndex)
-    {
-        var names = new ValkeyNames(desired.Cluster);
-        var member = new MemberLive(memberIndex)
-        {
-            Claim = ReadClaim(view.Claims.Find(desired.Cluster.Namespace, names.GetClaim(memberIndex))),
-        };
-        var pod = view.Pods.Find(desired.Cluster.Namespace, names.GetPod(memberIndex));
-        if (pod is null || !BelongsTo(pod, desired.Cluster))
-        {
-            return member with { Error = $"its pod does not exist. Check the events of StatefulSet {names.GetMember(memberIndex)}" };
-        }
-
-        List<V1ContainerStatus> containerStatuses = [.. pod.Status?.ContainerStatuses ?? [], .. pod.Status?.InitContainerStatuses ?? []];
-        var serverStatus = containerStatuses.Find(status => status.Name == ValkeyNames.Application);
-        var unreadySidecars = containerStatuses.FindAll(status =>
-            status != serverStatus && status is { Ready: false, State.Terminated: not { ExitCode: 0 } }
-        );
-        var isRestoring = containerStatuses.Exists(status =>
-            status is { Name: ValkeyNames.RestoreContainer or ValkeyNames.FetchContainer, State.Running: not null, RestartCount: 0 }
-        );
-
-        // A pod that was kept after a manual edit of its limit still has the previous limit in its environment.
-        var hasAcceptedTemplate =
-            record is not null && pod.GetAnnotation(ObjectLabels.DesiredHashAnnotation) == record.ComputeTemplateHash();
-        return member with
-        {
-            Error = isRestoring
-                ? "the backup is being restored"
-                : PodMessages.FindNotReadyReason(pod, serverStatus) ?? "its container has not started",
-            Pod = new(
-                pod.Uid(),
-                pod.GetAnnotation(ObjectLabels.DesiredHashAnnotation),
-                IsRunning: serverStatus?.State?.Running is not null,
-                PodMessages.IsReady(pod)
-            )
-            {
-                Address = pod.Status?.PodIP,
-                Node = pod.Spec?.NodeName,
-                MemoryLimit = ReadMemoryLimit(pod, serverStatus),
-                TemplateMemoryLimit = hasAcceptedTemplate
-                    ? record!.Spec.FormatMemoryLimit()
-                    : FindVariable(pod, ValkeyNames.MemoryLimitVariable)?.Value,
-                Password = FindVariable(pod, ValkeyNames.PasswordVariable)?.ValueFrom?.SecretKeyRef is { } key ? (key.Name, key.Key) : null,
-                ServesReads = pod.GetLabel(ObjectLabels.Role) == ValkeyNames.ReplicaRole,
-                Tls = Enum.TryParse<TlsMode>(FindVariable(pod, ValkeyNames.TlsVariable)?.Value, out var mode) ? mode : TlsMode.Disabled,
-                WritesNoFiles = FindVariable(pod, ValkeyNames.NoFilesVariable) is not null,
-                ForgetsUsers = !StartScriptContains(pod, "stored_users"),
-                ResetsDefaultUser = !StartScriptContains(pod, "default_user"),
-                IsTerminating = pod.DeletionTimestamp() is not null,
-                IsStranded =
-                    PodMessages.IsNodeUnresponsive(pod) || pod.DeletionTimestamp() < services.Time.GetUtcNow().UtcDateTime - DeletionLimit,
-                HasNeverStarted =
-                    serverStatus is null or { State.Waiting: not null, RestartCount: 0 } && serverStatus?.LastState?.Terminated is null,
-                IsRestoring = isRestoring,
-                MountsBackup = FindVariable(pod, ValkeyNames.RestoreClaimVariable) is not null,
-                ExpiredKeys = ReadExpiredKeys(containerStatuses),
-                HasUnreadySidecar = unreadySidecars.Count > 0,
-                SidecarError = FindSidecarError(pod, unreadySidecars),
-                UnreadySince = PodMessages.IsReady(pod) ? null : FindLastReadinessChange(pod),
-                IsRestartDue = services.Restarts.IsRestartDue(desired.Cluster, desired.Manifest.RestartBefore, pod.CreationTimestamp()),
-            },
-        };
-    }
-
-    private static long ReadExpiredKeys(List<V1ContainerStatus> containerStatuses)
-    {
-        var message = containerStatuses.Find(status => status.Name == ValkeyNames.RestoreContainer)?.State?.Terminated?.Message;
-        return long.TryParse(message, CultureInfo.InvariantCulture, out var keyCount) ? keyCount : 0;
-    }
-
-    /// <summary>Prefers the status, because the spec also shows a resize that is still pending.</summary>
-    private static string ReadMemoryLimit(V1Pod pod, V1ContainerStatus? status)
-    {
-        var specResources = pod.Spec?.Containers.FirstOrDefault(container => container.Name == ValkeyNames.Application)?.Resources;
-        var limitText = $"{(status?.Resources?.Limits ?? specResources?.Limits)?.AsReadOnly().GetValueOrDefault("memory")}";
-        return Quantity.TryParse(limitText, out var limit) ? $"{limit.Units}" : "0";
-    }
-
-    private static string? FindSidecarError(V1Pod pod, List<V1ContainerStatus> unreadySidecars)
-    {
-        foreach (var sidecar in unreadySidecars)
-        {
-            if (PodMessages.FindNotReadyReason(pod, sidecar) is { } reason)
-            {
-                return $"container {sidecar.Name}: {reason}";
-            }
-        }
-
-        return null;
-    }
-
-    private static bool StartScriptContains(V1Pod pod, string variable) =>
-        (pod.Spec?.Containers ?? [])
-            .SelectMany(container => container.Command ?? [])
-            .Any(word => word.Contains(variable, StringComparison.Ordinal));
-
-    private static V1EnvVar? FindVariable(V1Pod pod, string name) =>
-        pod
-            .Spec?.Containers.Concat(pod.Spec.InitContainers ?? [])
-            .SelectMany(container => container.Env ?? [])
-            .FirstOrDefault(variable => variable.Name == name);
-
-    private static DateTime? FindLastReadinessChange(V1Pod pod)
-    {
-        var readyCondition = pod.Status?.Conditions?.FirstOrDefault(condition => condition.Type == "Ready");
-        return readyCondition?.LastTransitionTime ?? pod.CreationTimestamp();
-    }
-
-    private ClaimLive? ReadClaim(V1PersistentVolumeClaim? claim)
-    {
-        if (claim is null)
-        {
-            return null;
-        }
-
-        var requestedSize = ClaimRequest.GetSize(claim);
-        var capacity = ClaimRequest.GetCapacity(claim);
-        return new(claim.Uid(), requestedSize)
-        {
-            IsTerminating = claim.DeletionTimestamp() is not null,
-            IsForeign = !Ownership.IsOwned(claim.Metadata, services.Owner),
-            StorageClass = claim.Spec?.StorageClassName ?? "",
-            IsUnbound = claim.Status?.Phase != "Bound",
-            SizeBeforeExpansion = capacity is not null && capacity < requestedSize ? capacity : null,
-            ExpansionError = ClaimRequest.FindExpansionError(claim) ?? FindStuckResizeError(claim),
-        };
-    }
-
-    private string? FindStuckResizeError(V1PersistentVolumeClaim claim)
-    {
-        var pendingResize = claim.Status?.Conditions?.FirstOrDefault(condition =>
-            condition is { Type: "FileSystemResizePending", Status: "True" }
-        );
-        var isOverdue = pendingResize?.LastTransitionTime < services.Time.GetUtcNow().UtcDateTime - ResizeLimit;
-        return isOverdue ? "the file system grows only when its pod restarts, so run gitops-operator restart" : null;
     }
 }

@@ -1,3 +1,4 @@
+using GitOpsOperator.Domains.Valkey.Spec;
 using GitOpsOperator.Reconcile.Members;
 
 namespace GitOpsOperator.Domains.Valkey.Live.Observing;
@@ -20,7 +21,7 @@ internal sealed class ValkeyTimers(TimeProvider time, TimeSpan settlePeriod, Tim
     private long? _lastMemoryErrorAt;
     private string? _lastUid;
     private int? _lastAheadPrimaryIndex;
-    private (string? PodUid, TimeSpan Lag)? _lastFence;
+    private (string? PodUid, ServerSettings Settings)? _lastSettings;
 
     public ValkeyLive AddTimedFacts(ValkeyLive live)
     {
@@ -38,7 +39,7 @@ internal sealed class ValkeyTimers(TimeProvider time, TimeSpan settlePeriod, Tim
             var timedLive = live with
             {
                 HasNewPrimary = primaryAge < OldAddressLifetime,
-                ObservedFenceLag = TrackFenceLag(live.Primary),
+                LastPrimarySettings = TrackSettings(live.Primary),
                 LastUid = _lastUid,
                 LastAhead = _lastAheadPrimaryIndex,
                 IsSettled = timeUnchanged >= settlePeriod && cachedLive.Members.SequenceEqual(live.Members),
@@ -159,10 +160,10 @@ internal sealed class ValkeyTimers(TimeProvider time, TimeSpan settlePeriod, Tim
             time
         );
 
-    private TimeSpan? TrackFenceLag(MemberLive primary)
+    private ServerSettings? TrackSettings(MemberLive primary)
     {
-        _lastFence = primary.Server?.Settings is { } settings ? (primary.Pod?.Uid, settings.GetFenceLag()) : _lastFence;
-        return _lastFence is var (podUid, lag) && podUid == primary.Pod?.Uid ? lag : null;
+        _lastSettings = primary.Server?.Settings is { } settings ? (primary.Pod?.Uid, settings) : _lastSettings;
+        return _lastSettings is var (podUid, lastSettings) && podUid == primary.Pod?.Uid ? lastSettings : null;
     }
 
     private void TrackMemoryErrors(ServerState? primary, ServerState? lastPrimary)
