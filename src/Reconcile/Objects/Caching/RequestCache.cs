@@ -5,7 +5,12 @@ namespace GitOpsOperator.Reconcile.Objects;
 /// <summary>Keeps responses of the API server, so that repeated plans do not repeat their requests. Exceptions are not kept.</summary>
 internal sealed class RequestCache(TimeProvider time)
 {
+    /// <summary>A plan of many clusters adds thousands of entries, so a sweep for each request would take quadratic time.</summary>
+    private static readonly TimeSpan SweepInterval = TimeSpan.FromSeconds(10);
+
     private readonly ConcurrentDictionary<string, Entry> _entriesByKey = new(StringComparer.Ordinal);
+
+    private long _sweptAt = time.GetTimestamp();
 
     public async Task<T> GetAsync<T>(string key, Func<Task<T>> requestAsync, Func<T, TimeSpan> getLifetime)
     {
@@ -14,9 +19,13 @@ internal sealed class RequestCache(TimeProvider time)
             return (T)entry.Response!;
         }
 
-        foreach (var expiredEntry in _entriesByKey.Where(candidate => HasExpired(candidate.Value)))
+        if (time.GetElapsedTime(_sweptAt) >= SweepInterval)
         {
-            _entriesByKey.TryRemove(expiredEntry);
+            _sweptAt = time.GetTimestamp();
+            foreach (var expiredEntry in _entriesByKey.Where(candidate => HasExpired(candidate.Value)))
+            {
+                _entriesByKey.TryRemove(expiredEntry);
+            }
         }
 
         var response = await requestAsync();
