@@ -79,14 +79,14 @@ public sealed class ConnectedApplicationTests
     {
         await using var run = await StartAsync("--set=config.timing.resync=1h");
         var valkey = new AppliedValkey(run, "shop");
-        await SetPasswordAsync("first");
+        await SetPasswordAsync(run, "first");
         await DeployAsync(run, "valkey.auth.secretName=own");
         Assert.Equal("OK", await valkey.SendAsync("SET", "cart", "full"));
 
         // The first change can coincide with the last passes of the installation.
         foreach (var password in (string[])["second", "third"])
         {
-            await SetPasswordAsync(password);
+            await SetPasswordAsync(run, password);
             await run.WaitUntilAsync(password, async () => (await run.ReadSecretAsync("default", Connection))["password"] == password);
             Assert.Equal("full", await valkey.SendAsync("GET", "cart"));
         }
@@ -98,9 +98,40 @@ public sealed class ConnectedApplicationTests
 
         await DeployAsync(run);
         await run.WaitUntilAsync("the application's first write", async () => await valkey.SendAsync("EXISTS", "visits") == "1");
+    }
 
-        Task SetPasswordAsync(string password) =>
-            run.ApplyAsync($"---\n{{apiVersion: v1, kind: Secret, metadata: {{name: own}}, stringData: {{password: {password}}}}}");
+    [Fact]
+    public async Task Password_in_the_Secret_works_until_the_Secret_has_the_password_of_a_reinstallation()
+    {
+        await using var run = await StartAsync("--set=config.timing.resync=1h");
+        var valkey = new AppliedValkey(run, "shop");
+        var chart = await run.WriteChartAsync(valkey.WriteManifest("auth: {secretName: own}"));
+        await SetPasswordAsync(run, "first");
+        await run.HelmAsync("install", "shop", chart, "--wait");
+
+        // An immutable Secret prolongs the moment between the operator's two writes.
+        await run.KubectlAsync("patch", "secret", Connection, "--type=merge", """--patch={"immutable": true}""");
+        await run.WhileOperatorIsDownAsync(async () =>
+        {
+            await run.HelmAsync("uninstall", "shop");
+            await SetPasswordAsync(run, "second");
+            await run.HelmAsync("install", "shop", chart);
+        });
+        await run.WaitUntilAsync("the new password", () => CanLogInAsync("second"));
+        Assert.Equal("PONG", await valkey.SendAsync("PING"));
+
+        await run.KubectlAsync("delete", "secret", Connection, "--wait=false");
+        await valkey.WaitForReadyAsync();
+        await SetPasswordAsync(run, "third");
+        await run.WaitUntilAsync("the revocation", async () => !await CanLogInAsync("second"));
+        Assert.Equal("PONG", await valkey.SendAsync("PING"));
+        Assert.False(await CanLogInAsync("first"));
+
+        async Task<bool> CanLogInAsync(string password)
+        {
+            string[] command = [run.Sandbox.Environment.ValkeyCli!, "-h", "valkey-shop.default.svc", "AUTH", password];
+            return (await run.Sandbox.Environment.RunAsync(command, AppliedRun.Token)).Output.Trim() == "OK";
+        }
     }
 
     [Fact]
@@ -147,6 +178,9 @@ public sealed class ConnectedApplicationTests
         Assert.Equal("full", await valkey.SendAsync("GET", "cart"));
         Assert.DoesNotMatch("FailedOver|NeedsApproval", await run.KubectlAsync("get", "events"));
     }
+
+    private static Task SetPasswordAsync(AppliedRun run, string password) =>
+        run.ApplyAsync($"---\n{{apiVersion: v1, kind: Secret, metadata: {{name: own}}, stringData: {{password: {password}}}}}");
 
     private static async Task<AppliedRun> StartAsync(params string[] options)
     {

@@ -23,7 +23,7 @@ internal sealed class AccessDrift(ValkeyLive live, UserPasswords[] expectedUsers
         var markedServer = server with
         {
             HasOutdatedPasswords = comparableUsers.Exists(expectedUser =>
-                !users.HasExactPasswords(expectedUser.User.Name, expectedUser.Passwords!)
+                !users.HasExactPasswords(expectedUser.User.Name, expectedUser.ListFor(users))
             ),
             HasOtherPermissions =
                 comparableUsers.Exists(expectedUser => !users.HasRules(expectedUser.User)) || ListUnknownUserNames(users).Any(),
@@ -55,7 +55,7 @@ internal sealed class AccessDrift(ValkeyLive live, UserPasswords[] expectedUsers
         }
 
         // A new or emptied member gets its users from the operator, so a missing user is not a manual change.
-        if (!users.HasExactPasswords(user.Name, expectedUser.Passwords!))
+        if (!users.HasExactPasswords(user.Name, expectedUser.ListFor(users)))
         {
             const string Action = "applied without a restart";
             yield return new(target, path, DriftClass.Intent, "the Secret's passwords", "other passwords", null, Reverts: false, Action);

@@ -37,6 +37,8 @@ internal sealed class ServerUsers(string[] lines)
     public bool HasExactPasswords(string user, string[] passwords) =>
         ListWords(user).Where(IsHash).ToHashSet().SetEquals(passwords.Select(Hash));
 
+    public bool HasPassword(string user, string password) => ListWords(user).Contains(Hash(password));
+
     public bool HasRules(ValkeyUser user) =>
         string.Join(' ', ListWords(user.Name).Where(word => !IsHash(word) && !ImpliedFlags.Contains(word))) == user.Definition;
 

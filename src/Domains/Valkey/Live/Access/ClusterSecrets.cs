@@ -61,7 +61,11 @@ internal sealed class ClusterSecrets(DomainServices services, KubernetesView vie
     {
         try
         {
-            return new(user, await ReadPasswordsAsync(user, cancellationToken), Error: null);
+            var connection = user.Name == ValkeyUser.DefaultName ? FindGeneratedSecret(names.ConnectionSecret) : null;
+            return new(user, await ReadPasswordsAsync(user, cancellationToken), Error: null)
+            {
+                Published = connection is null ? null : CertificateSecret.ReadText(connection, ValkeyNames.PasswordKey),
+            };
         }
         catch (IOException error)
         {
@@ -100,6 +104,15 @@ internal sealed class ClusterSecrets(DomainServices services, KubernetesView vie
 /// <summary>The result of reading a user's passwords. After a transient failure, it has neither passwords nor an error.</summary>
 internal sealed record UserPasswords(ValkeyUser User, string[]? Passwords, string? Error)
 {
+    /// <summary>The password in the connection Secret, or null.</summary>
+    public string? Published { get; init; }
+
+    /// <summary>A server keeps the published password until the connection Secret changes, so that the Secret always works.</summary>
+    public string[] ListFor(ServerUsers users) =>
+        Passwords is not [] && Published is not null && users.HasPassword(User.Name, Published)
+            ? [.. Passwords!.Union([Published])]
+            : Passwords!;
+
     /// <summary>A pod that refers to another Secret or key gets the default user's password with its restart.</summary>
     public bool AppliesTo(MemberLive member) =>
         Passwords is not null

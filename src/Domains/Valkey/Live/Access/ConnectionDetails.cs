@@ -25,7 +25,7 @@ internal static class ConnectionDetails
         var user = ValkeyUser.CreateDefault(spec, live.Names);
         var passwords = await secrets.ReadPasswordsAsync(user, cancellationToken);
         var (username, password) = passwords is [var current, ..] ? (user.Name, current) : ("", "");
-        var isAccepted = users.HasExactPasswords(user.Name, passwords);
+        var isAccepted = passwords is [] ? users.HasExactPasswords(user.Name, []) : users.HasPassword(user.Name, password);
         if (!isAccepted && !(oldEntries.TryGetValue("username", out username) && oldEntries.TryGetValue("password", out password)))
         {
             return null;

@@ -111,7 +111,7 @@ internal sealed class ServerWriter(DomainServices services, ServerQueries querie
         var passwordReads = await queries.Secrets.ReadPasswordsOrErrorsAsync(users, cancellationToken);
         var updates = passwordReads
             .Where(passwordRead => passwordRead.AppliesTo(member))
-            .Select(passwordRead => ServerUsers.CreateSetCommand(passwordRead.User, passwordRead.Passwords!));
+            .Select(passwordRead => ServerUsers.CreateSetCommand(passwordRead.User, passwordRead.ListFor(member.Server!.Users!)));
         var deletions = member
             .Server!.Users!.Names.Except(users.Select(user => user.Name))
             .Select(name => new[] { "ACL", "DELUSER", name });
