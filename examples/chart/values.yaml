@@ -15,7 +15,7 @@ valkey:
   config:
     maxmemory-policy: noeviction
   # By default, helm uninstall stops the members and keeps their data. With Retain, or by default under Flux and Argo CD,
-  # the members keep running. With Delete and deleteVolumes: true, the data is deleted.
+  # the members keep running.
   deletionPolicy: ""
   # If a change needs an approval, the plan and the status show its digest. Pass it with --set-string valkey.approve=DIGEST.
   approve: ""

@@ -287,6 +287,12 @@ internal sealed class AppliedCluster(AppliedKind kind, ClusterKey key, AppliedCo
             return;
         }
 
+        if (facts is { IsRunning: true, Record.IsDeleted: false } && !manifest.Manifest!.DeletesVolumes)
+        {
+            const string Effect = "so the pods stop. The PVCs remain, and applying the object again resumes the cluster";
+            context.Notify(new(key, ClusterEventKind.Step, "ObjectDeleted", $"the {kind.Kind.Name} object was deleted, {Effect}"));
+        }
+
         Hold = null;
         HandOver(manifest, facts, hold: null);
 

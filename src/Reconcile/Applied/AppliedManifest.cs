@@ -103,7 +103,9 @@ public sealed record AppliedManifest(ClusterManifest? Manifest, ImmutableArray<F
             return null;
         }
 
-        if ($"{spec[PolicyField]}" != LifecycleReader.DeletePolicy || !policy.VolumeDeletion)
+        // The first half of a move and the rollback of an adoption send the same request as a deliberate deletion.
+        var hasTombstone = resource.GetAnnotation(ClusterManifest.TombstoneAnnotation) == clusterUid;
+        if (!hasTombstone || $"{spec[PolicyField]}" != LifecycleReader.DeletePolicy || !policy.VolumeDeletion)
         {
             spec.Remove(VolumesField);
         }

@@ -1,3 +1,5 @@
+using System.Text.Json.Nodes;
+
 namespace GitOpsOperator.EndToEnd.Tests.Applied;
 
 public sealed class AppliedDeletionTests
@@ -33,6 +35,8 @@ public sealed class AppliedDeletionTests
         Assert.Equal("full", await erased.SendAsync("GET", "cart"));
 
         await retained.KubectlAsync("delete");
+        var record = await run.KubectlAsync("get", "configmap/valkey-erased-applied", "-o", @"jsonpath={.data.record\.json}");
+        await erased.KubectlAsync("annotate", $"gitops-operator.dev/tombstone={JsonNode.Parse(record)!["clusterUid"]}");
         await erased.KubectlAsync("delete");
         await run.KubectlAsync("delete", "namespace", "shop");
         await erased.WaitForStopAsync();

@@ -140,6 +140,29 @@ public sealed class SourceTests
         Assert.Equal("full", await valkey.SendAsync("GET", "cart"));
     }
 
+    [Fact]
+    public async Task Key_survives_a_move_that_starts_with_the_removal_of_the_object()
+    {
+        await using var run = await AppliedRun.StartWithoutOperatorAsync();
+        await run.CommitAsync("other.yaml", OtherManifest);
+        await run.InstallOperatorAsync(run.WithRepository);
+        var valkey = new AppliedValkey(run, "carts");
+        var manifest = valkey.WriteManifest("deletionPolicy: Delete", "deleteVolumes: true");
+        await run.Helm3Async("install", "shop", await run.WriteChartAsync(manifest));
+        await valkey.WaitForReadyAsync();
+        Assert.Equal("OK", await valkey.SendAsync("SET", "cart", "full"));
+        var (volumes, uri) = (await valkey.ListVolumesAsync(), (await run.ReadSecretAsync("default", "valkey-carts-connection"))["uri"]);
+
+        await run.Helm3Async("uninstall", "shop");
+        await run.KubectlAsync("wait", "--for=delete", "configmap/valkey-carts-applied", TestWaitLimit.Argument);
+        Assert.Equal(volumes, await valkey.ListVolumesAsync());
+        Assert.Contains("applying the object again resumes", await run.KubectlAsync("get", "events"), StringComparison.Ordinal);
+
+        await run.CommitAsync("carts.yaml", TestedCluster.Annotate(manifest, $"{Source}: Git"));
+        await valkey.WaitForAsync("""{.status.phase} {.status.conditions[?(@.type=="Ready")].status}""", "Converged True");
+        Assert.Equal("full", await run.ExecuteAsync(run.Sandbox.Environment.ValkeyCli!, "-u", uri, "--no-auth-warning", "GET", "cart"));
+    }
+
     private static Task<string> CommitAsync(AppliedRun run, TestedCluster[] clusters, params string[] fields) =>
         run.CommitAsync("databases.yaml", string.Join("---\n", clusters.Select(cluster => cluster.WriteManifest(fields))));
 

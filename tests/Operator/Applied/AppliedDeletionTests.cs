@@ -36,40 +36,38 @@ public sealed class AppliedDeletionTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task Volumes_are_deleted_on_request_only_if_allow_still_permits_it(bool isAllowed)
+    public async Task Volumes_are_deleted_only_with_the_tombstone_of_the_cluster(bool isOwnTombstone)
     {
         await using var world = await StartWithClusterAsync(DeletingSpec);
-        await world.StopAsync();
+        var uid = isOwnTombstone ? (await world.WaitForReportAsync("carts", report => report.Uid is not null)).Uid : "0123456789abcdef";
+
+        await world.KubectlAsync("annotate", "etcdcluster/carts", $"{ClusterManifest.TombstoneAnnotation}={uid}");
         await world.KubectlAsync("delete", "etcdcluster/carts");
 
-        await world.StartAsync(configure: configuration => configuration.AppliedObjects.Allow.VolumeDeletion = isAllowed);
-
         await world.WaitUntilStoppedAsync("carts");
-        Assert.Equal(!isAllowed, await world.HasVolumeAsync("carts"));
+        Assert.Equal(!isOwnTombstone, await world.HasVolumeAsync("carts"));
     }
 
     [Theory]
-    [InlineData("")]
-    [InlineData(", szie: 1")]
-    public async Task Edit_just_before_the_deletion_withdraws_the_request_to_delete_volumes(string typo)
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Started_deletion_keeps_the_volumes_if_allow_or_an_invalid_edit_withdraws_the_request(bool isEdited)
     {
         await using var world = await StartWithClusterAsync(DeletingSpec);
+        var uid = (await world.WaitForReportAsync("carts", report => report.Uid is not null)).Uid;
+        await SetFinalizersAsync(world, """["example.com/slow"]""");
+        await world.KubectlAsync("annotate", "etcdcluster/carts", $"{ClusterManifest.TombstoneAnnotation}={uid}");
+        await world.WaitForReportAsync("carts", report => report.Desired == ClusterReport.DeletedState);
+        if (isEdited)
+        {
+            await world.ApplyAsync("carts", $"{AppliedWorld.Spec}, szie: 1");
+            await world.WaitForConditionAsync("carts", "Stalled", "True", "szie");
+        }
 
-        await world.ApplyAsync("carts", AppliedWorld.Spec + typo);
+        await world.StopAsync();
         await world.KubectlAsync("delete", "etcdcluster/carts");
-
-        await world.WaitUntilStoppedAsync("carts");
-        Assert.True(await world.HasVolumeAsync("carts"));
-    }
-
-    [Fact]
-    public async Task Invalid_edit_withdraws_the_request_to_delete_volumes_even_after_a_restart()
-    {
-        await using var world = await StartWithClusterAsync(DeletingSpec);
-        await world.ApplyAsync("carts", $"{AppliedWorld.Spec}, szie: 1");
-        await world.WaitForConditionAsync("carts", "Stalled", "True", "szie");
-
-        await RunAsync(world, isOperatorDown: true, () => world.KubectlAsync("delete", "etcdcluster/carts"));
+        await SetFinalizersAsync(world, "null");
+        await world.StartAsync(configure: configuration => configuration.AppliedObjects.Allow.VolumeDeletion = isEdited);
 
         await world.WaitUntilStoppedAsync("carts");
         Assert.True(await world.HasVolumeAsync("carts"));

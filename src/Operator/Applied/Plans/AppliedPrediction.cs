@@ -362,20 +362,10 @@ internal sealed class AppliedPrediction(
             Fields = fields,
             ChartManifest = manifest,
         };
-        var loss = $"deleting the object of {key}, or uninstalling its chart, will then delete its volumes and their data";
-        var addsLoss = manifest.DeletesVolumes && previous?.DeletesVolumes != true;
         return new(review)
         {
             Hold = hold,
-            Findings = new()
-            {
-                Effects = addsLoss && _origins.ContainsKey(key) ? [PlanEffect.AtRisk(loss)] : [],
-                Warnings =
-                [
-                    .. addsLoss && !_origins.ContainsKey(key) ? [loss] : (string[])[],
-                    .. IsPullRequest ? [] : StoredObject.ListConflicts(objects.After!, live),
-                ],
-            },
+            Findings = new() { Warnings = [.. IsPullRequest ? [] : StoredObject.ListConflicts(objects.After!, live)] },
             Object = proposed,
             Previous = previous,
             IsUnchanged = isUnchanged,
@@ -401,15 +391,11 @@ internal sealed class AppliedPrediction(
             Fields = [new("metadata.name", candidate.Key.Name, NewValue: null)],
             ChartManifest = deletion.Manifest,
         };
-        var text = $"the object of {candidate.Key} is deleted, so all its pods stop";
-        var loss = deletion.Manifest.DeletesVolumes
-            ? new(EffectKind.DataLoss, $"{text} and its volumes are deleted")
-            : PlanEffect.Outage(text);
         return new(review)
         {
             Object = deletion,
             DeleteWithUid = Delete,
-            Findings = new() { Effects = [loss] },
+            Findings = new() { Effects = [PlanEffect.Outage($"the object of {candidate.Key} is deleted, so all its pods stop")] },
         };
     }
 

@@ -56,7 +56,7 @@ public sealed class AppliedReviewTests : IAsyncLifetime
 
     [Theory]
     [InlineData("", "**Outage: ")]
-    [InlineData(", deletionPolicy: Delete, deleteVolumes: true", "Cannot be undone")]
+    [InlineData(", deletionPolicy: Delete, deleteVolumes: true", "**Outage: ")]
     [InlineData(", deletionPolicy: Retain", "Stops managing 1")]
     public async Task Removed_object_follows_its_deletion_policy(string policy, string verdict)
     {
