@@ -108,9 +108,6 @@ rules:
   - apiGroups: [gitops-operator.dev]
     resources: [etcdclusters/status, valkeys/status]
     verbs: [patch]
-  - apiGroups: [monitoring.coreos.com]
-    resources: [prometheuses/status, prometheusagents/status, alertmanagers/status]
-    verbs: [patch]
 
   # The operator creates PVCs for snapshots. It also deletes the PVC of a removed member if the manifest allows that.
   - apiGroups: [""]

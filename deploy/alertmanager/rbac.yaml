@@ -25,6 +25,10 @@ rules:
   - apiGroups: [monitoring.coreos.com]
     resources: [alertmanagers]
     verbs: [get]
+  # The operator reports the state of the pods in these objects. Without this rule, the status is not updated.
+  - apiGroups: [monitoring.coreos.com]
+    resources: [alertmanagers/status]
+    verbs: [patch]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding

@@ -24,6 +24,7 @@ internal static class RootCommandFactory
         root.Subcommands.Add(StoreCommands.CreateFetchCommand());
         root.Subcommands.Add(StoreBackupCommand.Create());
         root.Subcommands.Add(DeleteBackupCommand.Create());
+        root.Subcommands.Add(MarkUninstalledCommand.Create(program));
         modules().SelectMany(module => module.CreateCommands()).ToList().ForEach(root.Subcommands.Add);
         return root;
     }

@@ -110,9 +110,13 @@ rules:
   - apiGroups: [gitops-operator.dev]
     resources: [etcdclusters/status, valkeys/status]
     verbs: [patch]
+  {{- /* Only the upgrade that follows a release with applied servers can disable them. */}}
+  {{- $previous := lookup "rbac.authorization.k8s.io/v1" "ClusterRole" "" (printf "%s-applied-objects" $.Values.fullnameOverride) }}
+  {{- if contains "monitoring.coreos.com" (toJson $previous.rules) }}
   - apiGroups: [monitoring.coreos.com]
     resources: [prometheuses/status, prometheusagents/status, alertmanagers/status]
     verbs: [patch]
+  {{- end }}
 
   # The operator creates PVCs for snapshots. It also deletes the PVC of a removed member if the manifest allows that.
   - apiGroups: [""]

@@ -74,7 +74,7 @@ internal sealed partial class AppliedObjectFollower(
             foreach (var record in pending.ToList())
             {
                 var error = await TryAsync(
-                    token => UnservedObjects.MarkAsync(client, record, context.Time.GetUtcNow(), token),
+                    token => UnservedObjects.MarkAsync(client, record, isUninstalled: false, context.Time.GetUtcNow(), token),
                     cancellationToken
                 );
                 if (error is null)

@@ -10,20 +10,28 @@ using k8s.Models;
 
 namespace GitOpsOperator.Operator.Applied;
 
-/// <summary>Withdraws the last status of an object whose kind has been disabled, because nothing repairs its cluster anymore.</summary>
+/// <summary>Withdraws the last status of an object whose kind is disabled or whose operator is uninstalled.</summary>
 internal static class UnservedObjects
 {
     /// <summary>A disabled kind is not watched, and the operator may only patch its status. An empty patch returns the object.</summary>
-    public static async Task MarkAsync(IKubernetes client, AppliedRecord record, DateTimeOffset now, CancellationToken cancellationToken)
+    public static async Task MarkAsync(
+        IKubernetes client,
+        AppliedRecord record,
+        bool isUninstalled,
+        DateTimeOffset now,
+        CancellationToken cancellationToken
+    )
     {
         var kind = Modules.AllKinds.First(kind => kind.Domain == record.Domain && kind.AppliedResource is not null);
-        var message = UserCreatedObjects.DescribeDisabledKind(kind);
+        var (reason, message) = isUninstalled
+            ? ("Uninstalled", "Nothing repairs this cluster or fails it over, because the operator was uninstalled. Install it again")
+            : ("NotEnabled", UserCreatedObjects.DescribeDisabledKind(kind));
         try
         {
             var live = await PatchStatusAsync(new("{}", V1Patch.PatchType.MergePatch), force: null);
             if (AppliedConditions.AreOn(live) && !UserCreatedObjects.IsMirror(live))
             {
-                var status = CustomResourceRenderer.RenderUnmanagedStatus(live, "NotEnabled", message, isStalled: true, now);
+                var status = CustomResourceRenderer.RenderUnmanagedStatus(live, reason, message, isStalled: true, now);
                 var resource = new CustomObject
                 {
                     ApiVersion = kind.ApiVersion,

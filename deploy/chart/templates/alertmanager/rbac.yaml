@@ -34,6 +34,10 @@ rules:
     resources: [alertmanagers]
     verbs: [list, watch]
   {{- end }}
+  # The operator reports the state of the pods in these objects. Without this rule, the status is not updated.
+  - apiGroups: [monitoring.coreos.com]
+    resources: [alertmanagers/status]
+    verbs: [patch]
 ---
 {{- if not $.Values.config.namespaces }}
 apiVersion: rbac.authorization.k8s.io/v1

@@ -44,6 +44,10 @@ rules:
     verbs: [list, watch]
   {{- end }}
   {{- end }}
+  # The operator reports the state of the pods in these objects. Without this rule, the status is not updated.
+  - apiGroups: [monitoring.coreos.com]
+    resources: [prometheuses/status, prometheusagents/status]
+    verbs: [patch]
   # The operator maintains a custom resource that shows the status of each Prometheus (see definitions.yaml). It deletes the resource when
   # the Prometheus no longer exists.
   - apiGroups: [gitops-operator.dev]

@@ -168,6 +168,10 @@ public sealed partial class ChartTests : IDisposable
             select $"{role["metadata"]!["name"]} {rule["resources"]!.ToJsonString()} {rule["verbs"]!.ToJsonString()}";
     }
 
+    [Fact]
+    public async Task Operator_without_monitoring_cannot_patch_the_objects_of_prometheus_operator() =>
+        Assert.DoesNotContain("prometheuses/status", await RenderAsync(["config.appliedObjects.enabled=true"]), StringComparison.Ordinal);
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
@@ -286,6 +290,7 @@ public sealed partial class ChartTests : IDisposable
                 Chart,
                 "--namespace",
                 Namespace,
+                "--no-hooks",
                 "--api-versions=admissionregistration.k8s.io/v1/ValidatingAdmissionPolicy",
                 .. settings.SelectMany(setting => (string[])["--set", setting]),
             ]
