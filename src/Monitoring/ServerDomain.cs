@@ -308,6 +308,13 @@ public abstract class ServerDomain<TDesired, TLive, TContext>(
         }
 
         var report = CreateReport(desired, live, decision, note);
+        if (desired.Paused && FindPreviousSpec(desired) is { } previous)
+        {
+            var isOnlyPaused =
+                ServerObjects.ComputeHashWithout(previous.Spec, "paused") == ServerObjects.ComputeHashWithout(desired.Spec, "paused");
+            report = isOnlyPaused ? report : report with { Conditions = report.Conditions.Add(Condition.SuspendedChange) };
+        }
+
         var refusal = report.Refusal ?? desired.SpecRejection ?? live.PodCheck?.Rejection;
         var accepted = (refusal ?? report.Blocker) is null ? null : ReadStoredManifest(desired.Cluster);
         if (accepted is null || (refusal is null && $"{accepted.ParsedSpec}" == $"{desired.Spec}"))

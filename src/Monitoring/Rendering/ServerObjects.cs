@@ -3,6 +3,7 @@ using GitOpsOperator.Drift.Owners;
 using GitOpsOperator.Monitoring.Live;
 using GitOpsOperator.Monitoring.Spec;
 using GitOpsOperator.Reconcile.Objects;
+using GitOpsOperator.Specs.Kubernetes;
 using k8s.Models;
 
 namespace GitOpsOperator.Monitoring.Rendering;
@@ -21,10 +22,13 @@ public static class ServerObjects
     /// <c>retentionPercentage</c>, which older versions drop. That field affects only the configuration file. The hash also omits
     /// the deletion settings, which affect no object.
     /// </summary>
-    public static string ComputeDesiredHash(ServersDesired desired)
+    public static string ComputeDesiredHash(ServersDesired desired) => ComputeHashWithout(desired.Spec, "retentionPercentage");
+
+    /// <summary>Also omits the fields for a deletion, which change no pod.</summary>
+    public static string ComputeHashWithout(SpecNode spec, string omittedField)
     {
-        var fields = JsonSerializer.Deserialize<Dictionary<string, JsonElement>>(desired.Spec.ToString())!;
-        foreach (var name in ClusterManifest.DeletionFields.Add("retentionPercentage"))
+        var fields = JsonSerializer.Deserialize<Dictionary<string, JsonElement>>(spec.ToString())!;
+        foreach (var name in ClusterManifest.DeletionFields.Add(omittedField))
         {
             fields.Remove(name);
         }

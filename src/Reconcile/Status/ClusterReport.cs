@@ -14,8 +14,6 @@ public sealed record ClusterReport
     /// <summary>The value of <see cref="Desired"/> for a manifest with a tombstone.</summary>
     public const string DeletedState = "deleted";
 
-    private const string UpToDate = "UpToDate";
-
     public required ClusterKey Cluster { get; init; }
 
     /// <summary>
@@ -359,7 +357,7 @@ public sealed record ClusterReport
             Phase = ClusterPhase.Blocked,
             CurrentStep = null,
             Remaining = [],
-            Conditions = report.ListConditionsAsBlocked().RemoveAll(condition => condition.Type == UpToDate),
+            Conditions = report.ListConditionsAsBlocked().RemoveAll(condition => condition.Type == Condition.UpToDate),
             Blocker = blocker,
             Refusal = Refusal,
         };
@@ -396,7 +394,7 @@ public sealed record ClusterReport
             return this with { Blocker = blocker with { Remediation = $"{blocker.Remediation}. {note}" } };
         }
 
-        var outdatedCondition = new Condition(UpToDate, Status: false, ConditionReason.FromRule(holdReason.Rule), note);
+        var outdatedCondition = new Condition(Condition.UpToDate, Status: false, ConditionReason.FromRule(holdReason.Rule), note);
         return this with { Conditions = Conditions.Add(outdatedCondition) };
     }
 

@@ -13,6 +13,13 @@ public sealed record Condition(string Type, bool? Status, string Reason, string 
     /// <summary>The type of the condition that is present only while a cluster should be serving and is not.</summary>
     public const string Unavailable = "Unavailable";
 
+    /// <summary>The type of the condition that is present only while a newer spec waits for a wave or a suspension.</summary>
+    public const string UpToDate = "UpToDate";
+
+    /// <summary>Reports that a suspended cluster's spec differs from the accepted one in more than the suspension.</summary>
+    public static Condition SuspendedChange { get; } =
+        new(UpToDate, false, "Suspended", "Changes to the spec wait for the end of the suspension. Resume the cluster, or revert them");
+
     /// <summary>Derives the <see cref="Unavailable"/> condition from the Ready condition.</summary>
     public static Condition[] CreateOutageConditions(Condition ready, bool shouldServe) =>
         shouldServe && ready.Status == false ? [ready with { Type = Unavailable, Status = true }] : [];

@@ -139,6 +139,11 @@ public sealed class ApplicationTests
         await prometheus.ApplyAndWaitAsync(resized);
         await prometheus.AssertAppliedAsync(1, "320Mi");
 
+        await prometheus.ApplyAndWaitAsync([.. resized, "paused: true"]);
+        await run.ApplyAsync(prometheus.WriteManifest("paused: true"));
+        await prometheus.KubectlAsync("wait", "--for=condition=Stalled", TestWaitLimit.Argument);
+        await prometheus.ApplyAndWaitAsync(resized);
+
         var volumes = await prometheus.ListVolumesAsync();
         await prometheus.KubectlAsync("delete");
         await prometheus.WaitForStopAsync();
@@ -147,6 +152,9 @@ public sealed class ApplicationTests
         await prometheus.ApplyAndWaitAsync(resized);
         Assert.NotEmpty(await prometheus.QueryAsync($"up @ {time}"));
         Assert.Empty(await foreign.ListPodsAsync());
+
+        await run.InstallOperatorAsync();
+        await prometheus.KubectlAsync("wait", "--for=condition=Stalled", TestWaitLimit.Argument);
     }
 
     /// <summary>Returns the Helm arguments that install or upgrade the example application.</summary>

@@ -106,6 +106,52 @@ public sealed class ReleaseResultTests
     }
 
     [Fact]
+    public async Task Change_behind_a_suspension_fails_its_release_and_the_rollback_keeps_the_suspension()
+    {
+        await using var run = await AppliedRun.StartWithoutOperatorAsync();
+        await run.InstallOperatorAsync();
+        var valkey = new AppliedValkey(run, "carts");
+        await DeployAsync(run, valkey.WriteManifest());
+        await DeployAsync(run, valkey.WriteManifest("suspend: true"));
+
+        var chart = await run.WriteChartAsync(valkey.WriteManifest("suspend: true", "config: {hz: 20}"));
+        await run.FailHelmAsync("upgrade", "shop", chart, "--rollback-on-failure");
+
+        await valkey.WaitForReadyAsync();
+        Assert.Equal("Suspended", await valkey.ReadAsync("{.status.phase}"));
+        await DeployAsync(run, valkey.WriteManifest("config: {hz: 20}"));
+    }
+
+    [Fact]
+    public async Task Object_stays_ready_during_an_upgrade_of_the_operator_but_not_after_its_uninstallation()
+    {
+        await using var run = await AppliedRun.StartWithoutOperatorAsync();
+        await run.InstallOperatorAsync();
+        var valkey = new AppliedValkey(run, "carts");
+        await valkey.ApplyAndWaitAsync();
+        const string Ready = """{.status.conditions[?(@.type=="Ready")]['status','lastTransitionTime']}""";
+        var (ready, pods) = (await valkey.ReadAsync(Ready), await valkey.ListPodsAsync());
+
+        // A user who applies the output of helm template also runs the hook.
+        await run.InstallOperatorAsync("--set=podLabels.upgraded=now,config.namespaces={default}");
+        string[] inNamespace = ["-n", OperatorAccess.Namespace];
+        string[] onlyHook = ["--set=config.appliedObjects.enabled=true,config.namespaces={default}", "-s=templates/*/uninstall.yaml"];
+        await run.ApplyAsync(await run.HelmAsync(["template", Checkout.File("deploy", "chart"), .. onlyHook, .. inNamespace]));
+        string[] hook = ["pod/gitops-operator-uninstall", .. inNamespace];
+        await run.KubectlAsync(["wait", "--for=jsonpath={.status.phase}=Succeeded", .. hook, TestWaitLimit.Argument]);
+        Assert.Equal(ready, await valkey.ReadAsync(Ready));
+
+        await run.UninstallOperatorAsync();
+        await run.FailKubectlAsync("wait", "--for=condition=Ready", "valkey/carts", "--timeout=0");
+        Assert.Contains("uninstalled", await valkey.ReadStalledAsync(), StringComparison.Ordinal);
+        Assert.DoesNotContain("uninstall", await run.KubectlAsync("get", "clusterroles,clusterrolebindings"), StringComparison.Ordinal);
+
+        await run.InstallOperatorAsync();
+        await valkey.WaitForReadyAsync();
+        Assert.Equal(pods, await valkey.ListPodsAsync());
+    }
+
+    [Fact]
     public async Task Release_of_only_the_application_succeeds_while_the_node_of_a_replica_is_down()
     {
         await using var run = await AppliedRun.StartWithoutOperatorAsync();

@@ -161,7 +161,7 @@ public sealed class AppliedMoveTests : IAsyncLifetime
         Directory.Move($"{_world.Git.RepositoryUrl}-gone", _world.Git.RepositoryUrl);
         await _world.EvaluateAsync();
         await _world.WaitUntilStoppedAsync("carts");
-        Assert.False(await _world.HasVolumeAsync("carts"));
+        Assert.True(await _world.HasVolumeAsync("carts"));
     }
 
     [Fact]
@@ -232,6 +232,23 @@ public sealed class AppliedMoveTests : IAsyncLifetime
 
         await _world.KubectlAsync("wait", "etcdcluster/carts", "--for=jsonpath={.spec.grace}=5m", TestWaitLimit.Argument);
         Assert.Null((await _world.ReadAsync("carts")).GetAnnotation(AppliedSource.Annotation));
+    }
+
+    [Fact]
+    public async Task Object_that_a_removed_release_has_left_reports_its_outdated_spec_until_it_is_deleted()
+    {
+        await _world.CreateClusterAsync("carts", $"{Spec}, grace: 5m", ", labels: {helm.toolkit.fluxcd.io/name: shop}");
+        await CommitAsync($"{Spec}, grace: 5m", "5m", ForGit);
+        await _world.WaitForOwnerAsync("carts", _world.Git.RepositoryUrl);
+
+        _world.Git.Commit("carts.yaml", _ => Format("carts", $"{Spec}, grace: 7m", ForGit));
+        await _world.EvaluateAsync();
+        await _world.WaitForConditionAsync("carts", "SpecInGit", "False", "delete it");
+
+        await _world.KubectlAsync("delete", "etcdcluster/carts", "--wait=false");
+        await _world.WaitForMirrorAsync("carts");
+        Assert.Equal("7m", $"{(await _world.ReadAsync("carts")).Spec!["grace"]}");
+        Assert.NotNull(await _world.FindWorkloadAsync("carts"));
     }
 
     [Fact]

@@ -115,13 +115,34 @@ public sealed class AppliedSettingsTests
 
     [Fact]
     [Tier(Tier.Long)]
-    public async Task Delivered_object_without_a_manifest_is_stalled_if_the_feature_is_disabled()
+    public async Task Suspended_cluster_is_ready_only_while_no_other_change_waits()
     {
         await using var world = await AppliedWorld.CreateAsync();
-        await world.StartAsync(withGit: true, configuration => configuration.AppliedObjects.Enabled = false);
+        await world.StartAsync();
+        await world.CreateClusterAsync("carts");
 
-        await world.ApplyAsync("carts", manager: "argocd-controller");
+        await world.ApplyAsync("carts", $"{AppliedWorld.Spec}, suspend: true");
+        await world.WaitForConditionAsync("carts", "Ready", "True", "Suspended");
+
+        await world.ApplyAsync("carts", $"{AppliedWorld.Spec}, suspend: true, keepHistory: true");
+        await world.WaitForConditionAsync("carts", "Stalled", "True", "Resume the cluster");
+    }
+
+    [Theory]
+    [InlineData("argocd-controller", "")]
+    [InlineData("helm-controller", ", labels: {helm.toolkit.fluxcd.io/name: shop}")]
+    [Tier(Tier.Long)]
+    public async Task Delivered_object_without_a_manifest_is_stalled_only_after_a_poll_if_the_feature_is_disabled(string tool, string marks)
+    {
+        await using var world = await AppliedWorld.CreateAsync();
+        await world.StartAsync(
+            withGit: true,
+            configuration => (configuration.AppliedObjects.Enabled, configuration.Repositories[0].Interval) = (false, TimeSpan.FromHours(1))
+        );
+
+        await world.ApplyAsync("carts", metadata: marks, manager: tool);
         await world.WaitForConditionAsync("carts", "Ready", "False", "not enabled");
+        Assert.DoesNotContain("Stalled", $"{(await world.ReadAsync("carts")).Status}", StringComparison.Ordinal);
         await world.EvaluateAsync();
 
         await world.WaitForConditionAsync("carts", "Stalled", "True", "commit a manifest");

@@ -35,13 +35,25 @@ public static class EtcdReport
             Spec = EtcdSpecFields.Write(desired.Spec),
             Phase = phase,
             Summary = Summarize(context, phase),
-            Conditions = [.. EtcdConditions.Create(context, phase, decision), .. expiryConditions],
+            Conditions = [.. EtcdConditions.Create(context, phase, decision), .. expiryConditions, .. ReportSuspendedChange(desired, live)],
             Members = [.. live.Members.Where(Exists).Select(member => ReportMember(context, member)), .. foreignMemberReports],
             Certificates = certificates,
             Backup = ReportBackup(context),
             CurrentStep = DecisionReport.DescribeCurrentStep(decision, step => step.Describe(live).Sentence, note),
             Blocker = ChooseBlocker(context, decision),
         };
+    }
+
+    /// <summary>A hibernating cluster accepts no manifest, so only its return counts as a change.</summary>
+    private static Condition[] ReportSuspendedChange(EtcdDesired desired, EtcdLive live)
+    {
+        if (!desired.Spec.Suspend || live.Record is not { Accepted.Spec: var accepted } record)
+        {
+            return [];
+        }
+
+        var hasChange = record.Hibernates ? !desired.Spec.Hibernate : desired.Spec != accepted with { Suspend = true };
+        return hasChange ? [Condition.SuspendedChange] : [];
     }
 
     // Report a postponed change even if the operator is currently busy with a repair, or skips one in report mode.

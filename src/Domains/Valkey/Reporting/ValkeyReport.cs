@@ -67,6 +67,7 @@ internal static class ValkeyReport
                 readyCondition,
                 new("Progressing", phase == ClusterPhase.Progressing, $"{phase}", currentStep ?? "No changes are in progress"),
                 .. Condition.CreateOutageConditions(readyCondition, shouldServe),
+                .. hasNewerSpec && phase == ClusterPhase.Suspended ? [Condition.SuspendedChange] : (Condition[])[],
                 .. ReportSharedNode(live),
                 .. live.Record is { IsDeleted: false, Spec: var accepted }
                     ? live.Isolation.ReportOpenPorts(

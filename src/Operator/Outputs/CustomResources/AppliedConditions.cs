@@ -101,9 +101,10 @@ internal sealed class AppliedConditions(bool hasApproveField)
     {
         var rejection = report.Conditions.FirstOrDefault(condition => condition is { Type: "Accepted", Status: false });
 
-        // A failed release would be rolled back, which would end the suspension in the middle of a manual repair.
+        // A suspension alone must not fail its release, because the rollback would end it in the middle of a manual repair.
         if (report.Phase == ClusterPhase.Suspended)
         {
+            rejection ??= report.Conditions.FirstOrDefault(condition => condition.Type == Condition.UpToDate);
             return rejection is null ? null : (rejection.Reason, rejection.Message);
         }
 

@@ -42,7 +42,18 @@ internal sealed class DeliveredObject(ManifestKind kind, OperatorState state, Ti
         var wasInGit = !DeliveryTools.AsksToDefineCluster(live) && (_generation.IsInGit || _conditions.HasEverCompleted(live));
         _generation.IsInGit = wasInGit || HasReportedSpec(live, report);
         var objectReport = _generation.IsInGit ? report : ExplainDifference(report, repository.Name, isReportCurrent);
-        return report with { Conditions = _conditions.TrackAndCreate(objectReport, live, time.GetUtcNow()) };
+        var conditions = _conditions.TrackAndCreate(objectReport, live, time.GetUtcNow());
+        if (wasInGit && report.Spec is not null && !HasReportedSpec(live, report))
+        {
+            // A tool's labels and field managers outlive its release, and the object then never receives another commit.
+            const string Fix = "If neither Flux nor Argo CD applies it anymore, delete it. The operator then creates a mirror";
+            conditions = conditions.Add(new("SpecInGit", false, "Outdated", $"This object has an older spec than {report.Path}. {Fix}"));
+        }
+
+        return report with
+        {
+            Conditions = conditions,
+        };
     }
 
     private static ClusterReport ExplainDifference(ClusterReport report, string repository, bool isReportCurrent)
