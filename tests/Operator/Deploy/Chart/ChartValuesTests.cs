@@ -255,7 +255,9 @@ public sealed class ChartValuesTests : IDisposable
     {
         var path = Path.Combine(_folder.FullName, "config.yaml");
         await File.WriteAllTextAsync(path, $"{chart[$"ConfigMap {Release}/gitops-operator-config"]["data"]!["config.yaml"]}", Token);
-        var configuration = ConfigurationReader.Read(path, _ => null, _ => { });
+
+        // The chart's defaults have no source.
+        var configuration = ConfigurationReader.Read(path, _ => null, settings => settings.AppliedObjects.Enabled = true);
         if (configuration.LeaderElection.Namespace.Length == 0)
         {
             configuration.LeaderElection.Namespace = Release;
