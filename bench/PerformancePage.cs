@@ -34,8 +34,7 @@ internal sealed partial class PerformancePage(string path)
         }
     }
 
-    /// <summary>Replaces the page's tables with the collected tables.</summary>
-    /// <exception cref="InvalidOperationException">The page has no section for one of the collected tables.</exception>
+    /// <summary>Replaces the page's tables with the collected tables. The page shows only the tables that users need.</summary>
     public void Update()
     {
         var page = File.ReadAllText(path);
@@ -44,9 +43,8 @@ internal sealed partial class PerformancePage(string path)
             var tableGroup = Section().Matches(page).SingleOrDefault(section => section.Groups["title"].Value == title)?.Groups["table"];
             if (tableGroup is null)
             {
-                throw new InvalidOperationException(
-                    $"Missing table under '### {title}' in {path}. Add the heading and a placeholder table"
-                );
+                Console.WriteLine($"Skipped '{title}', because {path} has no table under that heading");
+                continue;
             }
 
             page = page[..tableGroup.Index] + table + page[(tableGroup.Index + tableGroup.Length)..];

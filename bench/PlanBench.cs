@@ -86,8 +86,8 @@ internal static class PlanBench
                 .DefaultIfEmpty((Installation: installations[0], Plan: double.NaN, Comment: double.NaN));
             plans.Add((own.Select(run => run.Plan).Median(), baseline.Select(run => run.Plan).Median()));
             comments.Add((own.Select(run => run.Comment).Median(), baseline.Select(run => run.Comment).Median()));
-            Print($"`plan --revision` to {change}, seconds, compared with `BASELINE`", plans[^1]);
-            Print($"webhook to comment to {change}, seconds, compared with `BASELINE`", comments[^1]);
+            Print($"`plan --revision` to {change}, seconds", (plans[^1].Value, double.NaN));
+            Print($"webhook to comment to {change}, seconds", (comments[^1].Value, double.NaN));
         }
 
         if (installations.Length > 1)

@@ -1,6 +1,9 @@
 namespace GitOpsOperator.Bench;
 
-/// <summary>The performance targets, which form the summary of a run. The limits for <c>BASELINE</c> refer to commit 22d0e9d4a.</summary>
+/// <summary>
+/// The performance targets, which form the summary of a run. <c>BASELINE</c> is the path of an earlier build, and its limits refer to
+/// commit 22d0e9d4a.
+/// </summary>
 internal static class Targets
 {
     private const string Upstream = "`PROMETHEUS_OPERATOR`";

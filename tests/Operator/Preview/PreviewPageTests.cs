@@ -71,7 +71,9 @@ public sealed class PreviewPageTests
             Alerts = await builder.BuildAsync(TestContext.Current.CancellationToken),
         };
 
-        var quoted = ReviewMarkdown.Render(review, 65_000).TrimEnd('\n').Split('\n').Select(line => $"> {line}".TrimEnd() + "\n");
+        // The page shows the alert preview, and omits the collapsed plan that follows it.
+        var comment = ReviewMarkdown.Render(review, 65_000).Split("<details>")[0];
+        var quoted = comment.TrimEnd('\n').Split('\n').Select(line => $"> {line}".TrimEnd() + "\n");
         GeneratedPage.PartMatches($"\n{string.Concat(quoted)}\n", "docs", "monitoring", "alert-preview.md");
     }
 
