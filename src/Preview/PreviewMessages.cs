@@ -200,12 +200,7 @@ public static class PreviewMessages
             : $"{DiscardedWarning}. Other routes require the {FormatLabels(route.MissingLabels, maxNames)}, which the alert lacks";
     }
 
-    public static string JoinNames(IEnumerable<string> names, int maxNames)
-    {
-        var uniqueNames = names.Distinct().ToList();
-        var listedNames = string.Join(", ", uniqueNames.Take(maxNames));
-        return uniqueNames.Count > maxNames ? $"{listedNames} and {uniqueNames.Count - maxNames} more" : listedNames;
-    }
+    public static string JoinNames(IEnumerable<string> names, int maxNames) => ShortList.Join(names.Distinct(), maxNames);
 
     /// <param name="Name">The name of the alert or recorded metric that the message refers to.</param>
     private sealed record NamedMessage(string Name, string Text);

@@ -1,4 +1,6 @@
 using System.Text.RegularExpressions;
+using DiffPlex;
+using DiffPlex.Chunkers;
 
 namespace GitOpsOperator.Preview;
 
@@ -15,7 +17,7 @@ internal sealed partial class WordDiff
     /// <summary>The words of both lines. A word is empty if it exists only in the other line.</summary>
     private readonly List<(string Before, string After)> _words;
 
-    public WordDiff(string before, string after) => _words = [.. Align(Split(before), Split(after))];
+    public WordDiff(string before, string after) => _words = Align(before, after);
 
     public string AbbreviateBefore() => Abbreviate(word => word.Before);
 
@@ -56,32 +58,20 @@ internal sealed partial class WordDiff
         }
     }
 
-    /// <summary>Pairs the words of the longest common subsequence.</summary>
-    private static IEnumerable<(string Before, string After)> Align(string[] before, string[] after)
+    private static List<(string Before, string After)> Align(string before, string after)
     {
-        bool AreEqual(int i, int j) =>
-            i < before.Length && j < after.Length && before[i].AsSpan().TrimEnd().SequenceEqual(after[j].AsSpan().TrimEnd());
-
-        var common = new int[before.Length + 1, after.Length + 1];
-        for (var i = before.Length - 1; i >= 0; i--)
+        var diff = Differ.Instance.CreateDiffs(before, after, ignoreWhiteSpace: true, ignoreCase: false, new CustomFunctionChunker(Split));
+        var words = new List<(string, string)>();
+        var (oldIndex, newIndex) = (0, 0);
+        foreach (var block in diff.DiffBlocks)
         {
-            for (var j = after.Length - 1; j >= 0; j--)
-            {
-                common[i, j] = AreEqual(i, j) ? common[i + 1, j + 1] + 1 : Math.Max(common[i + 1, j], common[i, j + 1]);
-            }
+            words.AddRange(diff.PiecesOld.Take(oldIndex..block.DeleteStartA).Zip(diff.PiecesNew.Skip(newIndex)));
+            (oldIndex, newIndex) = (block.DeleteStartA + block.DeleteCountA, block.InsertStartB + block.InsertCountB);
+            words.AddRange(diff.PiecesOld.Take(block.DeleteStartA..oldIndex).Select(word => (word, "")));
+            words.AddRange(diff.PiecesNew.Take(block.InsertStartB..newIndex).Select(word => ("", word)));
         }
 
-        for (int i = 0, j = 0; i < before.Length || j < after.Length; )
-        {
-            if (AreEqual(i, j))
-            {
-                yield return (before[i++], after[j++]);
-                continue;
-            }
-
-            var isRemoved = j == after.Length || (i < before.Length && common[i + 1, j] >= common[i, j + 1]);
-            yield return isRemoved ? (before[i++], "") : ("", after[j++]);
-        }
+        return [.. words, .. diff.PiecesOld.Skip(oldIndex).Zip(diff.PiecesNew.Skip(newIndex))];
     }
 
     private static string[] Split(string line) => [.. WordRegex().Split(line, MaxWords).Where(word => word.Length > 0)];

@@ -17,8 +17,7 @@ internal sealed class LastStatus(OperatorClient client, ClusterSelection selecti
     public async Task PrintAsync(Terminal terminal, CancellationToken cancellationToken)
     {
         var time = TimeProvider.System;
-        using var deadline = new CancellationTokenSource(client.ResponseTimeout, time);
-        using var cancellation = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, cancellationToken);
+        using var deadline = new TimeLimit(client.ResponseTimeout, time, cancellationToken);
         var rows = new List<Row>();
         var kinds = Modules.AllKinds.Select(kind => kind.Projected).OfType<ProjectedKind>();
         var selectedKinds = kinds.Where(kind => selection.Cluster is null || selection.Cluster.Value.Domain == kind.Domain);
@@ -26,7 +25,7 @@ internal sealed class LastStatus(OperatorClient client, ClusterSelection selecti
         {
             try
             {
-                var resources = await ListResourcesAsync(kind, cancellation.Token);
+                var resources = await ListResourcesAsync(kind, deadline.Token);
                 rows.AddRange(CreateRows(kind, resources, time).OrderBy(row => row.Cluster));
             }
             catch (Exception exception) when (!cancellationToken.IsCancellationRequested && DescribeFailure(exception) is { } failure)

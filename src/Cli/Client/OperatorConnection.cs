@@ -35,16 +35,15 @@ internal sealed class OperatorConnection(
     /// <exception cref="CommandException">The operator does not exist or requires a token.</exception>
     public async Task<OperatorResponse> SendAsync(HttpMethod method, string path, CancellationToken cancellationToken)
     {
-        using var timeout = new CancellationTokenSource(operatorClient.ResponseTimeout, time);
-        using var linkedSource = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
+        using var timeout = new TimeLimit(operatorClient.ResponseTimeout, time, cancellationToken);
         try
         {
-            Address ??= server ?? await DiscoverAddressAndPrepareClientAsync(linkedSource.Token);
+            Address ??= server ?? await DiscoverAddressAndPrepareClientAsync(timeout.Token);
             _http ??= CreateClient(new());
             using var request = new HttpRequestMessage(method, new Uri(Address, path));
             request.Headers.Authorization = Token is { } token ? new("Bearer", token) : null;
             request.Headers.Add(ViewerFilter.KeyHeader, _accessKey);
-            using var response = await _http.SendAsync(request, linkedSource.Token);
+            using var response = await _http.SendAsync(request, timeout.Token);
             if (response.StatusCode == HttpStatusCode.Unauthorized)
             {
                 throw new CommandException($"The operator at {Address} requires a token. Set {TokenVariable} to an http.viewers token");
@@ -68,7 +67,7 @@ internal sealed class OperatorConnection(
                 response.EnsureSuccessStatusCode();
             }
 
-            return new(response.StatusCode, await response.Content.ReadAsStringAsync(linkedSource.Token));
+            return new(response.StatusCode, await response.Content.ReadAsStringAsync(timeout.Token));
         }
         catch (Exception exception)
             when (!cancellationToken.IsCancellationRequested

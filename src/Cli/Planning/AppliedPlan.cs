@@ -1,5 +1,4 @@
 using System.CommandLine;
-using System.Text;
 using GitOpsOperator.Cli.Running;
 using GitOpsOperator.Operator;
 using GitOpsOperator.Operator.Configuration;
@@ -104,7 +103,7 @@ internal sealed class AppliedPlan(LocalManifests input, string? namespaceOption,
         List<ReleaseChange> releases = [];
         foreach (var file in input.Files)
         {
-            var parts = DocumentSplitter.Split(Encoding.UTF8.GetString(file.Content.Span).TrimStart('\uFEFF'));
+            var parts = DocumentSplitter.Split(YamlText.Decode(file.Content.Span));
             foreach (var part in parts.Where(part => filter.ContainsOwnManifest(part.Text) || Prerequisite.MayBeIn(part.Text)))
             {
                 // kubectl adds a missing final line break, which becomes part of a block scalar.

@@ -42,7 +42,7 @@ internal static class StatusProblems
         foreach (var clusterNames in clusterNamesByMessage)
         {
             var outageMessage = clusterNames.Key;
-            yield return FormatProblem($"{JoinNames([.. clusterNames])}: {Condition.Unavailable}", outageMessage, colors);
+            yield return FormatProblem($"{ShortList.Join(clusterNames, MaxNames)}: {Condition.Unavailable}", outageMessage, colors);
         }
     }
 
@@ -55,7 +55,7 @@ internal static class StatusProblems
         foreach (var blockerGroup in clusterNamesByBlocker)
         {
             var (phase, activity, remedy) = blockerGroup.Key;
-            yield return FormatProblem($"{JoinNames([.. blockerGroup])}: {phase}", activity, colors);
+            yield return FormatProblem($"{ShortList.Join(blockerGroup, MaxNames)}: {phase}", activity, colors);
             if (!string.IsNullOrEmpty(remedy))
             {
                 yield return $"  {MarkdownText.ToPrintable(remedy)}";
@@ -73,7 +73,7 @@ internal static class StatusProblems
         foreach (var clusterNames in clusterNamesByMessage)
         {
             var failureMessage = clusterNames.Key;
-            yield return FormatProblem($"{JoinNames([.. clusterNames])}: Degraded", failureMessage, colors);
+            yield return FormatProblem($"{ShortList.Join(clusterNames, MaxNames)}: Degraded", failureMessage, colors);
         }
     }
 
@@ -110,10 +110,4 @@ internal static class StatusProblems
             blocker.Rule != ReconcileBlockers.ManifestUnread.Id
             || status.Clusters!.Exists(item => item.IsApplied() && item.Cluster == $"{report.Cluster}")
         );
-
-    private static string JoinNames(List<string> names)
-    {
-        var firstNames = string.Join(", ", names.Take(MaxNames));
-        return names.Count > MaxNames ? $"{firstNames} and {names.Count - MaxNames} more" : firstNames;
-    }
 }

@@ -16,11 +16,9 @@ public static class HealthText
         return $"\"{printableName}{ellipsis}\"";
     }
 
-    public static string FormatProblems(IEnumerable<HealthProblem> problems) => FormatList([.. problems.Select(problem => problem.Text)]);
+    public static string FormatProblems(IEnumerable<HealthProblem> problems) =>
+        ShortList.Join(problems.Select(problem => problem.Text), MaxListed);
 
     public static string FormatNames(IEnumerable<string> names) =>
-        FormatList([.. names.Distinct().Order(StringComparer.Ordinal).Select(Quote)]);
-
-    private static string FormatList(List<string> texts) =>
-        string.Join(", ", texts.Take(MaxListed)) + (texts.Count > MaxListed ? $", and {texts.Count - MaxListed} more" : "");
+        ShortList.Join(names.Distinct().Order(StringComparer.Ordinal).Select(Quote), MaxListed);
 }

@@ -11,8 +11,7 @@ public static partial class AlertingText
 
     private const int MaxListedNames = 3;
 
-    public static string FormatList(IReadOnlyCollection<string> names) =>
-        string.Join(", ", names.Take(MaxListedNames)) + (names.Count > MaxListedNames ? $" and {names.Count - MaxListedNames} more" : "");
+    public static string FormatList(IReadOnlyCollection<string> names) => ShortList.Join(names, MaxListedNames);
 
     public static bool HasRules(string text) => RuleNameRegex().IsMatch(text) && ExpressionRegex().IsMatch(text);
 

@@ -268,9 +268,7 @@ internal sealed class ChartPrediction(
                 $"{resource.Change.Latest}: it differs from the chart's on the target branch, so its new content is uncertain"
             );
 
-    private static string JoinFields(List<string> paths) =>
-        DisplayText.EscapeInvisible(string.Join(", ", paths.Take(MaxListedFields)))
-        + (paths.Count > MaxListedFields ? $" and {paths.Count - MaxListedFields} more" : "");
+    private static string JoinFields(List<string> paths) => DisplayText.EscapeInvisible(ShortList.Join(paths, MaxListedFields));
 
     private static ImmutableSortedDictionary<string, string> Flatten(SpecNode spec)
     {

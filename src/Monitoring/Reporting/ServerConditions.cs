@@ -123,11 +123,7 @@ public static class ServerConditions
         }
     }
 
-    private static string JoinAbbreviated(string separator, List<string> phrases)
-    {
-        var omittedSuffix = phrases.Count > MaxListed ? $" and {phrases.Count - MaxListed} more" : "";
-        return string.Join(separator, phrases.Take(MaxListed)) + omittedSuffix;
-    }
+    private static string JoinAbbreviated(string separator, List<string> phrases) => ShortList.Join(phrases, MaxListed, separator);
 
     /// <param name="Label">The pod's name, followed by the reason if the replica denies access.</param>
     private sealed record UnverifiedReplica(Availability Availability, string Label);

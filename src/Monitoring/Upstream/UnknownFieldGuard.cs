@@ -99,9 +99,5 @@ public sealed class UnknownFieldGuard(ManifestKind kind)
         return removedPaths;
     }
 
-    private static string FormatFields(List<string> paths)
-    {
-        var remainder = paths.Count > MaxListedFields ? $" and {paths.Count - MaxListedFields} more" : "";
-        return string.Join(", ", paths.Take(MaxListedFields)) + remainder;
-    }
+    private static string FormatFields(List<string> paths) => ShortList.Join(paths, MaxListedFields);
 }

@@ -263,11 +263,10 @@ internal sealed partial class AppliedObjectFollower(
     /// <returns>The error, or null if the work succeeded.</returns>
     private async Task<Exception?> TryAsync(Func<CancellationToken, Task> work, CancellationToken cancellationToken)
     {
-        using var timeout = new CancellationTokenSource(CallTimeout, context.Time);
-        using var linkedSource = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
+        using var timeout = new TimeLimit(CallTimeout, context.Time, cancellationToken);
         try
         {
-            await work(linkedSource.Token);
+            await work(timeout.Token);
             return null;
         }
 #pragma warning disable CA1031 // One tenant's object must not stop the operator. The caller reports the error.

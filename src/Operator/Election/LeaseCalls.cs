@@ -129,11 +129,10 @@ internal sealed class LeaseCalls(IKubernetes client, LeaseOptions options, TimeP
 
     private async Task<T> CallWithTimeoutAsync<T>(Func<CancellationToken, Task<T>> call, CancellationToken cancellationToken)
     {
-        using var timeout = new CancellationTokenSource(options.CallTimeout, time);
-        using var linkedSource = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, timeout.Token);
+        using var timeout = new TimeLimit(options.CallTimeout, time, cancellationToken);
         try
         {
-            return await call(linkedSource.Token);
+            return await call(timeout.Token);
         }
         catch (OperationCanceledException exception) when (!cancellationToken.IsCancellationRequested)
         {

@@ -59,11 +59,10 @@ internal static class ApiServerProbe
         CancellationToken cancellationToken
     )
     {
-        using var timeoutSource = new CancellationTokenSource(timeout, time);
-        using var linkedSource = CancellationTokenSource.CreateLinkedTokenSource(timeoutSource.Token, cancellationToken);
+        using var timeLimit = new TimeLimit(timeout, time, cancellationToken);
         try
         {
-            return (await client.Version.GetCodeAsync(linkedSource.Token)).GitVersion;
+            return (await client.Version.GetCodeAsync(timeLimit.Token)).GitVersion;
         }
         catch (HttpOperationException)
         {

@@ -50,12 +50,11 @@ internal sealed class LeaderClient : IDisposable
     /// <returns>The response, or null if the leader did not respond.</returns>
     public async Task<Response?> ForwardRequestAsync(HttpRequestMessage request, CancellationToken cancellationToken)
     {
-        using var timeout = new CancellationTokenSource(Deadline, _time);
-        using var linkedSource = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, timeout.Token);
+        using var timeout = new TimeLimit(Deadline, _time, cancellationToken);
         try
         {
-            using var response = await _client.SendAsync(request, linkedSource.Token);
-            var body = await response.Content.ReadAsByteArrayAsync(linkedSource.Token);
+            using var response = await _client.SendAsync(request, timeout.Token);
+            var body = await response.Content.ReadAsByteArrayAsync(timeout.Token);
             return new(response.StatusCode, body, response.Content.Headers.ContentType?.ToString());
         }
         catch (Exception error) when (IsNetworkErrorOrTimeout(error, cancellationToken))

@@ -162,9 +162,7 @@ internal sealed partial class Reviewer(
             return [];
         }
 
-        var names =
-            string.Join(", ", otherShardClusters.Take(MaxNames))
-            + (otherShardClusters.Count > MaxNames ? $" and {otherShardClusters.Count - MaxNames} more" : "");
+        var names = ShortList.Join(otherShardClusters, MaxNames);
         return
         [
             $"whether this repository may manage the clusters on other shards ({names}). "

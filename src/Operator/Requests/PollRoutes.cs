@@ -38,12 +38,11 @@ internal sealed class PollRoutes(OnDemandPolls polls, OperatorState state, Viewe
         }
 
         var viewer = ViewerFilter.GetViewer(context);
-        using var timeout = new CancellationTokenSource(PollTimeout, time);
-        using var linkedSource = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, context.RequestAborted);
+        using var timeout = new TimeLimit(PollTimeout, time, context.RequestAborted);
         try
         {
             var visibleRepositoryNames = viewer.ListRepositories(state).Select(repository => repository.Name);
-            await polls.PollAsync([.. visibleRepositoryNames], ReadElapsedTime(context.Request), linkedSource.Token);
+            await polls.PollAsync([.. visibleRepositoryNames], ReadElapsedTime(context.Request), timeout.Token);
             return CreateTextResult(StatusCodes.Status200OK, "polled");
         }
         catch (OperationCanceledException) when (!context.RequestAborted.IsCancellationRequested)

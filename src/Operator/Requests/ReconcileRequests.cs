@@ -54,14 +54,13 @@ internal sealed partial class ReconcileRequests(
         }
 
         LogRequested(string.Join(", ", repositories), cluster?.ToString() ?? "none");
-        using var timeout = new CancellationTokenSource(RequestTimeout, time);
-        using var linkedSource = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
+        using var timeout = new TimeLimit(RequestTimeout, time, cancellationToken);
         try
         {
-            await polls.PollAsync(repositories, timeAlreadyWaited: TimeSpan.Zero, linkedSource.Token);
+            await polls.PollAsync(repositories, timeAlreadyWaited: TimeSpan.Zero, timeout.Token);
             if (cluster is { } targetKey)
             {
-                await clusters.ReconcileNowAsync(targetKey).WaitAsync(linkedSource.Token);
+                await clusters.ReconcileNowAsync(targetKey).WaitAsync(timeout.Token);
             }
 
             return new(request.Value, repositories, null);

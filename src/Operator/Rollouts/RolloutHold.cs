@@ -164,12 +164,7 @@ internal sealed record RolloutHold(Blocker Blocker, bool NeedsPerson)
             NeedsPerson: false
         );
 
-    public static string FormatClusterNames(IEnumerable<ClusterKey> clusters, int limit)
-    {
-        var sortedClusters = clusters.Order().ToList();
-        return string.Join(", ", sortedClusters.Take(limit))
-            + (sortedClusters.Count > limit ? $" and {sortedClusters.Count - limit} more" : "");
-    }
+    public static string FormatClusterNames(IEnumerable<ClusterKey> clusters, int limit) => ShortList.Join(clusters.Order(), limit);
 
     private static RolloutHold CreateWait(string reason) =>
         new(new(ChangeControlBlockers.WaveNotStarted, reason, "The rollout continues automatically"), NeedsPerson: false);

@@ -18,12 +18,9 @@ internal static class ClusterNameHint
         var sameNameClusters = knownNames.Where(HasSameDomainAndName).Select(Qualify).ToList();
         if (sameNameClusters.Count > 0)
         {
-            return $"Clusters with this name in other namespaces: {FormatNames(sameNameClusters)}";
+            return $"Clusters with this name in other namespaces: {ShortList.Join(sameNameClusters, MaxNames)}";
         }
 
-        return knownNames.Count == 0 ? "The operator reports no clusters" : $"Known clusters: {FormatNames(knownNames)}";
+        return knownNames.Count == 0 ? "The operator reports no clusters" : $"Known clusters: {ShortList.Join(knownNames, MaxNames)}";
     }
-
-    private static string FormatNames(IReadOnlyCollection<string?> names) =>
-        string.Join(", ", names.Take(MaxNames)) + (names.Count > MaxNames ? $" and {names.Count - MaxNames} more" : "");
 }

@@ -112,9 +112,8 @@ public sealed class PodConnections
     {
         try
         {
-            using var timeout = new CancellationTokenSource(DirectDeadline, _time);
-            using var linkedSource = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
-            var connection = await ConnectDirectlyAsync(address, linkedSource.Token);
+            using var timeout = new TimeLimit(DirectDeadline, _time, cancellationToken);
+            var connection = await ConnectDirectlyAsync(address, timeout.Token);
             _hasReachedDirectly = true;
             return connection;
         }
@@ -158,9 +157,8 @@ public sealed class PodConnections
             return;
         }
 
-        var (firstAddress, firstError) = routeErrorsByAddress.First();
-        var otherCount = routeErrorsByAddress.Count - 1;
-        var addresses = otherCount == 0 ? firstAddress : $"{firstAddress} and {otherCount} more";
+        var firstError = routeErrorsByAddress.First().Value;
+        var addresses = ShortList.Join(routeErrorsByAddress.Select(route => route.Key), limit: 1);
         throw new CommandException($"cannot reach {addresses}: {firstError.Message}. {firstError.Remedy}");
     }
 

@@ -139,9 +139,8 @@ public static class CustomResourceRenderer
         var openDrifts = report.Drifts.Where(drift => drift.IsOpen).ToList();
         if (openDrifts.Count > 0)
         {
-            var locations = string.Join("; ", openDrifts.Take(MaxLocations).Select(drift => drift.Fact.Location));
-            var omittedNote = openDrifts.Count > MaxLocations ? $" and {openDrifts.Count - MaxLocations} more" : "";
-            return new("Drifted", Status: true, "DiffersFromGit", locations + omittedNote);
+            var locations = ShortList.Join(openDrifts.Select(drift => drift.Fact.Location), MaxLocations, "; ");
+            return new("Drifted", Status: true, "DiffersFromGit", locations);
         }
 
         var uncheckedFact = report.ListDriftResults().FirstOrDefault(drift => drift.Fact.IsNotChecked)?.Fact;

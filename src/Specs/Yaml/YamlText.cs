@@ -7,6 +7,13 @@ namespace GitOpsOperator.Specs.Yaml;
 
 public static class YamlText
 {
+    /// <summary>Decodes a file as kubectl, Kustomize and Helm do: UTF-8, unless a byte order mark names another encoding.</summary>
+    public static string Decode(ReadOnlySpan<byte> bytes)
+    {
+        using var reader = new StreamReader(new MemoryStream(bytes.ToArray()));
+        return reader.ReadToEnd();
+    }
+
     public static string? DecodeUtf8(ReadOnlySpan<byte> bytes, out int invalidByteOffset)
     {
         var byteOrderMark = "\uFEFF"u8;

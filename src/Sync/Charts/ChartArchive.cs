@@ -60,7 +60,7 @@ internal static class ChartArchive
         }
 
         var limits = new ReadingLimits();
-        var text = content.Length <= limits.FileBytes ? Encoding.UTF8.GetString(content).TrimStart('\uFEFF') : null;
+        var text = content.Length <= limits.FileBytes ? YamlText.Decode(content) : null;
         return text is not null && YamlDocument.ReadConfiguration(path, text, limits) is { IsComplete: true } document
             ? document.Root as YamlMapping
             : throw new ChartException(

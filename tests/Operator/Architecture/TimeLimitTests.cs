@@ -7,7 +7,7 @@ namespace GitOpsOperator.Operator.Tests.Architecture;
 public sealed class TimeLimitTests
 {
     private const string Limit =
-        @"new CancellationTokenSource\(\w|CancelAfter\(|\bTimeout = (?!Timeout\.)"
+        @"new (CancellationTokenSource|TimeLimit)\(\w|CancelAfter\(|\bTimeout = (?!Timeout\.)"
         + @"|new (BoundedCalls|StallLimitedStream|StoreHttpClients)\(|WallClockMargin";
 
     /// <summary>The files whose calls are limited by another file.</summary>

@@ -49,23 +49,12 @@ internal sealed partial class TemplatePattern(string text)
         };
     }
 
-    private static List<string> SplitPath(string path)
-    {
-        var segments = new List<string>();
-        foreach (var segment in path.Split('/', StringSplitOptions.RemoveEmptyEntries).Where(segment => segment != "."))
-        {
-            if (segment != "..")
-            {
-                segments.Add(segment);
-            }
-            else if (segments.Count > 0)
-            {
-                segments.RemoveAt(segments.Count - 1);
-            }
-        }
-
-        return segments;
-    }
+    /// <summary>Resolves dot segments. .NET rejects a null character in a path, and no file name contains one.</summary>
+    private static List<string> SplitPath(string path) =>
+        [
+            .. Path.GetFullPath($"/{path.TrimStart('/').Replace('\0', '\uFFFD')}")
+                .Split(Path.DirectorySeparatorChar, StringSplitOptions.RemoveEmptyEntries),
+        ];
 
     [GeneratedRegex(@"\[[^\]]+\]|\\?.", RegexOptions.CultureInvariant)]
     private static partial Regex GlobTokenRegex();

@@ -66,11 +66,7 @@ public readonly partial record struct PrometheusVersion : IComparable<Prometheus
 
     public override int GetHashCode() => HashCode.Combine(Major, Minor, Patch);
 
-    public int CompareTo(PrometheusVersion other)
-    {
-        var order = (Major, Minor, Patch).CompareTo((other.Major, other.Minor, other.Patch));
-        return order != 0 ? order : ComparePreReleases(PreRelease ?? "", other.PreRelease ?? "");
-    }
+    public int CompareTo(PrometheusVersion other) => ToSemanticVersion().CompareTo(other.ToSemanticVersion());
 
     public static bool operator <(PrometheusVersion left, PrometheusVersion right) => left.CompareTo(right) < 0;
 
@@ -80,53 +76,7 @@ public readonly partial record struct PrometheusVersion : IComparable<Prometheus
 
     public static bool operator >=(PrometheusVersion left, PrometheusVersion right) => left.CompareTo(right) >= 0;
 
-    /// <summary>
-    /// Compares pre-release identifiers part by part. Numeric parts are compared numerically (https://semver.org/#spec-item-11).
-    /// </summary>
-    private static int ComparePreReleases(string left, string right)
-    {
-        var isLeftFinalRelease = left.Length == 0;
-        var isRightFinalRelease = right.Length == 0;
-        if (isLeftFinalRelease)
-        {
-            return isRightFinalRelease ? 0 : 1;
-        }
-
-        if (isRightFinalRelease)
-        {
-            return -1;
-        }
-
-        var leftParts = left.Split('.');
-        var rightParts = right.Split('.');
-        foreach (var (leftPart, rightPart) in leftParts.Zip(rightParts))
-        {
-            var order = ComparePreReleaseParts(leftPart, rightPart);
-            if (order != 0)
-            {
-                return order;
-            }
-        }
-
-        return leftParts.Length.CompareTo(rightParts.Length);
-    }
-
-    private static int ComparePreReleaseParts(string left, string right)
-    {
-        var isLeftNumeric = int.TryParse(left, out var leftNumber);
-        var isRightNumeric = int.TryParse(right, out var rightNumber);
-        if (isLeftNumeric && isRightNumeric)
-        {
-            return leftNumber.CompareTo(rightNumber);
-        }
-
-        if (!isLeftNumeric && !isRightNumeric)
-        {
-            return string.CompareOrdinal(left, right);
-        }
-
-        return isLeftNumeric ? -1 : 1;
-    }
+    private SemanticVersioning.Version ToSemanticVersion() => new(Major, Minor, Patch, PreRelease is "" ? null : PreRelease);
 
     [GeneratedRegex(
         @"\Av?(?<major>0|[1-9][0-9]{0,4})(?:\.(?<minor>0|[1-9][0-9]{0,4})(?:"

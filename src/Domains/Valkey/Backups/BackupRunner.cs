@@ -106,11 +106,10 @@ internal sealed class BackupRunner(DomainServices services, KubernetesView view,
         CancellationToken cancellationToken
     )
     {
-        using var timeout = new CancellationTokenSource(StartLimit, services.Time);
-        using var linkedCancellation = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
+        using var timeout = new TimeLimit(StartLimit, services.Time, cancellationToken);
         try
         {
-            if (await _images.ResolveImageAsync(linkedCancellation.Token) is not { } image)
+            if (await _images.ResolveImageAsync(timeout.Token) is not { } image)
             {
                 return $"{UnknownImageError}. {SetImageAdvice}";
             }
@@ -124,11 +123,11 @@ internal sealed class BackupRunner(DomainServices services, KubernetesView view,
             }
 
             var rendering = new BackupRendering(desired, live.Record!);
-            await ToolPods.CreateOrExpandClaimAsync(_objects, rendering.RenderClaim(), linkedCancellation.Token);
+            await ToolPods.CreateOrExpandClaimAsync(_objects, rendering.RenderClaim(), timeout.Token);
             await _objects.ApplyAsync(
                 _objects.Kinds.Pods,
                 rendering.PlaceBesideClaimUser(rendering.RenderPod(live.Slots[step.Index], memberPodSpec, step.Attempt, image), live),
-                linkedCancellation.Token
+                timeout.Token
             );
             return null;
         }
@@ -136,7 +135,7 @@ internal sealed class BackupRunner(DomainServices services, KubernetesView view,
         {
             return error.Message.TrimEnd('.');
         }
-        catch (OperationCanceledException) when (timeout.IsCancellationRequested)
+        catch (OperationCanceledException) when (timeout.HasExpired)
         {
             return $"Kubernetes has not accepted the PVC and the pod within {Duration.Format(StartLimit)}";
         }

@@ -48,8 +48,7 @@ internal static class ClientEffects
             where oldUser.Name != "default" || keepsDefaultUser
             let loss = AccessRules.FindLoss(oldUser.Rules, newUser.Rules)
             where loss.Names.Length > 0 && loss.IsIncidental == areIncidental
-            let omittedNote = loss.Names.Length > MaxNames ? $" and {loss.Names.Length - MaxNames} more" : ""
-            select $"user {oldUser.Name} loses access to {string.Join(", ", loss.Names.Take(MaxNames))}{omittedNote}. "
+            select $"user {oldUser.Name} loses access to {ShortList.Join(loss.Names, MaxNames)}. "
                 + "Its open connections get NOPERM errors too";
     }
 

@@ -34,11 +34,10 @@ public sealed class ApiProbe(ApiReader reader, ApiLiveness liveness, TimeSpan ma
 
     private async Task<bool> TryProbeAsync(CancellationToken cancellationToken)
     {
-        using var deadline = new CancellationTokenSource(maxAge / 2, time);
-        using var cancellation = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, deadline.Token);
+        using var deadline = new TimeLimit(maxAge / 2, time, cancellationToken);
         try
         {
-            await reader.ProbeAsync(cancellation.Token);
+            await reader.ProbeAsync(deadline.Token);
         }
         catch (ApiResponseException exception) when (exception.Code < HttpStatusCode.InternalServerError)
         {

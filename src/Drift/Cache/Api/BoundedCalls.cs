@@ -26,14 +26,13 @@ public sealed class BoundedCalls(TimeProvider time, ApiLiveness liveness) : Dele
             return await base.SendAsync(request, cancellationToken);
         }
 
-        using var deadline = new CancellationTokenSource(Limit, time);
-        using var cancellation = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, deadline.Token);
-        bool HasTimedOut() => deadline.IsCancellationRequested && !cancellationToken.IsCancellationRequested;
+        using var deadline = new TimeLimit(Limit, time, cancellationToken);
+        bool HasTimedOut() => deadline.HasExpired && !cancellationToken.IsCancellationRequested;
         HttpResponseMessage? response = null;
         try
         {
-            response = await base.SendAsync(request, cancellation.Token);
-            await response.Content.LoadIntoBufferAsync(MaxResponseBytes, cancellation.Token);
+            response = await base.SendAsync(request, deadline.Token);
+            await response.Content.LoadIntoBufferAsync(MaxResponseBytes, deadline.Token);
             liveness.RecordResponseUnlessServerError(response.StatusCode);
             return response;
         }

@@ -275,10 +275,9 @@ public sealed partial class Reflector<T>(
 
     private async Task WatchAsync(CancellationToken cancellationToken)
     {
-        using var idleTimeout = new CancellationTokenSource(_timeouts.OpenTimeout, time);
-        using var cancellation = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, idleTimeout.Token);
+        using var idleTimeout = new TimeLimit(_timeouts.OpenTimeout, time, cancellationToken);
 
-        void RestartIdleTimeout() => idleTimeout.CancelAfter(_timeouts.GetIdleTimeout(_freshness.HasHttp2Pings));
+        void RestartIdleTimeout() => idleTimeout.Restart(_timeouts.GetIdleTimeout(_freshness.HasHttp2Pings));
 
         var isVerifiedByPings = false;
         void OnOpened(Version protocol)
@@ -291,7 +290,7 @@ public sealed partial class Reflector<T>(
         try
         {
             var watchDuration = _timeouts.GetDuration(_freshness.HasHttp2Pings);
-            var watchEvents = reader.WatchAsync<T>(collection, _resumeVersion!, watchDuration, OnOpened, cancellation.Token);
+            var watchEvents = reader.WatchAsync<T>(collection, _resumeVersion!, watchDuration, OnOpened, idleTimeout.Token);
             await foreach (var watchEvent in watchEvents)
             {
                 RestartIdleTimeout();
@@ -299,7 +298,7 @@ public sealed partial class Reflector<T>(
                 ApplyEvent(watchEvent);
             }
         }
-        catch (OperationCanceledException) when (idleTimeout.IsCancellationRequested && !cancellationToken.IsCancellationRequested)
+        catch (OperationCanceledException) when (idleTimeout.HasExpired && !cancellationToken.IsCancellationRequested)
         {
             // An idle watch on a working connection is normal. It is reopened in case it has stalled.
             if (!isVerifiedByPings)

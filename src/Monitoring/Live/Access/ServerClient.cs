@@ -136,13 +136,12 @@ public sealed class ServerClient : IDisposable
     public async Task<string?> ReloadAndGetErrorAsync(ServerAddress server, CancellationToken cancellationToken)
     {
         var root = RegisterServer(server);
-        using var timeout = new CancellationTokenSource(ReloadDeadline, _time);
-        using var linkedSource = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
+        using var timeout = new TimeLimit(ReloadDeadline, _time, cancellationToken);
         try
         {
             using var request = new HttpRequestMessage(HttpMethod.Post, new Uri(root, "-/reload"));
-            using var response = await _http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, linkedSource.Token);
-            var message = SecretMask.Shorten(await ReadBodyPrefixAsync(response, linkedSource.Token), MaxErrorLength);
+            using var response = await _http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, timeout.Token);
+            var message = SecretMask.Shorten(await ReadBodyPrefixAsync(response, timeout.Token), MaxErrorLength);
             return response.StatusCode switch
             {
                 HttpStatusCode.OK => null,

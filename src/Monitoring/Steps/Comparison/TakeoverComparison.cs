@@ -186,9 +186,8 @@ public sealed class TakeoverComparison
 
     private static string DescribeLoss(List<ConfiguredItem> items)
     {
-        var names = string.Join(", ", items.Take(MaxNamesInMessage).Select(DescribeItem));
-        var suffix = items.Count > MaxNamesInMessage ? $" and {items.Count - MaxNamesInMessage} more" : "";
-        return $"the takeover removes {Plural.Format(items.Count, $"active {GetNoun(items[0].Kind)}")}: {names}{suffix}";
+        var names = ShortList.Join(items.Select(DescribeItem), MaxNamesInMessage);
+        return $"the takeover removes {Plural.Format(items.Count, $"active {GetNoun(items[0].Kind)}")}: {names}";
     }
 
     private static string DescribeItem(ConfiguredItem item)

@@ -109,8 +109,7 @@ internal sealed partial class CustomResourceMirror
     /// <returns>The reference, or null if the resource does not exist.</returns>
     public async Task<V1ObjectReference?> WaitForResourceReferenceAsync(ClusterKey cluster, CancellationToken cancellationToken)
     {
-        using var timeout = new CancellationTokenSource(2 * DebounceWindow, _time);
-        using var linkedSource = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
+        using var timeout = new TimeLimit(2 * DebounceWindow, _time, cancellationToken);
         while (_cache.Synced.IsCompletedSuccessfully && _cache.Served)
         {
             var changeCount = _cacheChanged.Count;
@@ -128,7 +127,7 @@ internal sealed partial class CustomResourceMirror
 
             try
             {
-                await _cacheChanged.WaitAsync(changeCount, linkedSource.Token);
+                await _cacheChanged.WaitAsync(changeCount, timeout.Token);
             }
             catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
             {
@@ -179,11 +178,10 @@ internal sealed partial class CustomResourceMirror
                 return;
             }
 
-            using var timeout = new CancellationTokenSource(CallTimeout, _time);
-            using var linkedSource = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
+            using var timeout = new TimeLimit(CallTimeout, _time, cancellationToken);
             try
             {
-                await SyncResourceAsync(cluster, linkedSource.Token);
+                await SyncResourceAsync(cluster, timeout.Token);
             }
             catch (Exception exception) when (IsApiErrorOrTimeout(exception, cancellationToken) || StoredJson.IsContentError(exception))
             {

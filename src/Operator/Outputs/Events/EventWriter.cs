@@ -54,15 +54,14 @@ internal sealed partial class EventWriter(
 
     private async Task WriteOrDropAsync(ClusterEvent clusterEvent, CancellationToken cancellationToken)
     {
-        using var timeout = new CancellationTokenSource(CallTimeout, time);
-        using var linkedSource = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
+        using var timeout = new TimeLimit(CallTimeout, time, cancellationToken);
         try
         {
-            var customResource = await findReference(clusterEvent.Cluster, linkedSource.Token);
+            var customResource = await findReference(clusterEvent.Cluster, timeout.Token);
             await client.CoreV1.CreateNamespacedEventAsync(
                 CreateEvent(clusterEvent, customResource),
                 clusterEvent.Cluster.Namespace,
-                cancellationToken: linkedSource.Token
+                cancellationToken: timeout.Token
             );
             _isFailing = false;
         }

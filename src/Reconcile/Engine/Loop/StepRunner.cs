@@ -55,12 +55,11 @@ internal sealed class StepRunner<TDesired, TLive, TStep>(
         var timeLimit = step.TimeLimit ?? _services.Timing.StepLimit;
         var isCanceledOnShutdown = step.TimeLimit is not null;
         var shutdownToken = isCanceledOnShutdown ? cancellationToken : CancellationToken.None;
-        using var timeout = new CancellationTokenSource(timeLimit, _services.Time);
-        using var cancellation = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, shutdownToken);
+        using var timeout = new TimeLimit(timeLimit, _services.Time, shutdownToken);
         var startedAt = _services.Time.GetTimestamp();
         try
         {
-            var outcome = await domain.ExecuteAsync(pass.Target.Desired, pass.Live, pass.ObservedAt, step, cancellation.Token);
+            var outcome = await domain.ExecuteAsync(pass.Target.Desired, pass.Live, pass.ObservedAt, step, timeout.Token);
             var outcomeLabel = outcome switch
             {
                 StepOutcome.Done => "done",
@@ -70,7 +69,7 @@ internal sealed class StepRunner<TDesired, TLive, TStep>(
             RecordDuration(step, outcomeLabel, startedAt);
             return outcome;
         }
-        catch (OperationCanceledException) when (timeout.IsCancellationRequested && !cancellationToken.IsCancellationRequested)
+        catch (OperationCanceledException) when (timeout.HasExpired && !cancellationToken.IsCancellationRequested)
         {
             RecordDuration(step, "not-yet", startedAt);
             throw new TimeoutException($"step {StepKind.GetName(step)} timed out after {timeLimit.TotalSeconds:0} s");

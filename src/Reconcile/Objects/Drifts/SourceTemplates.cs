@@ -69,14 +69,13 @@ internal sealed class SourceTemplates(IKubernetes client, KubernetesView view, T
 
     private async Task<SourceTemplate> ReadFromControllerRevisionAsync(PodRevision revision, CancellationToken cancellationToken)
     {
-        using var timeout = new CancellationTokenSource(ReadLimit, time);
-        using var cancellation = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
+        using var timeout = new TimeLimit(ReadLimit, time, cancellationToken);
         try
         {
             var controllerRevision = await client.AppsV1.ReadNamespacedControllerRevisionAsync(
                 revision.Name,
                 revision.Pod.Namespace(),
-                cancellationToken: cancellation.Token
+                cancellationToken: timeout.Token
             );
 
             // The data is a patch that replaces spec.template. It has the same form for a DaemonSet.
@@ -99,7 +98,7 @@ internal sealed class SourceTemplates(IKubernetes client, KubernetesView view, T
         }
         catch (Exception exception) when (ApiErrors.IsTransient(exception) && !cancellationToken.IsCancellationRequested)
         {
-            var cause = timeout.IsCancellationRequested ? "the request timed out" : exception.Message;
+            var cause = timeout.HasExpired ? "the request timed out" : exception.Message;
             return CreateReadFailure(revision, cause);
         }
     }

@@ -58,11 +58,10 @@ public sealed class WatchCatchUp(TimeProvider time)
     private async Task WaitAsync<T>(CachedKind<T> cache, ObjectKey key, Func<T?, bool> condition, CancellationToken cancellationToken)
         where T : class, IKubernetesObject<V1ObjectMeta>
     {
-        using var timeout = new CancellationTokenSource(MaxLag, time);
-        using var linkedSource = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, timeout.Token);
+        using var timeout = new TimeLimit(MaxLag, time, cancellationToken);
         try
         {
-            await cache.WaitAsync(key, condition, linkedSource.Token);
+            await cache.WaitAsync(key, condition, timeout.Token);
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {

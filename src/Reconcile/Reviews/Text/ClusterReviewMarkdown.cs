@@ -46,9 +46,8 @@ internal static class ClusterReviewMarkdown
     {
         if (group.Others.Length > 0)
         {
-            var names = string.Join(", ", group.Others.Take(MaxListedClusters).Select(otherReview => otherReview.Cluster.ToString()));
-            var omittedNote = group.Others.Length > MaxListedClusters ? $" and {group.Others.Length - MaxListedClusters} more" : "";
-            text.Append($"\nThe same plan applies to {Escape(names)}{omittedNote}.\n");
+            var names = ShortList.Join(group.Others.Select(otherReview => Escape($"{otherReview.Cluster}")), MaxListedClusters);
+            text.Append($"\nThe same plan applies to {names}.\n");
         }
     }
 
@@ -173,15 +172,7 @@ internal static class ClusterReviewMarkdown
         }
 
         text.Append($"\n**{title}** for {Escape(clusters)}\n\n");
-        foreach (var note in notes.Take(MaxItemsInSection))
-        {
-            text.Append($"- {Escape(note, MaxWarningLength)}\n");
-        }
-
-        if (notes.Length > MaxItemsInSection)
-        {
-            text.Append($"- and {notes.Length - MaxItemsInSection} more\n");
-        }
+        text.AppendBullets(notes.Select(note => Escape(note, MaxWarningLength)), MaxItemsInSection);
     }
 
     private static void WriteResultingChanges(StringBuilder text, PlanForecast plan)
@@ -192,15 +183,7 @@ internal static class ClusterReviewMarkdown
         }
 
         text.Append("\n**Resulting changes**\n\n");
-        foreach (var change in plan.Change.Take(MaxItemsInSection))
-        {
-            text.Append($"- {Escape(change, MaxValueLength)}\n");
-        }
-
-        if (plan.Change.Length > MaxItemsInSection)
-        {
-            text.Append($"- and {plan.Change.Length - MaxItemsInSection} more\n");
-        }
+        text.AppendBullets(plan.Change.Select(change => Escape(change, MaxValueLength)), MaxItemsInSection);
 
         DiffText.WriteMarkdown(text, plan.Diffs);
     }

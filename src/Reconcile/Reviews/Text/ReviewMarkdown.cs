@@ -170,15 +170,7 @@ public static class ReviewMarkdown
     private static void WriteBlocker(StringBuilder text, ReviewBlocker blocker)
     {
         text.Append($"\n{Escape(blocker.Cause.Reason)} [{blocker.Cause.Rule}].\n");
-        foreach (var path in blocker.Paths.Take(MaxFindings))
-        {
-            text.Append($"- {Escape(path, MaxPathLength)}\n");
-        }
-
-        if (blocker.Paths.Length > MaxFindings)
-        {
-            text.Append($"- and {blocker.Paths.Length - MaxFindings} more\n");
-        }
+        text.AppendBullets(blocker.Paths.Select(path => Escape(path, MaxPathLength)), MaxFindings);
 
         text.Append($"\nRemediation: {Escape(blocker.Cause.Remediation)}.\n");
     }

@@ -105,9 +105,5 @@ internal static class RiskMessages
     private static string DescribeReduction(int oldTolerance, int newTolerance) =>
         newTolerance == 0 ? "no failures" : Plural.Format(oldTolerance - newTolerance, "fewer failure");
 
-    public static string JoinNames(string[] names)
-    {
-        var omittedNote = names.Length > MaxListedNames ? $" and {names.Length - MaxListedNames} more" : "";
-        return string.Join(", ", names.Take(MaxListedNames)) + omittedNote;
-    }
+    public static string JoinNames(string[] names) => ShortList.Join(names, MaxListedNames);
 }

@@ -64,8 +64,7 @@ public sealed class GitNetwork(TimeProvider time, string git = "git") : IDisposa
         CancellationToken cancellationToken
     )
     {
-        using var deadline = new CancellationTokenSource(timeout, time);
-        using var cancellation = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, deadline.Token);
+        using var deadline = new TimeLimit(timeout, time, cancellationToken);
         try
         {
             var call = new GitCall
@@ -76,7 +75,7 @@ public sealed class GitNetwork(TimeProvider time, string git = "git") : IDisposa
                 Share = options.Share,
                 MaxFileBytes = maxBytes,
             };
-            var exit = await Program.RunAsync(call, onProgress: _ => { }, cancellation.Token);
+            var exit = await Program.RunAsync(call, onProgress: _ => { }, deadline.Token);
             if (exit.ExitCode == 0)
             {
                 return exit.Output.Trim();

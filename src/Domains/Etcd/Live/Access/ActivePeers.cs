@@ -21,8 +21,7 @@ internal static partial class ActivePeers
     )
     {
         var startedAt = time.GetTimestamp();
-        using var timeout = new CancellationTokenSource(deadline, time);
-        using var linkedCancellation = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, timeout.Token);
+        using var timeout = new TimeLimit(deadline, time, cancellationToken);
         using var client = new HttpClient(
             new SocketsHttpHandler
             {
@@ -36,7 +35,7 @@ internal static partial class ActivePeers
         };
         try
         {
-            var peerIds = ParsePeerIds(await client.GetStringAsync($"{metricsUrl}/metrics", linkedCancellation.Token));
+            var peerIds = ParsePeerIds(await client.GetStringAsync($"{metricsUrl}/metrics", timeout.Token));
             EtcdMetrics.RecordCall("Metrics", "ok", time.GetElapsedTime(startedAt));
             return peerIds;
         }
@@ -45,7 +44,7 @@ internal static partial class ActivePeers
         {
             // The member still responds on its client port, so it is not down. The failed metrics request means only that the member's peer
             // connections are unknown.
-            var failure = timeout.IsCancellationRequested ? EtcdFailure.TimedOut : EtcdFailure.Unreachable;
+            var failure = timeout.HasExpired ? EtcdFailure.TimedOut : EtcdFailure.Unreachable;
             EtcdMetrics.RecordCall("Metrics", failure.ToString(), time.GetElapsedTime(startedAt));
             return null;
         }

@@ -160,11 +160,10 @@ public sealed partial class EtcdEndpoint : IEtcdEndpoint
     {
         var startedAt = _time.GetTimestamp();
         var effectiveTimeout = timeout ?? _deadline;
-        using var timeoutSource = new CancellationTokenSource(effectiveTimeout, _time);
-        using var linkedCancellation = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, timeoutSource.Token);
+        using var timeLimit = new TimeLimit(effectiveTimeout, _time, cancellationToken);
         try
         {
-            using var pendingCall = send(linkedCancellation.Token);
+            using var pendingCall = send(timeLimit.Token);
             var response = await pendingCall.ResponseAsync;
             EtcdMetrics.RecordCall(methodName, "ok", _time.GetElapsedTime(startedAt));
             return response;
@@ -172,7 +171,7 @@ public sealed partial class EtcdEndpoint : IEtcdEndpoint
         catch (Exception exception)
             when ((exception is RpcException or OperationCanceledException) && !cancellationToken.IsCancellationRequested)
         {
-            TimeSpan? expiredTimeout = timeoutSource.IsCancellationRequested ? effectiveTimeout : null;
+            TimeSpan? expiredTimeout = timeLimit.HasExpired ? effectiveTimeout : null;
             var callError = EtcdCallException.FromError(Url, methodName, exception, expiredTimeout);
             EtcdMetrics.RecordCall(methodName, callError.Failure.ToString(), _time.GetElapsedTime(startedAt));
             throw callError;

@@ -119,11 +119,9 @@ internal static class ConnectionRules
 
     private static string DescribeDisconnects(EtcdPlanningContext context, IReadOnlyCollection<MissingConnection> missingConnections)
     {
-        var descriptions = missingConnections
-            .Take(MaxListedConnections)
-            .Select(connection => $"{context.GetName(connection.Index)} has no connection to {context.GetName(connection.To)}");
-        var omittedCount = missingConnections.Count - MaxListedConnections;
-        var omittedNote = omittedCount > 0 ? $" (and {omittedCount} more)" : "";
-        return string.Join(", ", descriptions) + omittedNote;
+        var descriptions = missingConnections.Select(connection =>
+            $"{context.GetName(connection.Index)} has no connection to {context.GetName(connection.To)}"
+        );
+        return ShortList.Join(descriptions, MaxListedConnections);
     }
 }

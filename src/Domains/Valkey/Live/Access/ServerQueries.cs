@@ -226,11 +226,10 @@ internal sealed class ServerQueries(DomainServices services, KubernetesView view
         TimeSpan? deadline = null
     )
     {
-        using var timeout = new CancellationTokenSource(deadline ?? Deadline, services.Time);
-        using var linked = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
+        using var timeout = new TimeLimit(deadline ?? Deadline, services.Time, cancellationToken);
         try
         {
-            return await runAsync(linked.Token);
+            return await runAsync(timeout.Token);
         }
         catch (OperationCanceledException error) when (!cancellationToken.IsCancellationRequested)
         {
