@@ -211,7 +211,7 @@ else
   id=$(find_comment)
   if [ -n "$id" ]; then
     send_comment "$update_method" "$update_url/$id"
-  elif ((validate_code || preview_code)); then
+  elif ((validate_code)) || { ((preview_code)) && ! grep -qxF '<!-- needs no review -->' "$work/result"; }; then
     send_comment POST "$comments_url"
   fi
 fi

@@ -110,7 +110,8 @@ internal sealed class PreviewResult(
 
         var bulletList = string.Concat(lines.Select(line => $"\n- {line}"));
         var details = ShowsPreview ? PreviewMarkdown.Render(preview, MaxPreviewLength, FindRuleUrl) : "";
-        return $"**{Escape(summary.Text)}**\n{bulletList}\n{details}";
+        var marker = summary.IsQuiet ? "\n<!-- needs no review -->\n" : "";
+        return $"**{Escape(summary.Text)}**\n{bulletList}\n{details}{marker}";
     }
 
     /// <summary>The versions of all releases come first, so that the remarks about one release cannot hide another release.</summary>

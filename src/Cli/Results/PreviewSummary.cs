@@ -11,10 +11,15 @@ internal sealed record PreviewPolicy(bool FailsOnWarnings, int? MaxFirings);
 internal sealed record PreviewSummary(Verdict Verdict, string Text)
 {
     public static readonly PreviewSummary Unchanged = new(Verdict.Done, "No rule has changed.");
+
+    /// <summary>True if the only changes are unread ones that do not mention monitoring, so that a CI job posts no comment.</summary>
+    public bool IsQuiet { get; init; }
 }
 
 internal sealed class PreviewSummarizer(CheckoutComparison checkout, CheckoutReport report, AlertPreview preview)
 {
+    private const string NotPreviewedText = "Some changes were not previewed.";
+
     public PreviewSummary Summarize(RuleChange ruleChange, PreviewPolicy policy)
     {
         if (SummarizeInvalidInput() is { } invalidInputSummary)
@@ -58,7 +63,8 @@ internal sealed class PreviewSummarizer(CheckoutComparison checkout, CheckoutRep
             changes.Insert(0, failure.Text);
         }
 
-        return new(verdict, string.Join(' ', changes.Concat(violations)));
+        var isImplausible = changes is [NotPreviewedText] && report.NotPreviewed.IsSubsetOf(report.Implausible);
+        return new(verdict, string.Join(' ', changes.Concat(violations))) { IsQuiet = verdict == Verdict.Changes && isImplausible };
     }
 
     /// <summary>An unsupported or unlisted release is only reported. If the base fails too, the cause may be an outage.</summary>
@@ -145,7 +151,7 @@ internal sealed class PreviewSummarizer(CheckoutComparison checkout, CheckoutRep
 
         if (report.NotPreviewed.Count > 0)
         {
-            yield return "Some changes were not previewed.";
+            yield return NotPreviewedText;
         }
 
         if (HasChartNotes())

@@ -7,11 +7,14 @@ namespace GitOpsOperator.Monitoring.Preview;
 /// <summary>Decides whether a tool that the preview cannot run, such as Terraform or Helmfile, may use a file for monitoring.</summary>
 internal sealed partial class Installers(CheckoutComparison checkout)
 {
-    /// <summary>The files and Terraform blocks that may install rules.</summary>
-    private string Text =>
-        field ??= string.Join('\n', checkout.Versions.SelectMany(version => version.Files.Values).SelectMany(ListParts).Distinct());
+    /// <summary>If true, an installer counts only if it mentions monitoring or contains rules or routes.</summary>
+    public bool RequiresEvidence { get; init; }
 
-    private HashSet<string> Variables => field ??= [.. VariableRegex().Matches(Text).Select(match => match.Groups[1].Value)];
+    /// <summary>The installers that may name their inputs. The words in a plain rule file name no input.</summary>
+    private string Text => field ??= JoinParts(file => !RequiresEvidence || IsTerraform(file) || IsInstaller(file));
+
+    private HashSet<string> Variables =>
+        field ??= [.. VariableRegex().Matches(JoinParts(_ => true)).Select(match => match.Groups[1].Value)];
 
     public static bool CallsHelm(string text) => HelmCallRegex().IsMatch(text);
 
@@ -47,13 +50,29 @@ internal sealed partial class Installers(CheckoutComparison checkout)
     private bool MayBeValues(CheckoutFile file) =>
         file.HasYamlName
         && (
-            file.Path.Contains("values", StringComparison.Ordinal)
+            (file.Path.Contains("values", StringComparison.Ordinal) && (!RequiresEvidence || Text.Length > 0))
             || file.Path.Split('/')[..^1].Select(folder => $"{folder}/").Append("plugin:").Any(Text.Contains)
         );
 
-    private static IEnumerable<string> ListParts(CheckoutFile file)
+    private static bool IsInstaller(CheckoutFile file) =>
+        GeneratorFiles.Contains(file.Path) || TemplateKindRegex().IsMatch(file.OriginalText) || CallsHelm(file.OriginalText);
+
+    private string JoinParts(Func<CheckoutFile, bool> isIncluded) =>
+        string.Join('\n', checkout.Versions.SelectMany(version => version.Files.Values).Where(isIncluded).SelectMany(ListParts).Distinct());
+
+    /// <summary>Lists the file, or its Terraform blocks, that may install rules.</summary>
+    private IEnumerable<string> ListParts(CheckoutFile file) =>
+        ListAllParts(file)
+            .Where(part => !RequiresEvidence || MonitoringWords.AreIn($"{file.Path}\n{part}") || AlertingText.HasAlerting(part));
+
+    private static IEnumerable<string> ListAllParts(CheckoutFile file)
     {
-        var text = AlertingText.IsNeverDeployed(file.Path) ? "" : file.OriginalText;
+        if (AlertingText.IsNeverDeployed(file.Path))
+        {
+            return [];
+        }
+
+        var text = file.OriginalText;
         if (IsTerraform(file))
         {
             return BlockStartRegex()
@@ -63,9 +82,7 @@ internal sealed partial class Installers(CheckoutComparison checkout)
                 );
         }
 
-        return GeneratorFiles.Contains(file.Path) || TemplateKindRegex().IsMatch(text) || CallsHelm(text) || AlertingText.HasAlerting(text)
-            ? [text]
-            : [];
+        return IsInstaller(file) || AlertingText.HasAlerting(text) ? [text] : [];
     }
 
     [GeneratedRegex(@"^(?=\w)", RegexOptions.Multiline)]

@@ -121,14 +121,24 @@ public sealed partial class RenderedReleases(
     private static void ReportRenderFailures(CheckoutComparison checkout, List<ReleaseChange> releases, CheckoutReport report)
     {
         var failedReleases = releases.Where(release => !release.IsRendered()).OrderByDescending(release => release.MayInstallServers);
-        foreach (var group in failedReleases.GroupBy(release => UrlRegex().Replace(DescribeFailure(release), "", count: 1)))
+        var groups = failedReleases.GroupBy(release =>
+            (Failure: UrlRegex().Replace(DescribeFailure(release), "", count: 1), IsImplausible: IsImplausible(release))
+        );
+        foreach (var group in groups)
         {
             var names = AlertingText.FormatList([.. group.Select(release => release.Source)]);
             var urls = string.Join(", ", group.Select(release => UrlRegex().Match(DescribeFailure(release)).Value).Distinct());
             var failure = UrlRegex().Replace(DescribeFailure(group.First()), _ => urls, count: 1);
-            ReportNotPreviewed(checkout, report, group, $"cannot render {names}{failure}");
+            var reason = $"cannot render {names}{failure}";
+            ReportNotPreviewed(checkout, report, group, reason);
+            report.Implausible.UnionWith(report.NotPreviewed.Where(change => group.Key.IsImplausible && change.Reason == reason));
         }
     }
+
+    /// <summary>A rule or a monitor needs CRDs that many clusters lack, so the charts of applications render none by default.</summary>
+    private static bool IsImplausible(ReleaseChange release) =>
+        release is { IsUnreadApplication: true, HidesReleases: false } and not { IsEnabled: true, IsFixable: true }
+        && !MonitoringWords.AreIn($"{release.Chart} {release.Source} {release.Location.Path}");
 
     private static string DescribeFailure(ReleaseChange release) =>
         release.After is null ? $": {release.AfterFailure}" : $" at the base commit: {release.BeforeFailure}";

@@ -15,6 +15,7 @@ public sealed class UnreadChanges
     private readonly List<CheckoutFile> _alertingFiles;
     private readonly FileMounts _mounts;
     private readonly UnrelatedValues _unrelatedValues;
+    private readonly UnrelatedValues _implausibleValues;
     private readonly bool _hasUnreadRules;
 
     public UnreadChanges(CheckoutComparison checkout, CheckoutReport readerReport)
@@ -29,12 +30,10 @@ public sealed class UnreadChanges
         _alertingFiles = files.FindAll(file =>
             readerReport.HasComparedNodes(file) || unreadTextsByFile.GetValueOrDefault(file) is { Length: > 0 }
         );
-        _unrelatedValues = new(
-            checkout,
-            readerReport,
-            string.Join('\n', unreadTextsByFile.Values),
-            string.Join('\n', unreadTextsByFile.Keys.Select(file => file.Text))
-        );
+        var unreadAlerting = string.Join('\n', unreadTextsByFile.Values);
+        var allAlerting = string.Join('\n', unreadTextsByFile.Keys.Select(file => file.Text));
+        _unrelatedValues = new(checkout, readerReport, unreadAlerting, allAlerting, new(checkout));
+        _implausibleValues = new(checkout, readerReport, unreadAlerting, allAlerting, new(checkout) { RequiresEvidence = true });
         _hasUnreadRules = unreadTextsByFile.Any(unread => unread.Value.Length > 0 && AlertingText.HasRules(unread.Key.Text));
 
         var alertingPaths = _alertingFiles.Select(file => file.Path).Distinct().ToList();
@@ -57,6 +56,10 @@ public sealed class UnreadChanges
             {
                 report.NotPreviewed.Add((path, reason));
                 report.HasUnreadRules |= _hasUnreadRules || _checkout.After.MayBeUnbuiltInput(path);
+                if (IsImplausible(path))
+                {
+                    report.Implausible.Add((path, reason));
+                }
             }
         }
 
@@ -99,7 +102,7 @@ public sealed class UnreadChanges
     }
 
     private bool CanAffectAlerts(string path) =>
-        _alertingFiles.Exists(file => file.Path == path) || ListRelevantValues(_checkout.After, path).Count > 0;
+        _alertingFiles.Exists(file => file.Path == path) || ListRelevantValues(_checkout.After, path, _unrelatedValues).Count > 0;
 
     private bool ExistsInBothVersions(string path) => _checkout.Versions.All(version => version.Files.ContainsKey(path));
 
@@ -117,8 +120,8 @@ public sealed class UnreadChanges
             return null;
         }
 
-        var oldValues = ListRelevantValues(_checkout.Before, path);
-        var newValues = ListRelevantValues(_checkout.After, path);
+        var oldValues = ListRelevantValues(_checkout.Before, path, _unrelatedValues);
+        var newValues = ListRelevantValues(_checkout.After, path, _unrelatedValues);
         if (oldValues.SequenceEqual(newValues))
         {
             return ChangesRulePlacement(fileVersions)
@@ -128,6 +131,30 @@ public sealed class UnreadChanges
 
         var changedValues = oldValues.Except(newValues).Concat(newValues.Except(oldValues));
         return $"{DescribeChange(fileVersions[0], changedValues)} can affect alerts, but {FindSkipReason(fileVersions[^1])}";
+    }
+
+    /// <summary>Returns true if a tool may read the file, but nothing suggests that it does so for monitoring.</summary>
+    private bool IsImplausible(string path)
+    {
+        var fileVersions = _checkout.ListVersions(path).ToList();
+        if (MonitoringWords.AreIn(path) || path.Contains("rule", StringComparison.Ordinal) || FindLostTarget(path) is not null)
+        {
+            return false;
+        }
+
+        if (fileVersions.Exists(file => !file.IsReadable))
+        {
+            return !_checkout.Versions.Any(version => version.BuildInputs.Contains(path) || version.IsInChart(path));
+        }
+
+        // A new version of a chart can change the rules that the values next to it enable.
+        var folder = path[..(path.LastIndexOf('/') + 1)];
+        var valuesMentionMonitoring = _checkout.After.Files.Values.Any(file =>
+            file.Path.StartsWith(folder, StringComparison.Ordinal) && AlertingText.HoldsVariables(file) && MonitoringWords.AreIn(file.Text)
+        );
+        var oldValues = ListRelevantValues(_checkout.Before, path, _implausibleValues);
+        var newValues = ListRelevantValues(_checkout.After, path, _implausibleValues);
+        return !valuesMentionMonitoring && oldValues.SequenceEqual(newValues) && !ChangesRulePlacement(fileVersions);
     }
 
     /// <summary>A renamed folder has the same output, if a build includes its files before and after.</summary>
@@ -198,7 +225,7 @@ public sealed class UnreadChanges
         };
     }
 
-    private List<FileValue> ListRelevantValues(CheckoutVersion version, string path)
+    private List<FileValue> ListRelevantValues(CheckoutVersion version, string path, UnrelatedValues unrelatedValues)
     {
         if (!version.Files.TryGetValue(path, out var file))
         {
@@ -207,7 +234,7 @@ public sealed class UnreadChanges
 
         var values =
             from document in new FileValues(file, _readerReport).ListDocuments()
-            let isUnrelated = _unrelatedValues.CreateTest(file, document.Key)
+            let isUnrelated = unrelatedValues.CreateTest(file, document.Key)
             from value in document
             where !isUnrelated(value) || _mounts.MountsAlertingFile(file, value)
             select value;

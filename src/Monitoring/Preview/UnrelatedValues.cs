@@ -7,7 +7,13 @@ namespace GitOpsOperator.Monitoring.Preview;
 /// <summary>Proves from a file's structure and from the inputs of the builds that a value cannot change a rule or a route.</summary>
 /// <param name="unreadAlerting">The text of the rules and routes that no reader compares.</param>
 /// <param name="allAlerting">The text of all files with rules or routes.</param>
-internal sealed partial class UnrelatedValues(CheckoutComparison checkout, CheckoutReport report, string unreadAlerting, string allAlerting)
+internal sealed partial class UnrelatedValues(
+    CheckoutComparison checkout,
+    CheckoutReport report,
+    string unreadAlerting,
+    string allAlerting,
+    Installers installers
+)
 {
     /// <summary>These keys identify the configuration of Prometheus, Compose, OpenAPI, MkDocs and pnpm.</summary>
     private static readonly string[] FormatKeys = ["scrape_configs", "services", "openapi", "swagger", "site_name", "lockfileVersion"];
@@ -17,7 +23,6 @@ internal sealed partial class UnrelatedValues(CheckoutComparison checkout, Check
     private readonly HashSet<string> _buildInputs = [.. checkout.Versions.SelectMany(version => version.BuildInputs)];
     private readonly HashSet<string> _templateInputs = ListInputs(unreadAlerting);
     private readonly HashSet<string> _allInputs = ListInputs(allAlerting);
-    private readonly Installers _installers = new(checkout);
 
     /// <summary>The variables of Helm releases, except for credentials and addresses.</summary>
     private HashSet<string> ReleaseVariables =>
@@ -54,7 +59,7 @@ internal sealed partial class UnrelatedValues(CheckoutComparison checkout, Check
     private Predicate<FileValue> CreateStructureTest(CheckoutFile file, YamlNode? root)
     {
         var isManifest = root.FindText("apiVersion") is not null && root.FindText("kind") is not null;
-        if (!isManifest && IsSourceCode(file) && !_installers.ReadData(file))
+        if (!isManifest && IsSourceCode(file) && !installers.ReadData(file))
         {
             return _ => true;
         }
@@ -69,7 +74,11 @@ internal sealed partial class UnrelatedValues(CheckoutComparison checkout, Check
 
         if (file.Name.StartsWith("kustomization", StringComparison.OrdinalIgnoreCase) && root.FindField("spec") is null)
         {
-            return value => value.Field.Split('.')[0] is "images" or "replicas" || (IsBuilt(file) && IsRenderedByKustomize(value));
+            var ignoresCharts = installers.RequiresEvidence && !MonitoringWords.AreIn(file.Text);
+            return value =>
+                value.Field.Split('.')[0] is "images" or "replicas"
+                || (ignoresCharts && value.Field.StartsWith("helm", StringComparison.Ordinal))
+                || (IsBuilt(file) && IsRenderedByKustomize(value));
         }
 
         if (ReadsOtherRepository(root))
@@ -91,7 +100,7 @@ internal sealed partial class UnrelatedValues(CheckoutComparison checkout, Check
         }
 
         var mayBeBuildInput = !Installers.IsTerraform(file) && checkout.Versions.Any(version => version.MayBeUnbuiltInput(file.Path));
-        var mayBeUsed = mayBeBuildInput ? _ => true : _installers.CreateUseTest(file);
+        var mayBeUsed = mayBeBuildInput ? _ => true : installers.CreateUseTest(file);
         return value => !mayBeUsed(value) && !ServerSettingRegex().IsMatch(value.Field);
     }
 

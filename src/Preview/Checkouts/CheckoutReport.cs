@@ -39,6 +39,9 @@ public sealed class CheckoutReport
     /// <summary>Each reason is a sentence without a period. It must not quote a value, which could be a credential.</summary>
     public HashSet<(string Path, string Reason)> NotPreviewed { get; private init; } = [];
 
+    /// <summary>The items of <see cref="NotPreviewed"/> that nothing links to monitoring. They cause no comment.</summary>
+    public HashSet<(string Path, string Reason)> Implausible { get; private init; } = [];
+
     /// <summary>The changed files that the user does not want reported.</summary>
     public HashSet<string> IgnoredPaths { get; private init; } = [];
 
@@ -70,6 +73,7 @@ public sealed class CheckoutReport
             ServerErrors = [.. ServerErrors, .. other.ServerErrors],
             MissingTools = [.. MissingTools, .. other.MissingTools],
             NotPreviewed = [.. NotPreviewed, .. other.NotPreviewed],
+            Implausible = [.. Implausible, .. other.Implausible],
             IgnoredPaths = [.. IgnoredPaths, .. other.IgnoredPaths],
             ComparedNodes = [.. ComparedNodes, .. other.ComparedNodes],
             ComparedKinds = [.. ComparedKinds, .. other.ComparedKinds],

@@ -7,6 +7,9 @@ namespace GitOpsOperator.Operator.Tests.Preview;
 [Tier(Tier.Test)]
 public sealed class ChangeOutcomeTests : IAsyncLifetime
 {
+    private const string KustomizedChart =
+        "helmCharts: [{name: dns, repo: 'https://charts.example', version: '1', valuesFile: values.yaml}]";
+
     private const string Groups = "[{name: a, rules: [{alert: New, expr: up == 1}]}]";
     private const string Routing = """
         route:
@@ -299,6 +302,30 @@ public sealed class ChangeOutcomeTests : IAsyncLifetime
 
         Assert.Matches("\nNot previewed: env/a.yaml, env/b.tfvars: .*--ignore-path.*\nSome changes were not previewed.\n$", output);
         Assert.Equal((1, 0), (code, (await _checkout.RunAsync("--base=HEAD", "--ignore-path=env")).Code));
+    }
+
+    [Theory]
+    [InlineData("helmfile.yaml", "releases: [{chart: dns, version: 1}]", "replicas: 1", false)]
+    [InlineData("helmfile.yaml", "releases: [{chart: dns, version: 1}]", "prometheusRule: {enabled: true}", true)]
+    [InlineData("helmfile.yaml", "releases: [{chart: prometheus, version: 1}]", "replicas: 1", true)]
+    [InlineData("main.tf", "resource \"helm_release\" \"dns\" {\n  version = 1\n}", "replicas: 1", false)]
+    [InlineData("kustomization.yaml", KustomizedChart, "replicas: 1", false)]
+    [InlineData("kustomization.yaml", KustomizedChart, "prometheusRule: {enabled: true}", true)]
+    [InlineData("secrets.yaml", "\0GITCRYPT\01", "replicas: 1", false)]
+    [InlineData("alertmanager.yaml", "\0GITCRYPT\01", "replicas: 1", true)]
+    public async Task Unread_change_is_always_listed_but_needs_a_review_only_if_it_mentions_monitoring(
+        string name,
+        string text,
+        string values,
+        bool needsReview
+    )
+    {
+        _checkout.Git.Commit("Installer", ($"dns/{name}", text), ("dns/values.yaml", values));
+
+        var (code, output, _) = await _checkout.Write($"dns/{name}", text.Replace('1', '2')).RunAsync("--base=HEAD", "--output=markdown");
+
+        Assert.Contains($"**Not previewed:** dns/{name}", output, StringComparison.Ordinal);
+        Assert.Equal((1, needsReview), (code, !output.Contains("<!-- needs no review -->", StringComparison.Ordinal)));
     }
 
     [Theory, InlineData("LIMIT", 1), InlineData("PASSWORD", 0)]

@@ -73,6 +73,18 @@ public sealed class CiScriptTests : CiJob
         Assert.Empty(Comments);
     }
 
+    [Theory, InlineData("dns", 0), InlineData("prometheus", 1)]
+    public async Task Unread_chart_gets_a_comment_only_if_it_mentions_monitoring(string chart, int expectedComments)
+    {
+        Inputs["path"] = ".";
+        Repository.Commit("Install a chart", ("apps/helmfile.yaml", $"releases: [{{chart: {chart}, version: 1}}]"));
+
+        var log = await RunJobAsync("github", expectedCode: 0);
+
+        Assert.Contains("Not previewed", log, StringComparison.Ordinal);
+        Assert.Equal(expectedComments, Comments.Count);
+    }
+
     [Theory]
     [InlineData(RuleFile, InvalidGroups)]
     [InlineData(RuleFile, RuleHeader + "metadata: {name: a}\nspec:\n  " + InvalidGroups)]

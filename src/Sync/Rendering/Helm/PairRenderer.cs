@@ -1,4 +1,3 @@
-using System.Text;
 using GitOpsOperator.Specs.Charts;
 using GitOpsOperator.Specs.Yaml;
 using GitOpsOperator.Sync.Charts;
@@ -68,6 +67,7 @@ internal sealed class PairRenderer(
             IsFixable = pair.After is { IsUnsupported: false } && !isOldOrUncertain,
             MayRenderAlerts =
                 before.Rules is not { Count: 0 } || after.Rules is not { Count: 0 } || MayConfigureMonitoring(pair, before, after),
+            IsUnreadApplication = change.IsUnreadApplication && (before.Rules?.Count ?? 0) + (after.Rules?.Count ?? 0) == 0,
             UnreadTemplates = [.. ListUnreadTemplates(pair, before, after)],
             NotChecked = [.. pair.Latest.NotChecked.Union(pair.Before?.NotChecked ?? []), .. ListCaveats(pair)],
         };
@@ -81,13 +81,7 @@ internal sealed class PairRenderer(
 
     /// <summary>If a version has no output, only its values show whether they add a monitor or a rule.</summary>
     private static bool MayConfigureMonitoring(ReleasePair pair, Result before, Result after) =>
-        (before.Failure ?? after.Failure) is not null
-        && ListValues(pair.Before).Concat(ListValues(pair.After)).Any(ChartRules.MentionsAlerting);
-
-    private static IEnumerable<string> ListValues(ReleaseDefinition? release) =>
-        (release?.Values ?? [])
-            .Select(file => file.Text ?? "")
-            .Append(Encoding.UTF8.GetString(release?.LocalChart?.Files.GetValueOrDefault("values.yaml") ?? []));
+        (before.Failure ?? after.Failure) is not null && pair.Versions.Any(release => release.MentionsMonitoring());
 
     /// <summary>Lists the changed rule templates whose output is the same, although the missing values could reveal their change.</summary>
     private IEnumerable<string> ListUnreadTemplates(ReleasePair pair, Result before, Result after)

@@ -110,7 +110,7 @@ internal sealed class ReleaseCatalog(SourceTree tree, RepositoryIdentity identit
     {
         var spec = entry.Manifest.Find("spec");
         var release = new ReleaseDefinition(entry, new(entry.Namespace, entry.Name)) { ChartName = spec.GetText("name") };
-        release.UnrenderedSettings.AddRange(entry.Inputs.Select(tree.GetBlobId));
+        release.UnrenderedSettings.AddRange(entry.Inputs.Where(path => tree.Find(path)?.Size is not null).Select(tree.ReadText));
         return release.Read(
             () => release.RefuseUnsupported("Kustomize's helmCharts is not supported. Use a HelmRelease or an Application"),
             spec

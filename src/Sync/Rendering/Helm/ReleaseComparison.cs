@@ -7,6 +7,8 @@ internal sealed record ReleasePair(ReleaseDefinition? Before, ReleaseDefinition?
 {
     public ReleaseDefinition Latest => After ?? Before!;
 
+    public IEnumerable<ReleaseDefinition> Versions => new[] { Before, After }.OfType<ReleaseDefinition>();
+
     public IEnumerable<string> Inputs => Latest.Inputs.Union(Before?.Inputs ?? []);
 
     public IEnumerable<string> Files => Latest.Files.Union(Before?.Files ?? []);

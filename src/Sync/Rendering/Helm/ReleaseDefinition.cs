@@ -1,3 +1,4 @@
+using System.Text;
 using System.Text.RegularExpressions;
 using GitOpsOperator.Specs.Charts;
 using GitOpsOperator.Specs.Yaml;
@@ -109,6 +110,13 @@ internal sealed class ReleaseDefinition(DeliveryManifest source, ReleaseId id)
         return this;
     }
 
+    public bool MentionsMonitoring() =>
+        Values
+            .Select(file => file.Text ?? "")
+            .Concat(UnrenderedSettings.Select(settings => settings.Replace('\0', '\n')))
+            .Append(Encoding.UTF8.GetString(LocalChart?.Files.GetValueOrDefault("values.yaml") ?? []))
+            .Any(ChartRules.MentionsAlerting);
+
     public void Refuse(string reason) => Obstacle ??= reason;
 
     /// <summary>Refuses a definition that has no mistake.</summary>
@@ -125,6 +133,7 @@ internal sealed class ReleaseDefinition(DeliveryManifest source, ReleaseId id)
             ChartName = ChartName,
             Obstacle = reason,
             IsUnsupported = isUnsupported,
+            LacksValues = true,
         };
 
     /// <summary>Returns a text that changes with the node. Unlike <see cref="FlowYaml"/>, it accepts an invalid node.</summary>
