@@ -301,7 +301,7 @@ internal static class ClusterReviewMarkdown
             return;
         }
 
-        text.Append("\n**Drift that is still live**\n\n| field | Git | live | changed by | action |\n|---|---|---|---|---|\n");
+        text.Append("\n**Drift at the time of this review**\n\n| field | Git | live | changed by | action |\n|---|---|---|---|---|\n");
         foreach (var fact in drift.Take(MaxItemsInSection))
         {
             var (git, live) = EscapeDifference(fact.Git ?? "absent", fact.Live ?? "absent", MaxValueLength);
