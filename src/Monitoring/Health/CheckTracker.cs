@@ -46,9 +46,9 @@ internal sealed class CheckTracker(HealthCheck check)
     public static ImmutableArray<HealthProblem> MergeProblems(IEnumerable<HealthProblem> problems) =>
         [
             .. problems
-                .GroupBy(problem => problem.Key)
-                .Select(group => group.MaxBy(problem => problem.State)!)
-                .OrderBy(problem => problem.Key, StringComparer.Ordinal),
+                .OrderBy(problem => problem.Key, StringComparer.Ordinal)
+                .ThenByDescending(problem => problem.State)
+                .DistinctBy(problem => problem.Key),
         ];
 
     private HealthResult CreateResultWithoutSample(TimeSpan now, TimeSpan loadedAt)

@@ -73,24 +73,41 @@ public sealed class ClusterHealth
         var resultsByGroup = _groups.ConvertAll(replicas => ListResults(replicas, check));
         var results = resultsByGroup.SelectMany(groupResults => groupResults).ToList();
         var observedResultsByGroup = resultsByGroup.ConvertAll(ListObservedResults);
-        var problems = check.IsAdvisory
-            ? FindCommonProblems(observedResultsByGroup.ConvertAll(PreferDecidedResults))
-            : results.SelectMany(healthResult => healthResult.Problems);
         var canQueryAll = _groups.TrueForAll(replicas => replicas.Count > 0 && replicas.TrueForAll(CanBeQueried));
         var undecidedGroups = observedResultsByGroup.FindAll(groupResults => !HasAnyVerdict(groupResults));
         var keysUnprovenEverywhere = results
             .Select(healthResult => healthResult.Unproven)
             .DefaultIfEmpty([])
             .Aggregate((commonKeys, keys) => commonKeys.Intersect(keys));
-        return new(check, CheckTracker.MergeProblems(problems))
+        return new(check, CombineProblems(check, results, observedResultsByGroup))
         {
             IsObserved = canQueryAll && results.TrueForAll(healthResult => healthResult.IsObserved),
             HasVerdict = undecidedGroups.Count == 0,
             IsSettling = results.Exists(healthResult => healthResult.IsSettling) || undecidedGroups.Exists(group => group.Count > 0),
-            Working = [.. results.SelectMany(healthResult => healthResult.Working)],
+            Working = results.Aggregate(ImmutableHashSet<string>.Empty, (keys, healthResult) => keys.Union(healthResult.Working)),
             Unproven = keysUnprovenEverywhere,
             HasSuccess = results.Exists(healthResult => healthResult.HasSuccess),
         };
+    }
+
+    private static ImmutableArray<HealthProblem> CombineProblems(
+        HealthCheck check,
+        List<HealthResult> results,
+        List<List<HealthResult>> observedResultsByGroup
+    )
+    {
+        // Replicas usually agree, and grouping thousands of problems in each pass is expensive.
+        var isEveryGroupObserved = results.Count > 0 && observedResultsByGroup.TrueForAll(group => group.Count > 0);
+        if (isEveryGroupObserved && results.TrueForAll(healthResult => healthResult.Problems.SequenceEqual(results[0].Problems)))
+        {
+            return results[0].Problems;
+        }
+
+        return CheckTracker.MergeProblems(
+            check.IsAdvisory
+                ? FindCommonProblems(observedResultsByGroup.ConvertAll(PreferDecidedResults))
+                : results.SelectMany(healthResult => healthResult.Problems)
+        );
     }
 
     private static List<HealthResult> ListResults(List<ReplicaLive> replicas, HealthCheck check) =>

@@ -10,7 +10,7 @@ public static class HealthText
     /// <summary>Quotes a name that a server has reported. The name is untrusted, so it is shortened to one printable line.</summary>
     public static string Quote(string name)
     {
-        var displayName = string.Concat(name.EnumerateRunes().Take(MaxNameLength));
+        var displayName = name.Length <= MaxNameLength ? name : string.Concat(name.EnumerateRunes().Take(MaxNameLength));
         var printableName = MarkdownText.ToPrintable(displayName).Replace('"', '\'');
         var ellipsis = displayName.Length < name.Length ? "…" : "";
         return $"\"{printableName}{ellipsis}\"";

@@ -17,6 +17,9 @@ internal sealed class HealthFailures(Action<ClusterEvent> notify)
     /// <summary>The digests of the items that failed in a previous operator process, and have not succeeded since.</summary>
     private readonly Dictionary<HealthCheck, HashSet<string>> _restoredDigestsByCheck = [];
 
+    /// <summary>The last list of failed items of each check, which spares each pass from hashing thousands of keys.</summary>
+    private readonly Dictionary<HealthCheck, (ValueList<string> Keys, ValueList<string> Restored, string Text)> _failedItemsByCheck = [];
+
     public static IEnumerable<HealthCheck> ListUnrecoveredChecks(ClusterReport report)
     {
         foreach (var (check, condition) in report.Checks)
@@ -63,9 +66,16 @@ internal sealed class HealthFailures(Action<ClusterEvent> notify)
             return condition;
         }
 
-        var problemDigests = _openProblemsByCheck[failedCheck].Select(GetProofKey).Select(ComputeDigest);
-        var itemDigests = problemDigests.Union(GetRestoredDigests(failedCheck)).Order(StringComparer.Ordinal).ToList();
-        return itemDigests.Count == 0 ? condition : condition with { FailedItems = string.Join(' ', itemDigests) };
+        ValueList<string> keys = [.. _openProblemsByCheck[failedCheck].Select(GetProofKey)];
+        ValueList<string> restored = [.. GetRestoredDigests(failedCheck)];
+        var items = _failedItemsByCheck.GetValueOrDefault(failedCheck);
+        if (items.Keys != keys || items.Restored != restored)
+        {
+            var digests = keys.Select(ComputeDigest).Union(restored).Order(StringComparer.Ordinal);
+            _failedItemsByCheck[failedCheck] = items = (keys, restored, string.Join(' ', digests));
+        }
+
+        return items.Text.Length == 0 ? condition : condition with { FailedItems = items.Text };
     }
 
     private ClusterReport TrackCheck(ClusterReport report, HealthCheck check)
@@ -108,7 +118,7 @@ internal sealed class HealthFailures(Action<ClusterEvent> notify)
     private void DropDigestsOfRecoveredItems(HealthResult checkResult)
     {
         var failingKeys = checkResult.Problems.Where(problem => !problem.IsExpected).Select(GetProofKey);
-        var unrecoveredDigests = checkResult.Unproven.Union(failingKeys).Select(ComputeDigest);
+        var unrecoveredDigests = checkResult.Unproven.Concat(failingKeys).Select(ComputeDigest);
         GetRestoredDigests(checkResult.Check).IntersectWith(unrecoveredDigests);
     }
 

@@ -36,7 +36,11 @@ public static partial class MarkdownText
 
     /// <summary>Removes control characters, so that text cannot control a terminal.</summary>
     public static string ToPrintable(string text) =>
-        LogLine.Sanitize(string.Concat(text.EnumerateRunes().Select(rune => DisplayText.IsVisible(rune) ? rune.ToString() : "·")));
+        LogLine.Sanitize(
+            text.AsSpan().ContainsAnyExceptInRange(' ', '~') ? string.Concat(text.EnumerateRunes().Select(ReplaceIfInvisible)) : text
+        );
+
+    private static string ReplaceIfInvisible(Rune rune) => DisplayText.IsVisible(rune) ? rune.ToString() : "·";
 
     private static string? FindMarkupEscape(Rune rune) =>
         rune.Value is '`' or '|' or '*' or '_' or '[' or ']' or '\\' or '#' or '~' or '$' ? $"\\{rune}" : null;

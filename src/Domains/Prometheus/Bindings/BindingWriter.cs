@@ -75,7 +75,14 @@ public sealed partial class BindingWriter(
     /// </summary>
     internal async Task WriteAsync(ClusterKey prometheus, ImmutableArray<SelectedObject> selection, CancellationToken cancellationToken)
     {
-        foreach (var batch in ListUpdates(prometheus, selection).Chunk(MaxParallelWrites))
+        // The cache replaces an object whenever its status changes, so equal references mean that the last comparison still holds.
+        ValueList<(string Kind, CustomObject Item)> items = [.. objects.Items.Where(candidate => !WasRecentlyRejected(candidate.Kind))];
+        if (ResultCache.For(this).GetOrCompute(prometheus, (selection, items), () => !ListUpdates(prometheus, selection, items).Any()))
+        {
+            return;
+        }
+
+        foreach (var batch in ListUpdates(prometheus, selection, items).Chunk(MaxParallelWrites))
         {
             if (!leadership.IsLeader)
             {
@@ -90,13 +97,17 @@ public sealed partial class BindingWriter(
         }
     }
 
-    private IEnumerable<Update> ListUpdates(ClusterKey prometheus, ImmutableArray<SelectedObject> selection)
+    private IEnumerable<Update> ListUpdates(
+        ClusterKey prometheus,
+        ImmutableArray<SelectedObject> selection,
+        IEnumerable<(string Kind, CustomObject Item)> items
+    )
     {
         // If a resource exists both in Git and in the cluster, only the Git version was evaluated.
         var selectionByName = selection
             .Where(resource => resource.Location == SelectableObjects.LocationText)
             .ToLookup(resource => resource.Name);
-        foreach (var (kind, resource) in objects.Items.Where(candidate => !WasRecentlyRejected(candidate.Kind)))
+        foreach (var (kind, resource) in items.Where(candidate => !WasRecentlyRejected(candidate.Kind)))
         {
             var selectionResult = selectionByName[$"{kind} {ObjectKey.From(resource)}"].FirstOrDefault();
             var generation = resource.Metadata.Generation ?? 0;

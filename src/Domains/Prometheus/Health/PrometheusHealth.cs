@@ -9,10 +9,17 @@ using GitOpsOperator.Reconcile.Status;
 namespace GitOpsOperator.Domains.Prometheus.Health;
 
 /// <summary>Adds the health results to an observation, and relates each problem to the monitor or rule that has it.</summary>
-public sealed class PrometheusHealth(PrometheusEndpoints endpoints, bool isAgent, TimeProvider time)
+public sealed class PrometheusHealth
 {
-    private readonly HealthObserver _observer = new(new PrometheusProbe(endpoints, isAgent), time);
-    private readonly TargetDiagnoses _diagnoses = new(endpoints, time);
+    private readonly HealthObserver _observer;
+    private readonly TargetDiagnoses _diagnoses;
+
+    public PrometheusHealth(PrometheusEndpoints endpoints, bool isAgent, TimeProvider time)
+    {
+        var probe = new PrometheusProbe(endpoints, isAgent);
+        _observer = new(probe, time);
+        _diagnoses = new(endpoints, probe, time);
+    }
 
     public static ImmutableArray<HealthCheck> ListChecks(PrometheusDesired desired)
     {
@@ -88,7 +95,7 @@ public sealed class PrometheusHealth(PrometheusEndpoints endpoints, bool isAgent
         {
             var diagnosis = diagnosesByMonitor.GetValueOrDefault(problem.Key);
             var isExpected = optionalMonitors.Contains(problem.Key) && diagnosis is not { IsDiscoveryFailing: true };
-            return problem with { Cause = diagnosis?.Cause, IsExpected = isExpected };
+            return diagnosis is null && !isExpected ? problem : problem with { Cause = diagnosis?.Cause, IsExpected = isExpected };
         });
         return healthResult with { Problems = [.. annotatedProblems] };
     }

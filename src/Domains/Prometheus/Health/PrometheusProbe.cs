@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using GitOpsOperator.Domains.Prometheus.Configuration;
 using GitOpsOperator.Domains.Prometheus.Live;
 using GitOpsOperator.Domains.Prometheus.Live.Access;
@@ -10,6 +11,7 @@ namespace GitOpsOperator.Domains.Prometheus.Health;
 public sealed class PrometheusProbe(PrometheusEndpoints endpoints, bool isAgent) : IHealthProbe
 {
     private const string TargetCountMetric = "prometheus_target_scrape_pool_targets";
+    internal const string DiscoveredTargetsMetric = "prometheus_sd_discovered_targets";
     private const string SendErrorsMetric = "prometheus_notifications_errors_total";
     private const string SendRequestsMetric = "prometheus_notifications_latency_seconds_count";
 
@@ -47,6 +49,9 @@ public sealed class PrometheusProbe(PrometheusEndpoints endpoints, bool isAgent)
         ParentKey = AllAlerts,
     };
 
+    /// <summary>The metrics that an observation has read. Each observation has its own <see cref="LoadedWork"/>.</summary>
+    private readonly ConditionalWeakTable<LoadedWork, ScrapedValues> _metricsByObservation = [];
+
     public ImmutableArray<HealthCheck> Checks =>
         [
             .. isAgent ? [] : new[] { HealthCheck.Alerts, HealthCheck.Rules, HealthCheck.Uploads },
@@ -74,12 +79,21 @@ public sealed class PrometheusProbe(PrometheusEndpoints endpoints, bool isAgent)
         // The errors count requests before Prometheus 3.1, and alerts since then. The attempts must have the same unit.
         var countsErrorsPerRequest = process.Release is { Major: 2 } or { Major: 3, Minor: 0 };
         var attemptMetric = countsErrorsPerRequest ? SendRequestsMetric : SentAlertsMetric;
-        string[] metricNames = [TargetCountMetric, attemptMetric, SendErrorsMetric, ReloadTimeMetric, .. RemoteWriteSampler.Metrics];
+        string[] metricNames =
+        [
+            TargetCountMetric,
+            DiscoveredTargetsMetric,
+            attemptMetric,
+            SendErrorsMetric,
+            ReloadTimeMetric,
+            .. RemoteWriteSampler.Metrics,
+        ];
         if (await endpoints.GetMetricsAsync(address, metricNames, cancellationToken) is not { } metrics)
         {
             return null;
         }
 
+        _metricsByObservation.AddOrUpdate(loadedWork, metrics);
         var targetCounts = metrics.ListSeries(TargetCountMetric).ToList();
         var totalTargetCount = targetCounts.Sum(series => series.Value);
         var scrapes = await ListScrapesUnlessTooManyAsync(address, totalTargetCount, cancellationToken);
@@ -107,6 +121,12 @@ public sealed class PrometheusProbe(PrometheusEndpoints endpoints, bool isAgent)
         var alertSample = SampleAlerts(process, metrics, attemptMetric, alertmanagerUrls);
         return new(checks.Add(alertSample), metrics[ReloadTimeMetric]);
     }
+
+    /// <summary>Returns metrics that include the discovered targets. Makes no request if the observation has taken a sample.</summary>
+    internal async Task<ScrapedValues?> GetDiscoveryMetricsAsync(ReplicaLive replica, CancellationToken cancellationToken) =>
+        _metricsByObservation.TryGetValue(replica.GetProcess()!.Work, out var metrics)
+            ? metrics
+            : await endpoints.GetMetricsAsync(replica.Address!, [DiscoveredTargetsMetric], cancellationToken);
 
     private async Task<List<TargetScrape>?> ListScrapesUnlessTooManyAsync(
         ServerAddress address,

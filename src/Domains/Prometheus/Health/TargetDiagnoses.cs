@@ -10,15 +10,13 @@ using GitOpsOperator.Reconcile.Status;
 namespace GitOpsOperator.Domains.Prometheus.Health;
 
 /// <summary>Fetches the dropped targets of monitors that have no targets, within limits, and caches the causes that follow.</summary>
-internal sealed class TargetDiagnoses(PrometheusEndpoints endpoints, TimeProvider time)
+internal sealed class TargetDiagnoses(PrometheusEndpoints endpoints, PrometheusProbe probe, TimeProvider time)
 {
     /// <summary>The maximum number of requests for one cluster in each <see cref="RoundInterval"/>.</summary>
     private const int MaxRequests = 10;
 
     /// <summary>A dropped target takes a few kilobytes, so the targets of a job that has discovered more are not fetched.</summary>
     private const int MaxTargets = 2000;
-
-    private const string DiscoveredTargetsMetric = "prometheus_sd_discovered_targets";
 
     private static readonly TimeSpan RoundInterval = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan MaxRoundDuration = TimeSpan.FromSeconds(5);
@@ -112,13 +110,12 @@ internal sealed class TargetDiagnoses(PrometheusEndpoints endpoints, TimeProvide
             return [];
         }
 
-        var metrics = await endpoints.GetMetricsAsync(replica.Address!, [DiscoveredTargetsMetric], cancellationToken);
+        var metrics = await probe.GetDiscoveryMetricsAsync(replica, cancellationToken);
         if (metrics is null)
         {
             return [];
         }
 
-        var targetCountsByJob = metrics.ListSeries(DiscoveredTargetsMetric).ToLookup(series => series["config"], series => series.Value);
         var jobNamesByMonitor = replica.GetProcess()!.Work.Jobs.ToLookup(RenderingWithValues.FindMonitorName);
 
         // Discovery may be incomplete shortly after a reload. A CLI command observes only once and needs a result anyway.
@@ -140,7 +137,9 @@ internal sealed class TargetDiagnoses(PrometheusEndpoints endpoints, TimeProvide
                 continue;
             }
 
-            var targetCount = targetCountsByJob[jobName].Sum();
+            var targetCount = metrics
+                .ListSeries(PrometheusProbe.DiscoveredTargetsMetric, $"config=\"{jobName}\"")
+                .Sum(series => series.Value);
             var cause = await FindCauseAsync(replica.Address!, jobName, job, targetCount, cancellationToken);
             var isDiscoveryFailing = targetCount == 0 && TargetCause.DiscoversAllPods(job);
             diagnoses.Add(new(monitor, diagnosedDigest, time.GetTimestamp(), cause, isDiscoveryFailing));

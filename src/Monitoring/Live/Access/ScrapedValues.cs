@@ -9,14 +9,16 @@ public sealed class ScrapedValues
     private const int MaxLineLength = 4096;
 
     /// <summary>The limit on the combined length of the labeled series that are kept. It is enough for about 40,000 scrape jobs.</summary>
-    private const int MaxSeriesBytes = 4 << 20;
+    private const int MaxSeriesBytes = 8 << 20;
 
     private readonly Dictionary<string, double> _values = new(StringComparer.Ordinal);
 
     private readonly List<(string Name, string Text)> _series = [];
     private int _seriesBytes;
 
-    private ScrapedValues() { }
+    private readonly string[] _requestedNames;
+
+    private ScrapedValues(string[] requestedNames) => _requestedNames = requestedNames;
 
     /// <summary>
     /// Returns an unlabeled metric's value. Returns null if the server does not expose the metric, or if the metric was not requested.
@@ -24,8 +26,12 @@ public sealed class ScrapedValues
     public double? this[string name] => _values.TryGetValue(name, out var value) ? value : null;
 
     /// <summary>Returns the series of a labeled metric. The result is empty if the metric is missing or was not requested.</summary>
-    public IEnumerable<MetricSeries> ListSeries(string name) =>
-        _series.Where(series => series.Name == name).Select(series => MetricSeries.Parse(series.Text)).OfType<MetricSeries>();
+    /// <param name="fragment">A text that the labels must contain. Other series are not parsed.</param>
+    public IEnumerable<MetricSeries> ListSeries(string name, string fragment = "") =>
+        _series
+            .Where(series => series.Name == name && series.Text.Contains(fragment, StringComparison.Ordinal))
+            .Select(series => MetricSeries.Parse(series.Text))
+            .OfType<MetricSeries>();
 
     /// <summary>Parses the Prometheus text format and keeps only the requested metrics.</summary>
     /// <exception cref="IOException">The requested metrics have too many series.</exception>
@@ -36,7 +42,7 @@ public sealed class ScrapedValues
         CancellationToken cancellationToken
     )
     {
-        var metrics = new ScrapedValues();
+        var metrics = new ScrapedValues([.. requestedNames]);
         var buffer = new byte[4 * MaxLineLength];
         var bufferedBytes = 0;
         var isInOversizedLine = false;
@@ -48,7 +54,7 @@ public sealed class ScrapedValues
             {
                 if (!isInOversizedLine)
                 {
-                    metrics.StoreIfRequested(buffer.AsSpan(0, bufferedBytes), requestedNames);
+                    metrics.StoreIfRequested(buffer.AsSpan(0, bufferedBytes));
                 }
 
                 break;
@@ -59,7 +65,7 @@ public sealed class ScrapedValues
             var completeLinesLength = buffer.AsSpan(0, bufferedBytes).LastIndexOf((byte)'\n') + 1;
             if (completeLinesLength > 0)
             {
-                metrics.StoreRequestedLines(buffer.AsSpan(0, completeLinesLength), requestedNames, skipFirstLine: isInOversizedLine);
+                metrics.StoreRequestedLines(buffer.AsSpan(0, completeLinesLength), skipFirstLine: isInOversizedLine);
                 isInOversizedLine = false;
             }
 
@@ -80,7 +86,7 @@ public sealed class ScrapedValues
     }
 
     /// <param name="lines">Complete lines, each of which ends with a line feed.</param>
-    private void StoreRequestedLines(ReadOnlySpan<byte> lines, IReadOnlyCollection<string> requestedNames, bool skipFirstLine)
+    private void StoreRequestedLines(ReadOnlySpan<byte> lines, bool skipFirstLine)
     {
         if (skipFirstLine)
         {
@@ -89,11 +95,11 @@ public sealed class ScrapedValues
 
         foreach (var lineRange in lines.Split((byte)'\n'))
         {
-            StoreIfRequested(lines[lineRange], requestedNames);
+            StoreIfRequested(lines[lineRange]);
         }
     }
 
-    private void StoreIfRequested(ReadOnlySpan<byte> line, IReadOnlyCollection<string> requestedNames)
+    private void StoreIfRequested(ReadOnlySpan<byte> line)
     {
         var nameEnd = line.IndexOfAny((byte)' ', (byte)'{');
         if (nameEnd <= 0 || line[0] == (byte)'#')
@@ -101,9 +107,9 @@ public sealed class ScrapedValues
             return;
         }
 
-        foreach (var name in requestedNames)
+        foreach (var name in _requestedNames)
         {
-            if (Ascii.Equals(line[..nameEnd], name))
+            if (name.Length == nameEnd && Ascii.Equals(line[..nameEnd], name))
             {
                 StoreMetricLine(name, line, nameEnd);
             }

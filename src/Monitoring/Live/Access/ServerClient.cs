@@ -193,7 +193,7 @@ public sealed class ServerClient : IDisposable
     private static bool IsUnresponsiveError(Exception exception, CancellationToken cancellationToken)
     {
         var isTimeout = exception is OperationCanceledException && !cancellationToken.IsCancellationRequested;
-        var isMalformedResponse = exception is JsonException or KeyNotFoundException or InvalidOperationException;
+        var isMalformedResponse = exception is JsonException or KeyNotFoundException or InvalidOperationException or InvalidDataException;
         return isTimeout || isMalformedResponse || exception is HttpRequestException or IOException;
     }
 }

@@ -1,3 +1,4 @@
+using System.IO.Compression;
 using System.Net;
 using System.Text;
 using System.Text.Json;
@@ -87,12 +88,18 @@ public sealed class ServerSession
         return response.IsSuccessStatusCode;
     }
 
+    /// <summary>Each job adds several series. Receiving those megabytes takes more CPU time than decompressing them.</summary>
     public async Task<ScrapedValues> ReadMetricsAsync(IReadOnlyCollection<string> names, CancellationToken cancellationToken)
     {
-        using var response = await GetAsync("metrics", cancellationToken);
+        using var request = new HttpRequestMessage(HttpMethod.Get, new Uri(_root, "metrics"));
+        request.Headers.AcceptEncoding.Add(new("gzip"));
+        using var response = await _http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, cancellationToken);
         response.EnsureSuccessStatusCode();
-        await using var body = await response.Content.ReadAsStreamAsync(cancellationToken);
-        return await ScrapedValues.ReadAsync(body, names, MaxBytes, cancellationToken);
+        var body = await response.Content.ReadAsStreamAsync(cancellationToken);
+        await using var text = response.Content.Headers.ContentEncoding.Contains("gzip")
+            ? new GZipStream(body, CompressionMode.Decompress)
+            : body;
+        return await ScrapedValues.ReadAsync(text, names, MaxBytes, cancellationToken);
     }
 
     private Task<HttpResponseMessage> GetAsync(string path, CancellationToken cancellationToken) =>

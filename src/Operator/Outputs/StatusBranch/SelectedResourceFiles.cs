@@ -1,4 +1,6 @@
+using System.Runtime.InteropServices;
 using System.Text;
+using GitOpsOperator.Reconcile.Objects;
 using GitOpsOperator.Reconcile.Status;
 using static GitOpsOperator.Specs.MarkdownText;
 
@@ -17,7 +19,14 @@ internal static class SelectedResourceFiles
     public static ImmutableSortedDictionary<string, string> Render(ClusterReport report, string basePath)
     {
         var noFiles = ImmutableSortedDictionary<string, string>.Empty.WithComparers(StringComparer.Ordinal);
-        return report.SelectedResources.IsEmpty ? noFiles : noFiles.Add(GetPath(basePath), RenderMarkdown(report));
+        if (report.SelectedResources.IsEmpty)
+        {
+            return noFiles;
+        }
+
+        // Successive reports share the array until a resource changes.
+        var cache = ResultCache.For(ImmutableCollectionsMarshal.AsArray(report.SelectedResources)!);
+        return noFiles.Add(GetPath(basePath), cache.GetOrCompute(report.Cluster, inputs: null, () => RenderMarkdown(report)));
     }
 
     /// <summary>

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using GitOpsOperator.Domains.Prometheus.Bindings;
 using GitOpsOperator.Domains.Prometheus.Spec;
 using GitOpsOperator.Drift.Cache;
@@ -56,6 +57,7 @@ public sealed class BindingWriterTests
         await Eventually.TrueAsync(() => objects.Items.Any(), "the monitor", Token);
         var log = new RecordingLogger<BindingWriter>();
         var writer = new BindingWriter(connection.Client, objects, Leadership.Unconditional, TimeProvider.System, log);
+        ImmutableArray<SelectedObject> selection = [new("ServiceMonitor default/web", "in the cluster", IsIncluded: true, "selected")];
 
         await WriteAsync();
         Assert.True(log.Lines.Count == (hasStatus ? 0 : 1), log.ToString());
@@ -69,11 +71,27 @@ public sealed class BindingWriterTests
 
         Assert.Equal(version, await VersionAsync());
         Assert.True(log.Lines.Count == (hasStatus ? 0 : 1), log.ToString());
+        if (hasStatus)
+        {
+            var removal = new V1Patch("""{"status": {"bindings": null}}""", V1Patch.PatchType.MergePatch);
+            await connection.Client.CustomObjects.PatchNamespacedCustomObjectStatusAsync(
+                removal,
+                "monitoring.coreos.com",
+                "v1",
+                "default",
+                "servicemonitors",
+                "web",
+                cancellationToken: Token
+            );
+            await Eventually.TrueAsync(() => objects.Items.Single().Item.Status?["bindings"] is null, "the removal", Token);
+            await WriteAsync();
+            await Eventually.TrueAsync(() => objects.Items.Single().Item.Status?["bindings"] is not null, "the restored binding", Token);
+        }
+
         await stop.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => running);
 
-        Task WriteAsync() =>
-            writer.WriteAsync(Main, [new("ServiceMonitor default/web", "in the cluster", IsIncluded: true, "selected")], Token);
+        Task WriteAsync() => writer.WriteAsync(Main, selection, Token);
 
         async Task<string> VersionAsync() =>
             (

@@ -58,6 +58,36 @@ public sealed class PrometheusProbeTests
         Assert.Equal((failures + 2, failures), ((int?)counters?.Attempts, (int?)counters?.Failures));
     }
 
+    [Fact]
+    public async Task Diagnosis_reuses_only_the_metrics_of_its_own_observation()
+    {
+        var requestCount = 0;
+        await using var server = new StubHttpServer(async response =>
+            await response.OutputStream.WriteAsync(
+                Encoding.UTF8.GetBytes($"{PrometheusProbe.DiscoveredTargetsMetric}{{config=\"job\"}} {++requestCount}\n")
+            )
+        );
+        using var endpoints = new PrometheusEndpoints(TimeProvider.System);
+        var probe = new PrometheusProbe(endpoints, isAgent: false);
+        var (sampled, later) = (Observe(), Observe());
+
+        await probe.SampleAsync(sampled.Address!, sampled, TestContext.Current.CancellationToken);
+
+        Assert.Equal((1d, 2d), (await CountTargetsAsync(sampled), await CountTargetsAsync(later)));
+
+        ReplicaLive Observe() =>
+            CreateReplica(new("3.5.3", true, null, [], true, 1) { Work = LoadedWork.Read("", [], []) }) with
+            {
+                Address = new(server.Root, null),
+            };
+
+        async Task<double> CountTargetsAsync(ReplicaLive replica)
+        {
+            var metrics = await probe.GetDiscoveryMetricsAsync(replica, TestContext.Current.CancellationToken);
+            return metrics!.ListSeries(PrometheusProbe.DiscoveredTargetsMetric).Single().Value;
+        }
+    }
+
     private static ReplicaLive CreateReplica(PrometheusProcess process) =>
         new(0, "uid", "template", Running: true, Ready: true, Terminating: false, Address: null) { Server = process };
 

@@ -24,7 +24,7 @@ public sealed class MetricSeriesTests
     [Fact]
     public Task Too_many_series_are_an_error_instead_of_a_partial_result() =>
         Assert.ThrowsAsync<IOException>(() =>
-            ReadAsync(string.Concat(Enumerable.Repeat($"sent{{a=\"{new string('x', 1000)}\"}} 1\n", 5000)))
+            ReadAsync(string.Concat(Enumerable.Repeat($"sent{{a=\"{new string('x', 1000)}\"}} 1\n", 9000)))
         );
 
     private static async Task<ScrapedValues> ReadAsync(string text)

@@ -1,3 +1,4 @@
+using System.IO.Compression;
 using System.Text;
 using GitOpsOperator.Monitoring.Live.Access;
 using GitOpsOperator.Monitoring.Tests;
@@ -87,6 +88,28 @@ public sealed class ServerClientTests
 
         Assert.Equal((2.5e14, 1d, null), (metrics["hash"], metrics["last"], metrics["missing"]));
         Assert.True(server.Written > 10 << 20);
+    }
+
+    [Theory]
+    [InlineData(false, 7d)]
+    [InlineData(true, null)]
+    public async Task Compressed_metrics_are_read_unless_they_are_corrupt(bool isCorrupt, double? expected)
+    {
+        await using var server = new StubHttpServer(async response =>
+        {
+            response.AddHeader("Content-Encoding", "gzip");
+            await using var body = isCorrupt ? response.OutputStream : new GZipStream(response.OutputStream, CompressionMode.Compress);
+            await body.WriteAsync("requested_metric 7\n"u8.ToArray());
+        });
+        using var client = new ServerClient(TimeProvider.System);
+
+        var metrics = await QueryAsync(
+            client,
+            server,
+            async (session, token) => await session.ReadMetricsAsync(["requested_metric"], token)
+        );
+
+        Assert.Equal(expected, ((ScrapedValues?)metrics)?["requested_metric"]);
     }
 
     [Theory]
