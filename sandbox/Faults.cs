@@ -1,9 +1,8 @@
 namespace GitOpsOperator.Sandbox;
 
-/// <param name="OldName">An alias that is also accepted, or null if the fault has no alias.</param>
 /// <param name="OfNode">Whether the fault applies to a node instead of a pod.</param>
 /// <param name="Lasts">Whether the fault requires a delay in seconds. The delay applies until it is changed.</param>
-public sealed record FaultKind(string Name, string Description, string? OldName = null, bool OfNode = false, bool Lasts = false);
+public sealed record FaultKind(string Name, string Description, bool OfNode = false, bool Lasts = false);
 
 /// <summary>The faults that can be injected into a sandbox.</summary>
 public static class Faults
@@ -14,8 +13,7 @@ public static class Faults
     public static readonly FaultKind Continue = new("continue", "Resume the containers that the stop fault paused");
     public static readonly FaultKind Partition = new(
         "partition",
-        "Drop all traffic to and from the pod. With --from, drop only the packets that it sends to that address. Undo with heal",
-        "cut"
+        "Drop all traffic to and from the pod. With --from, drop only the packets that it sends to that address. Undo with heal"
     );
     public static readonly FaultKind Heal = new("heal", "Remove all partition and slow-disk faults from the pod");
     public static readonly FaultKind CopyVolume = new(
@@ -31,8 +29,8 @@ public static class Faults
         "Delay each of the pod's fsync calls by --seconds. Undo with heal or --seconds 0",
         Lasts: true
     );
-    public static readonly FaultKind NodeDown = new("node-down", "Fail a node and all its pods. Undo with node-up", "lose", OfNode: true);
-    public static readonly FaultKind NodeUp = new("node-up", "Restore a node after node-down", "return", OfNode: true);
+    public static readonly FaultKind NodeDown = new("node-down", "Fail a node and all its pods. Undo with node-up", OfNode: true);
+    public static readonly FaultKind NodeUp = new("node-up", "Restore a node after node-down", OfNode: true);
 
     public static readonly FaultKind SlowStart = new(
         "slow-start",
@@ -71,7 +69,5 @@ public static class Faults
         UnresponsiveAddresses,
     ];
 
-    /// <summary>Finds a fault by its name or alias. Returns null if the name is unknown.</summary>
-    public static FaultKind? Find(string? name) =>
-        All.FirstOrDefault(kind => kind.Name == name || (name is not null && kind.OldName == name));
+    public static FaultKind? Find(string? name) => All.FirstOrDefault(kind => kind.Name == name);
 }

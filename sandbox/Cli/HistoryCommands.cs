@@ -50,23 +50,13 @@ internal static class HistoryCommands
         return command;
     }
 
-    public static Command Verify() => Verify("verify");
-
-    /// <summary>Creates <c>account</c>, a hidden alias for <c>verify</c>.</summary>
-    public static Command Account()
-    {
-        var command = Verify("account");
-        command.Hidden = true;
-        return command;
-    }
-
-    private static Command Verify(string name)
+    public static Command Verify()
     {
         var endpoint = Endpoint();
         var history = new Option<string>("--history") { Description = "History file that the `write` command created", Required = true };
         var certificates = Certificates();
         var command = new Command(
-            name,
+            "verify",
             """
             Check the history that the `write` command recorded against the data in the etcd cluster.
             Exit code: 0 if no acknowledged write was lost and the linearizability, watch and lease checks passed, 3 otherwise.

@@ -18,7 +18,6 @@ internal static class SandboxCommands
             FaultCommand.Create(),
             HistoryCommands.Write(),
             HistoryCommands.Verify(),
-            HistoryCommands.Account(),
             StormCommand.Create(),
             Relay(),
             ObjectsCommand.Create(),

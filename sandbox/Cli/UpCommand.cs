@@ -61,7 +61,6 @@ internal static class UpCommand
             silence,
             reach,
         };
-        command.Aliases.Add("run");
         command.SetAction(
             (parsed, cancellationToken) =>
                 SandboxCommand.RunAsync(

@@ -35,22 +35,11 @@ public sealed class SandboxCommandsTests
     [InlineData("write --endpoint orders --history h", "--endpoint: 'orders' is not a URL, such as http://orders-client.default.svc:2379")]
     public void Invalid_command_line_reports_its_error(string line, string error) => Assert.Equal([error], Errors(line));
 
-    [Theory]
-    [InlineData("fault cut orders-0-0 --from 10.128.0.1")]
-    [InlineData("fault lose sandbox-1")]
-    [InlineData("fault return sandbox-1")]
-    [InlineData("account --endpoint http://orders-client.default.svc:2379 --history history.jsonl")]
-    public void Legacy_command_names_are_still_accepted(string line) => Assert.Empty(Errors(line));
-
-    [Theory, InlineData("cut", "partition"), InlineData("lose", "node-down"), InlineData("return", "node-up"), InlineData("heal", "heal")]
-    public void Legacy_fault_name_resolves_to_the_current_fault(string input, string name) => Assert.Equal(name, Faults.Find(input)?.Name);
-
     [Fact]
-    public void Legacy_names_are_hidden_from_help()
+    public void Help_lists_every_command()
     {
         var visible = SandboxCommands.Create().Subcommands.Where(command => !command.Hidden).Select(command => command.Name);
         Assert.Equal(["up", "exec", "fault", "write", "verify", "storm", "objects", "alerts", "valkey-write"], visible);
-        Assert.DoesNotContain("lose", FaultCommand.Create().Arguments[0].Description, StringComparison.Ordinal);
     }
 
     private static IEnumerable<string> Errors(string line) => SandboxCommands.Create().Parse(line).Errors.Select(error => error.Message);
