@@ -19,8 +19,7 @@ internal static class TemplateGuard
             return null;
         }
 
-        var failedMember = updatedMembers.Find(member => !context.NeedsRestart(member));
-        return failedMember is null || HasLegacyRolloutApproval(context) ? null : failedMember;
+        return updatedMembers.Find(member => !context.NeedsRestart(member));
     }
 
     public static Decision<ValkeyStep>? AddStoppedRolloutAdvice(PlanningContext context, Decision<ValkeyStep>? decision)
@@ -62,13 +61,5 @@ internal static class TemplateGuard
         return context.Live.Objects.ContainsKey(id)
             && !context.Live.Terminating.Contains(id)
             && context.Live.FindTemplateHash(member) == context.Record.ComputeTemplateHash();
-    }
-
-    /// <summary>Earlier releases offered this approval, and a committed one remains valid.</summary>
-    private static bool HasLegacyRolloutApproval(PlanningContext context)
-    {
-        var approvalScope = $"{context.Record.ComputeTemplateHash()} {context.Record.AppliedCount}";
-        var approvalBlock = context.DecideApprovalBlock(new("spread template", approvalScope, Loss: ""));
-        return approvalBlock is null;
     }
 }

@@ -2,7 +2,6 @@ using GitOpsOperator.Domains.Valkey.Live;
 using GitOpsOperator.Domains.Valkey.Rendering;
 using GitOpsOperator.Domains.Valkey.Spec;
 using GitOpsOperator.Drift.Cache;
-using GitOpsOperator.Reconcile.Decisions;
 using GitOpsOperator.Reconcile.Preflight;
 
 namespace GitOpsOperator.Domains.Valkey.Steps;
@@ -52,14 +51,12 @@ internal static class ValkeyReplacements
 
     private static PodReplacement CreateReplacement(ValkeyDesired desired, ValkeyLive live, ValkeyRecord record, MemberLive member)
     {
-        var templateHash = record.ComputeTemplateHash();
-        ImmutableArray<string> approvals = [.. desired.Manifest.Approvals, .. desired.ManifestRevision.Approvals];
-        var replacement = new PodReplacement(
+        return new PodReplacement(
             live.Cluster,
             live.Names.GetPod(member.Index),
             DescribePod(desired, record, member.Index),
-            templateHash,
-            desired.Manifest.Approvals
+            record.ComputeTemplateHash(),
+            [.. desired.Manifest.Approvals, .. desired.ManifestRevision.Approvals]
         )
         {
             IsLastServing = member.Index == record.Primary || live.IsLastSynchronizedReplica(member),
@@ -67,11 +64,5 @@ internal static class ValkeyReplacements
             IsRepair = !IsWorking(member),
             VersionCommand = ["/bin/sh", "-c", "valkey-server --version"],
         };
-
-        // Earlier releases asked for this digest, which applies to one pod.
-        var legacyRestartEffect = new DataEffect("restart unchecked", $"{member.Pod?.Uid} {templateHash}", Loss: "");
-        var legacyApproval = ApprovalDigest.Compute(live.Cluster, [record.Uid], [legacyRestartEffect], usedApprovalCount: 0);
-        var isApproved = approvals.Contains(legacyApproval) || approvals.Contains(replacement.Approval);
-        return isApproved ? replacement with { Approvals = [replacement.Approval] } : replacement;
     }
 }

@@ -182,19 +182,6 @@ public sealed class RecoveryTests
         Assert.True(ValkeyReplacements.Find(upgrade, down, step)!.IsRepair);
     }
 
-    [Fact]
-    public void Approval_of_an_unchecked_restart_from_an_earlier_release_stays_valid()
-    {
-        var upgrade = Desire("size: 1", "version: 9.1.1");
-        var live = RunUntil<RestartMember>(upgrade, Converge(Desire("size: 1")));
-        var effect = new DataEffect("restart unchecked", $"{live.Primary.Pod!.Uid} {live.Record!.ComputeTemplateHash()}", "");
-        var digest = ApprovalDigest.Compute(live.Cluster, [live.Record.Uid], [effect], usedApprovalCount: 0);
-        var approved = upgrade with { ManifestRevision = upgrade.ManifestRevision with { Approvals = [digest] } };
-
-        Assert.False(ValkeyReplacements.Find(upgrade, live, new RestartMember(0))!.IsApproved);
-        Assert.True(ValkeyReplacements.Find(approved, live, new RestartMember(0))!.IsApproved);
-    }
-
     [Theory]
     [InlineData(1, 3)]
     [InlineData(3, 4)]

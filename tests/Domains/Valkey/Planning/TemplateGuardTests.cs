@@ -58,16 +58,6 @@ public sealed class TemplateGuardTests
     }
 
     [Fact]
-    public void Approval_from_an_earlier_release_continues_a_stopped_rollout()
-    {
-        var live = Crash(ValkeyModel.PredictAfterWait(Restart(Crash(Crash(Healthy, 1), 2), 1)), 1);
-        var occasion = $"{live.Record!.ComputeTemplateHash()} {live.Record.AppliedCount}";
-        var digest = new PlanningContext(Changed, live).DecideApprovalBlock(new("spread template", occasion, ""))!.Blocker!.Approval!;
-
-        Assert.Contains(new RestartMember(2), Simulate(Changed.Approve(digest), live).Actions);
-    }
-
-    [Fact]
     public void Stopped_rollout_offers_no_approval_while_the_other_members_serve() =>
         Assert.Equal(ValkeyBlockers.MemberDown, Changed.Decide(Crash(ValkeyModel.PredictAfterWait(Restart(Healthy, 1)), 1)).Blocker?.Kind);
 
