@@ -25,23 +25,23 @@ internal sealed class StormWindows
         var opens = start + Closed;
         for (; opens + Open < end; opens += Open + Closed)
         {
-            _windows.Add((TruncateToSeconds(opens), Open));
+            _windows.Add((TruncateToMinutes(opens), Open));
         }
 
-        _windows.Add((TruncateToSeconds(opens < end ? opens : end), LastOpen));
+        _windows.Add((TruncateToMinutes(opens < end ? opens : end), LastOpen));
     }
 
-    /// <summary>The value of <c>maintenanceWindows</c>. Each window is a Quartz expression that matches one point in time.</summary>
+    /// <summary>The value of <c>maintenanceWindows</c>. Each window has a schedule that matches one minute of the year.</summary>
     public string Yaml => $"[{string.Join(", ", _windows.Select(window => Format(window.Opens, window.Duration)))}]";
 
     public bool IsOpen(DateTimeOffset now) => _windows.Exists(window => window.Opens <= now && now < window.Opens + window.Duration);
 
-    private static DateTimeOffset TruncateToSeconds(DateTimeOffset moment) =>
-        DateTimeOffset.FromUnixTimeSeconds(moment.ToUnixTimeSeconds());
+    private static DateTimeOffset TruncateToMinutes(DateTimeOffset moment) =>
+        DateTimeOffset.FromUnixTimeSeconds(moment.ToUnixTimeSeconds() / 60 * 60);
 
     private static string Format(DateTimeOffset opens, TimeSpan duration) =>
         string.Create(
             CultureInfo.InvariantCulture,
-            $"{{cron: \"{opens:s m H d M ? yyyy}\", duration: {duration.TotalMinutes}m, clusters: [etcd/{DesiredCluster.Name}]}}"
+            $"{{cron: \"{opens:m H d M} *\", duration: {duration.TotalMinutes}m, clusters: [etcd/{DesiredCluster.Name}]}}"
         );
 }

@@ -11,10 +11,7 @@ public sealed class MaintenanceWindowConfiguration
     private static readonly TimeSpan MinDuration = TimeSpan.FromMinutes(5);
     private static readonly TimeSpan MaxDuration = TimeSpan.FromDays(7);
 
-    /// <summary>
-    /// When the window opens, as a five-field CronJob schedule such as <c>0 22 * * MON-FRI</c>. A schedule with six or seven fields is
-    /// parsed as a Quartz cron expression.
-    /// </summary>
+    /// <summary>When the window opens, as a five-field CronJob schedule such as <c>0 22 * * MON-FRI</c>.</summary>
     public string Cron { get; set; } = "";
 
     /// <summary>How long the window remains open, from 5 minutes to 7 days.</summary>

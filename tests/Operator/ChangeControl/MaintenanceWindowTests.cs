@@ -22,26 +22,24 @@ public sealed class MaintenanceWindowTests
     public void Window_is_evaluated_in_its_configured_time_zone(string now, bool open)
     {
         Assert.Equal(open, State(now, Window()) is null);
-        Assert.Equal(open, State(now, Window("0 22 * * MON-FRI")) is null);
     }
 
     [Theory]
     [InlineData("0 22 * * 1", "2026-11-30 22:00")]
-    [InlineData("0 0 22 ? * 1", "2026-11-29 22:00")]
     [InlineData("0  22 27 * 1", "2026-11-27 22:00")]
     [InlineData("@weekly", "2026-11-29 00:00")]
-    public void Unix_and_Quartz_cron_expressions_keep_their_own_day_of_week_semantics(string cron, string opening) =>
+    public void Schedule_selects_the_same_days_as_in_a_CronJob(string cron, string opening) =>
         Assert.EndsWith($"opens at {opening} Europe/Berlin", State("2026-11-25T12:00:00Z", Window(cron))!.Reason, StringComparison.Ordinal);
 
     [Fact]
     public void Closed_window_reports_the_next_opening_in_local_time()
     {
-        var held = State("2026-11-27T23:30:00Z", Window(), Window(cron: "0 30 6 ? * SUN"))!;
+        var held = State("2026-11-27T23:30:00Z", Window(), Window(cron: "30 6 * * SUN"))!;
 
         // Friday's window is open until 02:00 on Saturday. The next window to open is Sunday's, which precedes Monday's.
         Assert.Null(State("2026-11-28T00:30:00Z", Window()));
         Assert.Null(held);
-        held = State("2026-11-28T01:30:00Z", Window(), Window(cron: "0 30 6 ? * SUN"))!;
+        held = State("2026-11-28T01:30:00Z", Window(), Window(cron: "30 6 * * SUN"))!;
         Assert.Equal("maintenance-window", held.Rule.Id);
         Assert.EndsWith("which opens at 2026-11-29 06:30 Europe/Berlin", held.Reason, StringComparison.Ordinal);
     }
@@ -74,18 +72,18 @@ public sealed class MaintenanceWindowTests
 
     [Fact]
     public void Window_without_a_future_opening_is_reported_as_never_opening() =>
-        Assert.Contains("no upcoming", State("2026-11-25T12:00:00Z", Window(cron: "0 0 0 1 1 ? 2026"))!.Reason, StringComparison.Ordinal);
+        Assert.Contains("no upcoming", State("2026-11-25T12:00:00Z", Window(cron: "0 0 30 2 *"))!.Reason, StringComparison.Ordinal);
 
     [Theory]
-    [InlineData("0 0 22 ? * MON-FRI", "Europe/Berlin", 4, null)]
+    [InlineData("0 0 22 ? * 1", "UTC", 4, "w[0]: invalid cron schedule '0 0 22 ? * 1': use five cron fields")]
     [InlineData("0 22 * * 1", "Europe/Berlin", 4, null)]
     [InlineData("0 22 * *", "Europe/Berlin", 4, "w[0]: invalid cron schedule '0 22 * *': use five cron fields")]
     [InlineData("", "UTC", 4, "w[0]: invalid cron schedule ''")]
     [InlineData("0 0 30 2 *", "UTC", 4, "w[0]: cron schedule '0 0 30 2 *' does not match")]
-    [InlineData("0 0 22 ? * MON-FRI", "Mars/Olympus", 4, "w[0]: unknown time zone 'Mars/Olympus'")]
-    [InlineData("0 0 22 ? * MON-FRI", "UTC", 0, "w[0].duration: 0 s is too short")]
-    [InlineData("0 0 22 ? * MON-FRI", "UTC", 200, "w[0].duration: 8.33")]
-    [InlineData("0 0 0 30 2 ?", "UTC", 4, "w[0]: ")]
+    [InlineData("0 22 * * MON-FRI", "Mars/Olympus", 4, "w[0]: unknown time zone 'Mars/Olympus'")]
+    [InlineData("0 22 * * MON-FRI", "UTC", 0, "w[0].duration: 0 s is too short")]
+    [InlineData("0 22 * * MON-FRI", "UTC", 200, "w[0].duration: 8.33")]
+    [InlineData("0 0 3 1 1 ? 2099", "UTC", 4, "w[0]: invalid cron schedule")]
     public void Invalid_window_is_a_configuration_error(string cron, string zone, int hours, string? expected)
     {
         var faults = new MaintenanceWindowConfiguration
@@ -101,7 +99,7 @@ public sealed class MaintenanceWindowTests
         Assert.All(faults, message => Assert.StartsWith(expected!, message, StringComparison.Ordinal));
     }
 
-    private static MaintenanceWindowConfiguration Window(string cron = "0 0 22 ? * MON-FRI") =>
+    private static MaintenanceWindowConfiguration Window(string cron = "0 22 * * MON-FRI") =>
         new()
         {
             Cron = cron,

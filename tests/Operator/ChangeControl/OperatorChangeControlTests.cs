@@ -47,7 +47,7 @@ public sealed class OperatorChangeControlTests
     private OperatorChangeControl Started(Denied? stopped = null)
     {
         var changes = new ChangeSignal();
-        var night = new MaintenanceWindowConfiguration { Cron = "0 0 22 ? * *", Duration = TimeSpan.FromHours(4) };
+        var night = new MaintenanceWindowConfiguration { Cron = "0 22 * * *", Duration = TimeSpan.FromHours(4) };
         var windows = new MaintenanceWindows([night.Window], _time);
         return new(() => stopped, new(limit: 5, changes, _time), _ => windows, changes);
     }

@@ -22,7 +22,7 @@ public sealed class PlanSettingsTests : IDisposable
           tokenFile: /secret/token
           allow: {images: [registry.example.com], volumeDeletion: false}
           maintenanceWindows:
-          - {cron: "0 0 3 ? * SAT", duration: 2h, clusters: ["etcd/*"]}
+          - {cron: "0 3 * * SAT", duration: 2h, clusters: ["etcd/*"]}
           waves:
           - {name: canary, selector: {matchLabels: {stage: canary}}, soak: 10m}
         - {name: apps, url: "https://git.example.com/apps.git", alsoRead: [operator.etcd.io]}

@@ -42,7 +42,7 @@ public sealed class ImageRootTests(ImageRoot image) : IClassFixture<ImageRoot>, 
             repositories:
               - name: platform
                 url: /test/nowhere.git
-                maintenanceWindows: [{cron: "0 0 22 ? * MON-FRI", duration: 2h, timeZone: Asia/Kolkata}]
+                maintenanceWindows: [{cron: "0 22 * * MON-FRI", duration: 2h, timeZone: Asia/Kolkata}]
             """
         );
         text = await CheckAsync();

@@ -22,10 +22,10 @@ public sealed class StormWindowsTests
     }
 
     [Fact]
-    public void Configuration_lists_each_opening_as_a_Quartz_expression() =>
+    public void Configuration_lists_each_opening_as_a_cron_schedule() =>
         Assert.Equal(
-            """[{cron: "7 1 0 1 1 ? 2027", duration: 5m, clusters: [etcd/orders]}, """
-                + """{cron: "7 8 0 1 1 ? 2027", duration: 30m, clusters: [etcd/orders]}]""",
+            """[{cron: "1 0 1 1 *", duration: 5m, clusters: [etcd/orders]}, """
+                + """{cron: "8 0 1 1 *", duration: 30m, clusters: [etcd/orders]}]""",
             new StormWindows(Start, TimeSpan.FromMinutes(10)).Yaml
         );
 

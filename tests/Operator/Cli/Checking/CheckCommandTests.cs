@@ -78,7 +78,7 @@ public sealed class CheckCommandTests(ITestOutputHelper output)
               - {name: misplaced, url: {{world.RepositoryUrl}}, path: clustres, writeBack: false}
               - name: platform
                 url: {{world.RepositoryUrl}}
-                maintenanceWindows: [{clusters: ["etcd/default/*", "etcd/shop/*"], cron: "0 0 3 ? * SAT", duration: 2h}]
+                maintenanceWindows: [{clusters: ["etcd/default/*", "etcd/shop/*"], cron: "0 3 * * SAT", duration: 2h}]
             """
         );
 
