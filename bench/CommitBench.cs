@@ -65,7 +65,7 @@ internal static class CommitBench
     )
     {
         await using var running = await OperatorProcess.StartAsync(api, repository.Folder("operator"), repository.FileUrl);
-        await running.UntilAsync(async () => await running.GetAsync("/readyz") is not null);
+        await running.UntilAsync(running.IsReadyAsync);
         var before = running.ReadUsage();
         var clock = Stopwatch.StartNew();
         repository.Commit("all of them", [.. Enumerable.Range(0, Clusters).Select(Manifest)]);

@@ -84,9 +84,14 @@ internal sealed class OperatorProcess : IAsyncDisposable
     public string[] Inside(params string[] command) => [.. _enter, .. command];
 
     /// <summary>Returns the body of an HTTP response, or null if the operator is not listening or returns an error.</summary>
-    public async Task<string?> GetAsync(string path, params string[] curlOptions)
+    public Task<string?> GetAsync(string path, params string[] curlOptions) => GetAsync(_port, path, curlOptions);
+
+    /// <summary>Queries the readiness probe, whose default port follows the main port.</summary>
+    public async Task<bool> IsReadyAsync() => await GetAsync(_port + 1, "/readyz", []) is not null;
+
+    private async Task<string?> GetAsync(int port, string path, string[] curlOptions)
     {
-        string[] curl = [.. _enter, "curl", "--silent", "--fail", "--noproxy", "*", .. curlOptions, $"http://127.0.0.1:{_port}{path}"];
+        string[] curl = [.. _enter, "curl", "--silent", "--fail", "--noproxy", "*", .. curlOptions, $"http://127.0.0.1:{port}{path}"];
         return await ProgramRun.RunAsync(curl, null, CancellationToken.None) is { ExitCode: 0, Output: var body } ? body : null;
     }
 

@@ -58,7 +58,6 @@ spec:
                   type: string
                   description: "One of Converged, Progressing, Blocked, Refused, Suspended, Orphaned and Unmanaged. Unmanaged means that the operator ignores the object and creates no cluster for it."
                 summary: {type: string, description: Short description of the current state.}
-                headline: {type: string, description: Alias of summary.}
                 ready: {type: integer, description: Number of healthy replicas.}
                 version: {type: string, description: Version that the replicas run. Lists several versions during an upgrade.}
                 revision: {type: string, description: "Most recent commit that changed the Prometheus manifest."}
@@ -82,13 +81,6 @@ spec:
                     reason: {type: string}
                     remediation: {type: string}
                     since: {type: string, format: date-time}
-                refusal:
-                  type: object
-                  description: Alias of blocked. Its field wayOut contains the remediation.
-                  properties:
-                    rule: {type: string}
-                    reason: {type: string}
-                    wayOut: {type: string}
                 members:
                   type: array
                   x-kubernetes-list-type: map

@@ -18,7 +18,6 @@ properties:
     type: string
     description: "One of Converged, Progressing, Blocked, Refused, Suspended, Orphaned and Unmanaged. Unmanaged means that the operator ignores the object and creates no cluster for it."
   summary: {type: string, description: Short description of the current state.}
-  headline: {type: string, description: Alias of summary.}
   ready: {type: integer, description: Number of healthy {{ .healthy }}.}
   version: {type: string, description: Version that the {{ .member }}s run. Lists several versions during an upgrade.}
   revision: {type: string, description: "Most recent commit that changed the {{ .manifest | default "cluster's" }} manifest{{ if .isDatabase }}, or the digest of an applied object{{ end }}."}
@@ -46,13 +45,6 @@ properties:
       reason: {type: string}
       remediation: {type: string}
       since: {type: string, format: date-time}
-  refusal:
-    type: object
-    description: Alias of blocked. Its field wayOut contains the remediation.
-    properties:
-      rule: {type: string}
-      reason: {type: string}
-      wayOut: {type: string}
   members:
     type: array
     x-kubernetes-list-type: map

@@ -178,16 +178,15 @@ internal sealed partial class OperatorClient(string operatorName, Uri? server, s
         var path = revision is null
             ? ReportRoutes.Status
             : $"{ReportRoutes.Status}?{ReportRoutes.Revision}={Uri.EscapeDataString(revision)}";
-        var response =
-            await GetBodyIfFoundAsync(path, cancellationToken)
-            ?? throw new CommandException(
-                $"The operator at {Connection.Address} has no status endpoint. Either the operator is older than this CLI, or "
-                    + "http.page is false in its configuration"
-            );
+        var response = await GetRequiredBodyAsync(path, cancellationToken);
         try
         {
-            return JsonSerializer.Deserialize<OperatorStatusDto>(response, OperatorStatusDto.Json)
+            var status =
+                JsonSerializer.Deserialize<OperatorStatusDto>(response, OperatorStatusDto.Json)
                 ?? throw new JsonException("the response is empty");
+            return status.Operator is { Protocol: not ReportRoutes.Protocol }
+                ? throw new CommandException($"Cannot query the operator at {Connection.Address}: {CommandRoutes.ReleaseMismatch}")
+                : status;
         }
         catch (JsonException exception)
         {
@@ -199,18 +198,13 @@ internal sealed partial class OperatorClient(string operatorName, Uri? server, s
     /// Returns the operator's explanation of a cluster's state, or null if the operator has not observed the cluster successfully.
     /// </summary>
     public Task<string?> ExplainAsync(ClusterKey cluster, CancellationToken cancellationToken) =>
-        GetBodyIfFoundAsync(CommandRoutes.GetPath(cluster, CommandRoutes.Explanation) + "?omitFindings=true", cancellationToken);
+        GetBodyIfFoundAsync(CommandRoutes.GetPath(cluster, CommandRoutes.Explanation), cancellationToken);
 
-    /// <summary>
-    /// Returns the operator settings that affect plans, as YAML. Returns null if the operator's version does not support this query.
-    /// </summary>
-    public Task<string?> ReadSettingsAsync(CancellationToken cancellationToken) =>
-        GetBodyIfFoundAsync(CommandRoutes.Settings, cancellationToken);
+    /// <summary>Returns the operator settings that affect plans, as YAML.</summary>
+    public Task<string> ReadSettingsAsync(CancellationToken cancellationToken) =>
+        GetRequiredBodyAsync(CommandRoutes.Settings, cancellationToken);
 
-    /// <summary>
-    /// Returns the <c>plan</c> or <c>diff</c> output for a cluster. Returns null if the operator has not observed the cluster or is too old
-    /// to support the query.
-    /// </summary>
+    /// <summary>Returns the <c>plan</c> or <c>diff</c> output for a cluster, or null if the operator has not observed it.</summary>
     /// <param name="query"><see cref="CommandRoutes.Plan"/> or <see cref="CommandRoutes.Drift"/>.</param>
     public async Task<CommandResponse?> QueryAsync(ClusterKey cluster, string query, bool isVerbose, CancellationToken cancellationToken)
     {
@@ -220,7 +214,7 @@ internal sealed partial class OperatorClient(string operatorName, Uri? server, s
     }
 
     /// <summary>Makes the operator observe the selected clusters now, and waits a few seconds for their reports.</summary>
-    /// <returns>The clusters whose reports are still older than this call, or null for an older operator or a standby.</returns>
+    /// <returns>The clusters whose reports are still older than this call, or null for a standby.</returns>
     public async Task<string[]?> RefreshAsync(ClusterKey? cluster, string? namespaceName, CancellationToken cancellationToken)
     {
         var (parameter, value) = cluster is null ? ("namespace", namespaceName) : ("cluster", $"{cluster}");
@@ -258,16 +252,13 @@ internal sealed partial class OperatorClient(string operatorName, Uri? server, s
         };
 
     /// <summary>Requests an immediate poll of all repositories, so that the operator sees a commit that was just pushed.</summary>
-    /// <returns>False if the poll did not finish within a few seconds, or if the operator is too old to support the request.</returns>
+    /// <returns>False if the poll did not finish within a few seconds, or if the replica is on standby.</returns>
     public async Task<bool> TryPollRepositoriesAsync(CancellationToken cancellationToken) =>
         await RequestPollAsync(waited: TimeSpan.Zero, cancellationToken) == HttpStatusCode.OK;
 
     /// <summary>Requests an immediate poll of all repositories and waits for the poll to finish, even if the Git server is slow.</summary>
     /// <param name="onPending">A callback that runs each time the operator reports that the poll is still in progress.</param>
-    /// <returns>
-    /// False if the poll did not finish before the timeout. If the operator is too old to support the request, returns true without
-    /// waiting.
-    /// </returns>
+    /// <returns>False if the poll did not finish before the timeout.</returns>
     /// <exception cref="CommandException">The operator was unresponsive when the timeout expired.</exception>
     public Task<bool> WaitForPollAsync(TimeSpan timeout, Action onPending, CancellationToken cancellationToken)
     {
@@ -296,6 +287,13 @@ internal sealed partial class OperatorClient(string operatorName, Uri? server, s
         );
         return (await Connection.SendAsync(HttpMethod.Post, path, cancellationToken)).Code;
     }
+
+    private async Task<string> GetRequiredBodyAsync(string path, CancellationToken cancellationToken) =>
+        await GetBodyIfFoundAsync(path, cancellationToken)
+        ?? throw new CommandException(
+            $"Cannot query the operator at {Connection.Address}: either http.page is false in its configuration, or "
+                + CommandRoutes.ReleaseMismatch
+        );
 
     /// <returns>The response body, or null if the operator returns 404.</returns>
     private async Task<string?> GetBodyIfFoundAsync(string path, CancellationToken cancellationToken)

@@ -60,7 +60,7 @@ internal sealed class OperatorConnection(
                     );
             }
 
-            // An older operator lacks some routes, and rejects a request to poll in several ways. The caller handles these responses.
+            // A standby rejects a request to poll, and an unknown cluster is not found. The caller handles these responses.
             var isHandledByCaller = method == HttpMethod.Post || response.StatusCode == HttpStatusCode.NotFound;
             if (!isHandledByCaller)
             {

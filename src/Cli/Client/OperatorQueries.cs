@@ -20,7 +20,7 @@ internal static class OperatorQueries
     /// Makes the operator poll Git and then queries the operator, so that the results include a commit that was just pushed. If the poll
     /// takes too long, the results state the time of the last completed poll.
     /// </summary>
-    /// <exception cref="CommandException">The operator does not respond or does not support the query.</exception>
+    /// <exception cref="CommandException">The operator does not respond, or is from another release.</exception>
     public static async Task PollGitAndAddResultsAsync(OperatorShards shards, CommandResult result, CancellationToken cancellationToken)
     {
         var query = result.IsDiff ? CommandRoutes.Drift : CommandRoutes.Plan;
@@ -28,7 +28,6 @@ internal static class OperatorQueries
         var knownClusters = new List<string>();
         foreach (var shard in await FindShardsAsync(shards, cancellationToken))
         {
-            await ThrowIfQueryUnsupportedAsync(shard, query, cancellationToken);
             var wasJustPolled = await shard.TryPollRepositoriesAsync(cancellationToken);
             var staleClusters = await RefreshAsync(shard, result, cancellationToken);
             var status = await WaitAndAddRepositoryStatusesAsync(shard, result, wasJustPolled, cancellationToken);
@@ -75,9 +74,7 @@ internal static class OperatorQueries
         var staleClusters = await shard.RefreshAsync(result.Selection.Cluster, result.Selection.Namespace, cancellationToken);
         if (staleClusters is null)
         {
-            result.Warnings.Add(
-                $"the operator is on standby or older than this CLI, so this output can be 30 seconds old or more. {DirectQueryHint}"
-            );
+            result.Warnings.Add($"the operator is on standby, so this output can be 30 seconds old or more. {DirectQueryHint}");
         }
 
         return staleClusters ?? [];
@@ -133,17 +130,6 @@ internal static class OperatorQueries
         }
 
         return status;
-    }
-
-    private static async Task ThrowIfQueryUnsupportedAsync(OperatorClient shard, string query, CancellationToken cancellationToken)
-    {
-        var isOlderOperator = await shard.ReadSettingsAsync(cancellationToken) is null;
-        if (isOlderOperator)
-        {
-            throw new CommandException(
-                $"The operator {shard.Name} is older than this CLI and does not support the {query} query. {DirectQueryHint}"
-            );
-        }
     }
 
     private static async Task<IReadOnlyList<OperatorClient>> FindShardsAsync(OperatorShards shards, CancellationToken cancellationToken)

@@ -172,7 +172,7 @@ internal sealed class LocalFolder(string path, ImmutableArray<IDomainModule> mod
             urls.AddRange(repository.FormerUrls);
         }
 
-        return new([.. urls], Ref: null) { ArgoDestinations = repository?.ListArgoDestinations() ?? [] };
+        return new([.. urls], Ref: null) { ArgoDestinations = [.. repository?.ArgoDestinations ?? []] };
     }
 
     /// <summary>

@@ -11,7 +11,7 @@ internal sealed class RenderOption : Option<string?>
         Description =
             "How to read the folder. Use kustomize to build Kustomize folders and follow Flux and Argo CD references. Use plain to read "
             + "each YAML file unchanged. Defaults to the repository's setting, or to kustomize if there is none";
-        AcceptOnlyFromAmong("kustomize", "plain", "kustomizeV1", "kustomizeV2");
+        AcceptOnlyFromAmong("kustomize", "plain", "kustomizeV2");
     }
 
     /// <returns>Null if the option is not given.</returns>

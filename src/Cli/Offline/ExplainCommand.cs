@@ -147,9 +147,7 @@ internal sealed class ExplainCommand(string clusterName, ParseResult parsed, Ter
             var shard = await shards.FindShardAsync(cluster, cancellationToken);
             var status = await shard.ReadStatusAsync(cancellationToken);
             var report = selection.SelectReports(status).Single();
-            var response = $"{await shard.ExplainAsync(cluster, cancellationToken)}";
-            var isOlderOperator = report.FindingDetails is null;
-            var explanation = isOlderOperator ? RemoveFindingLines(response, report.Findings ?? []) : response;
+            var explanation = await shard.ExplainAsync(cluster, cancellationToken);
             return $"{StatusText.Format(status, report, colors, showWarnings: true)}\n{explanation}";
         }
         catch (CommandException exception) when (options.HasConfigurationFile(parsed))
@@ -174,16 +172,6 @@ internal sealed class ExplainCommand(string clusterName, ParseResult parsed, Ter
     {
         _findings = findings;
         terminal.Warn(findings.Select(finding => finding.ToString()));
-    }
-
-    /// <summary>
-    /// Removes the warnings that the cluster status already shows. Only older operators include them, because they ignore
-    /// <c>omitFindings</c>.
-    /// </summary>
-    internal static string RemoveFindingLines(string explanation, IEnumerable<string> findings)
-    {
-        var printedLines = findings.Select(finding => $"! {finding}".TrimEnd('.')).ToHashSet();
-        return string.Join('\n', explanation.Split('\n').Where(line => !printedLines.Contains(line.TrimStart().TrimEnd('.'))));
     }
 
     private bool MatchesClusterName(ClusterKey key) =>

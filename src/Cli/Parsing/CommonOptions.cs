@@ -9,8 +9,7 @@ internal static class CommonOptions
     public static Option<string> AddOutputOption(this Command command, params string[] moreFormats)
     {
         string[] formats = ["text", "json", .. moreFormats];
-        var note = formats.Contains("json-list") ? ". The json-list format contains only the list of clusters" : "";
-        var option = command.AddOption<string>("--output", $"Output format: {string.Join(", ", formats)}{note}", "-o");
+        var option = command.AddOption<string>("--output", $"Output format: {string.Join(", ", formats)}", "-o");
         option.AcceptOnlyFromAmong(formats);
         return option.WithDefault(() => "text");
     }

@@ -24,7 +24,7 @@ internal static class DiffCommand
             OperatorCommand.DescribeExit(ExitCode.Blocked, "a manifest is invalid or was rejected by a rule")
         );
         var cluster = new ClusterArgument(command, "Defaults to all clusters");
-        var output = command.AddOutputOption("markdown", "json-list");
+        var output = command.AddOutputOption("markdown");
         command.AddColorOption();
         var options = new PlanningOptions(command, modules);
         return command.WithAction(

@@ -235,20 +235,16 @@ internal sealed class FolderPlan(LocalFolder localFolder, CommandResult result, 
         ];
     }
 
-    /// <summary>Only the running operator knows whether it has kept an earlier render mode for a repository.</summary>
+    /// <summary>Only the running operator knows whether it has kept the render mode <c>plain</c> for a repository.</summary>
     private static void CopyRenderModesFromOperator(OperatorConfiguration configuration, OperatorStatusDto? status)
     {
         foreach (var repository in configuration.Repositories)
         {
             var repositoryStatus = status?.Repositories?.FirstOrDefault(report => report.Name == repository.Name);
-            var operatorReadsPlain = repositoryStatus is { ReadPlain: true };
-            var operatorReadsKustomizeV1 = repositoryStatus is { ReadAsKustomizeV1: true or null };
-            repository.Render = repository.Render switch
+            if (repository.Render == RenderMode.Auto && repositoryStatus is { ReadPlain: true })
             {
-                RenderMode.Auto when operatorReadsPlain => RenderMode.Plain,
-                RenderMode.Auto or RenderMode.Kustomize when operatorReadsKustomizeV1 => RenderMode.KustomizeV1,
-                _ => repository.Render,
-            };
+                repository.Render = RenderMode.Plain;
+            }
         }
     }
 }

@@ -33,7 +33,7 @@ internal static class PlanCommand
             --namespace, or else the namespace of the kubeconfig context.
 
             If PATH is in a Git checkout that is behind the operator's current commit, the output starts with a warning,
-            because the plan would appear to undo the missing commits. With json or json-list output, the warning is
+            because the plan would appear to undo the missing commits. With JSON output, the warning is
             printed to standard error. With json output, it also appears in the "warnings" field.
             The warning does not affect the exit code.
             """,
@@ -48,7 +48,7 @@ internal static class PlanCommand
             "Folder or file to plan, or - for standard input. Defaults to the clusters of the configuration file or the running operator",
             isOptional: true
         );
-        var output = command.AddOutputOption("markdown", "json-list");
+        var output = command.AddOutputOption("markdown");
         var jsonFile = command.AddOption<string?>("--json-file", "File to which the result is also written as JSON");
         var revision = command.AddOption<string?>("--revision", "Branch or ref to plan as if it were merged, such as refs/heads/feature");
         var repository = command.AddOption<string?>("--repository", "Repository that --revision refers to");

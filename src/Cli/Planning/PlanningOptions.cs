@@ -123,7 +123,7 @@ internal sealed class PlanningOptions(Command command, ModuleFactory modules)
             return _configurationOptions.ReadWithFallback(parsed, $"operatorId: \"{operatorId}\"\n{ToYaml(sections)}", differingKeys: []);
         }
 
-        string? settingsYaml;
+        string settingsYaml;
         try
         {
             // All shards have the same settings.
@@ -133,13 +133,6 @@ internal sealed class PlanningOptions(Command command, ModuleFactory modules)
         catch (CommandException exception)
         {
             return WarnAndAssumeSettings(exception.Message.TrimEnd('.'));
-        }
-
-        if (settingsYaml is null)
-        {
-            return WarnAndAssumeSettings(
-                $"Cannot read the settings of operator {operatorName}, because the operator is older than this CLI"
-            );
         }
 
         var differingKeys = new List<string>();

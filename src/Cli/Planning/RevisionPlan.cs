@@ -155,7 +155,7 @@ internal sealed class RevisionPlan(OperatorConfiguration configuration, string? 
         var repositoryName = _repository.Name;
         var services = session.GetServices(repositoryName);
         var supervisor = services.GetRequiredService<ClusterSupervisor>();
-        await services.Create<RenderChoice>(mirror).SelectModeAsync(mirror.Revision!, cancellationToken);
+        await services.Create<RenderChoice>(mirror).SelectModeAsync(cancellationToken);
         var clusters = new LiveClusters(
             session.DomainsByName.Values,
             supervisor,

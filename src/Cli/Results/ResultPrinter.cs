@@ -20,11 +20,11 @@ internal static class ResultPrinter
             terminal.PrintText(ReviewMarkdown.Render(review, MaxReviewLength));
             terminal.Warn(result.Findings.Except(review.Findings).Select(finding => finding.ToString()));
         }
-        else if (format is "json" or "json-list")
+        else if (format == "json")
         {
             PrintDiagnostics(result, terminal);
             terminal.Warn(result.Warnings.Select(warning => $"Warning: {warning}").Concat(result.SkippedCheckNotes).Distinct());
-            terminal.PrintJson(format == "json" ? FormatJson(result) : FormatClusterListJson(result));
+            terminal.PrintJson(FormatJson(result));
         }
         else
         {
@@ -66,9 +66,6 @@ internal static class ResultPrinter
         paragraphs.AddRange(result.Reviews.Select(DescribeVerdict));
         terminal.PrintText(string.Join("\n\n", paragraphs.OfType<string>().Select(paragraph => paragraph.TrimEnd('\n'))));
     }
-
-    private static string FormatClusterListJson(CommandResult result) =>
-        $"[{string.Join(",\n", result.Clusters.Select(cluster => cluster.Json))}]";
 
     private static string FormatAlerts(AlertPreview alerts, bool isMarkdown) =>
         isMarkdown

@@ -219,12 +219,12 @@ internal sealed class ClusterSupervisor(
         var acceptedBlocker = new Blocker(
             ReconcileBlockers.ManifestUnread,
             reason,
-            "Restore the operator's access to the repository. Until then, the operator uses the cluster's last accepted manifest"
+            "Fix the repository's error. Until then, the operator uses the cluster's last accepted manifest"
         );
         var inactiveBlocker = new Blocker(
             ReconcileBlockers.ManifestUnread,
             reason,
-            "Restore the operator's access to the repository. Until then, the operator only renews the cluster's expiring certificates"
+            "Fix the repository's error. Until then, the operator only renews the cluster's expiring certificates"
         );
         foreach (var cluster in ListRunningClusters(repository).Select(runningCluster => runningCluster.Key).ToList())
         {

@@ -1,6 +1,5 @@
 using System.Collections;
 using System.IO.Enumeration;
-using GitOpsOperator.Preview;
 using GitOpsOperator.Specs.Configuration;
 
 namespace GitOpsOperator.Operator.Configuration;
@@ -20,6 +19,7 @@ internal static class PlanSettings
         "limits",
         "alertPreview",
         "leaderElection",
+        AppliedSource.Name,
     ];
 
     private static readonly HashSet<string> ExportedRepositoryOptions =
@@ -30,7 +30,7 @@ internal static class PlanSettings
         "ref",
         "path",
         "render",
-        "argoDestination",
+        "argoDestinations",
         "alsoRead",
         "mode",
         "allow",
@@ -124,16 +124,11 @@ internal static class PlanSettings
     private static bool IsExported(object section, string option) =>
         section switch
         {
-            // Commands of earlier releases reject this section, so it is exported only if it is enabled.
-            OperatorConfiguration settings when option == AppliedSource.Name => settings.AppliedObjects.Enabled,
             OperatorConfiguration settings when option == "imageLookup" => !settings.ImageLookup.IsDefault,
             // An explicit "true" would override the variable with which a command turns the lookup off.
             ImageLookupConfiguration lookup when option == "enabled" => !lookup.Enabled,
             AppliedObjectsConfiguration => option is not "impersonate",
             OperatorConfiguration => ExportedOperatorOptions.Contains(option),
-            // Commands of earlier releases reject these options, so they are exported only if they are set.
-            AlertPreviewConfiguration preview when option == "history" => preview.History != PreviewLimits.DefaultHistory,
-            RepositoryConfiguration repository when option == "argoDestinations" => repository.ArgoDestinations.Count > 0,
             RepositoryConfiguration repository when option == "pullRequests" => repository.PullRequests is { PassingVerdicts.Count: > 0 },
             PullRequestConfiguration => option is "passingVerdicts",
             RepositoryConfiguration => ExportedRepositoryOptions.Contains(option),

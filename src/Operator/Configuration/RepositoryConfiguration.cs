@@ -49,8 +49,9 @@ public sealed class RepositoryConfiguration
 
     /// <summary>
     /// How the operator reads the folder. <c>kustomize</c> builds Kustomize folders and follows Flux Kustomizations and Argo CD
-    /// Applications. <c>plain</c> reads every YAML file unmodified. <c>auto</c> selects <c>kustomize</c>, unless that would change running
-    /// clusters that were created from plain files. <c>kustomizeV1</c> and <c>kustomizeV2</c> select a version of <c>kustomize</c>.
+    /// Applications. <c>plain</c> reads every YAML file unmodified. <c>auto</c> selects <c>kustomize</c>, unless the operator last read
+    /// the repository as <c>plain</c>. <c>kustomizeV2</c> equals <c>kustomize</c>, and also confirms the switch from the removed mode
+    /// <c>kustomizeV1</c>.
     /// </summary>
     public RenderMode Render { get; set; } = RenderMode.Auto;
 
@@ -59,11 +60,6 @@ public sealed class RepositoryConfiguration
     /// empty, the destination is the cluster that runs Argo CD (<c>in-cluster</c>).
     /// </summary>
     public IList<string> ArgoDestinations { get; set; } = [];
-
-    /// <summary>A single entry for <c>argoDestinations</c>.</summary>
-    public string ArgoDestination { get; set; } = "";
-
-    internal string[] ListArgoDestinations() => [.. ArgoDestinations.Append(ArgoDestination).Where(name => !string.IsNullOrEmpty(name))];
 
     /// <summary>
     /// API groups of other operators whose manifests this operator also reads, such as <c>operator.etcd.io</c>. This operator then creates
@@ -186,7 +182,7 @@ public sealed class RepositoryConfiguration
     [PresentWhenEmpty]
     public HelmConfiguration? Helm { get; set; }
 
-    internal RepositoryIdentity Identity => new([Url, .. FormerUrls], Ref) { ArgoDestinations = ListArgoDestinations() };
+    internal RepositoryIdentity Identity => new([Url, .. FormerUrls], Ref) { ArgoDestinations = [.. ArgoDestinations] };
 
     internal RepositoryScope Scope =>
         new(Name, Url, Path, [.. FormerUrls]) { ServiceAccount = Impersonate.Length > 0 ? Impersonate : null, Policy = Allow.Policy };
@@ -243,7 +239,7 @@ public sealed class RepositoryConfiguration
         {
             Url = Url,
             FormerUrls = [.. FormerUrls],
-            ArgoDestinations = ListArgoDestinations(),
+            ArgoDestinations = [.. ArgoDestinations],
             Ref = Ref,
             Path = Path,
             Username = Username,

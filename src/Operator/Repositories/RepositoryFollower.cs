@@ -93,7 +93,6 @@ internal sealed partial class RepositoryFollower(
             Error = error,
             ErrorKind = errorKind,
             IsReadPlain = mirror.Mode == RenderMode.Plain,
-            IsReadAsKustomizeV1 = mirror.Mode == RenderMode.KustomizeV1,
         };
         snapshots.PublishPollResult(
             snapshot with
@@ -119,7 +118,7 @@ internal sealed partial class RepositoryFollower(
         await ReadStatusesAsync(cancellationToken);
         try
         {
-            await renderChoice.SelectModeAsync(revision, cancellationToken);
+            await renderChoice.SelectModeAsync(cancellationToken);
             await sourceGuard.LoadAppliedSourcesAsync(revision, cancellationToken);
             var applyOutcome = await ApplyRevisionAsync(pollOutcome.Snapshot, revision, cancellationToken);
 
@@ -167,7 +166,7 @@ internal sealed partial class RepositoryFollower(
 
         await ReadStatusesAsync(cancellationToken);
         var revision = mirror.Revision!;
-        await renderChoice.SelectModeAsync(revision, cancellationToken);
+        await renderChoice.SelectModeAsync(cancellationToken);
         await sourceGuard.LoadAppliedSourcesAsync(revision, cancellationToken);
         var files = sourceGuard.RejectLostSources(revision, mirror.ReadFiles(revision));
         if (files is not RevisionFiles.Read content)
@@ -178,9 +177,7 @@ internal sealed partial class RepositoryFollower(
         var manifests = manifestReader.ParseManifests(revision, content);
         var conflicts = clusters.Owners.FindClustersOwnedByOthers(manifests.Manifests.Select(manifest => manifest.Manifest), Name);
         var outcome = RevisionEvaluation.Evaluate(manifests.CreateInput(clusters.ListRunningClusters(Name)) with { Conflicts = conflicts });
-        var findings = manifests
-            .Findings.AddRange(outcome.ConflictErrors)
-            .AddRange(renderChoice.GetEarlierModeWarnings(revision, meter: null));
+        var findings = manifests.Findings.AddRange(outcome.ConflictErrors).AddRange(renderChoice.ListWarnings());
         return new(outcome.SelectManifestsForPlans(manifests.Manifests), findings)
         {
             Revision = revision,
@@ -288,24 +285,23 @@ internal sealed partial class RepositoryFollower(
     )
     {
         var manifests = manifestReader.ParseManifests(revision, content, meter);
-        var renderWarnings = GetRenderWarnings(revision);
         var findings = await handover.ApplyRevisionAsync(
             revision,
             content,
             manifests,
             manifestReader,
-            renderChoice.PreviousMode,
+            renderChoice.PendingSwitch,
             cancellationToken
         );
         sourceGuard.MarkApplied(content);
         var exceedsBulkLimit = findings.Any(finding => finding.Rule == BulkChangeLimit.Rule.Id);
-        var isModeSwitchHeld = exceedsBulkLimit && renderChoice.PreviousMode is not null;
+        var isModeSwitchHeld = exceedsBulkLimit && renderChoice.PendingSwitch is not null;
         if (!isModeSwitchHeld)
         {
             await renderChoice.StoreModeAsync(cancellationToken);
         }
 
-        findings = findings.AddRange(renderWarnings);
+        findings = findings.AddRange(renderChoice.ListWarnings());
         if (revision != previousSnapshot.Applied?.Revision)
         {
             LogRevisionLoaded(Name, revision, manifests.Manifests.Length, findings.Length);
@@ -317,12 +313,6 @@ internal sealed partial class RepositoryFollower(
             Applied = mirror.ReadRevisionInfo(revision),
             Commits = mirror.ListNewestCommits(revision, MaxCommits),
         };
-    }
-
-    private List<Finding> GetRenderWarnings(string revision)
-    {
-        using var meter = memory.CreateMeter(revision);
-        return [.. renderChoice.GetEarlierModeWarnings(revision, meter)];
     }
 
     [LoggerMessage(Level = LogLevel.Debug, Message = "repository {Repository}: polled (revision: {Revision}, error: {Error})")]

@@ -35,12 +35,7 @@ internal static class RepositoryValidationRules
 
     public static readonly Rule PlainReadingKept = new(
         "plain-reading-kept",
-        "The operator continues to read the folder as plain YAML, because switching to Kustomize would change the running clusters."
-    );
-
-    public static readonly Rule PreviousReadingKept = new(
-        "previous-reading-kept",
-        "The operator continues to use the render mode kustomizeV1, because kustomizeV2 would produce different manifests."
+        "The operator continues to read the folder as plain YAML, because switching to Kustomize could change the running clusters."
     );
 
     public static readonly ImmutableArray<Rule> All =
@@ -52,7 +47,6 @@ internal static class RepositoryValidationRules
         NotRenamed,
         PatternUnused,
         PlainReadingKept,
-        PreviousReadingKept,
     ];
 
     /// <param name="reason">The description of the conflict, including how to resolve it.</param>

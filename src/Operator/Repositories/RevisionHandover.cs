@@ -7,7 +7,6 @@ using GitOpsOperator.Reconcile.Decisions;
 using GitOpsOperator.Reconcile.Engine;
 using GitOpsOperator.Sync.Files;
 using GitOpsOperator.Sync.Git.Mirror;
-using GitOpsOperator.Sync.Rendering;
 
 namespace GitOpsOperator.Operator.Repositories;
 
@@ -54,23 +53,24 @@ internal sealed class RevisionHandover(
         }
     }
 
-    /// <param name="previousMode">
-    /// The render mode in which the clusters were last read, or null if the <c>render</c> setting has not changed.
-    /// </param>
+    /// <param name="renderSwitch">Null if the clusters already use the configured render mode.</param>
     /// <exception cref="IOException">The rollout state cannot be persisted. No cluster starts the change.</exception>
     public async Task<ImmutableArray<Finding>> ApplyRevisionAsync(
         string revision,
         RevisionFiles.Read files,
         RevisionManifests manifests,
         RepositoryManifests manifestReader,
-        RenderMode? previousMode,
+        RenderSwitch? renderSwitch,
         CancellationToken cancellationToken
     )
     {
         IReadOnlyDictionary<ClusterKey, SourcedManifest> ReadBaselineManifests(string commit) =>
-            commit == revision && previousMode is null
-                ? manifests.Manifests.ToDictionary(manifest => manifest.Cluster)
-                : manifestReader.ReadManifests(commit, previousMode);
+            renderSwitch switch
+            {
+                null when commit == revision => manifests.Manifests.ToDictionary(manifest => manifest.Cluster),
+                { PreviousMode: null } => ImmutableDictionary<ClusterKey, SourcedManifest>.Empty,
+                _ => manifestReader.ReadManifests(commit, renderSwitch?.PreviousMode),
+            };
 
         var baseline = await _baseline.RetryWriteAndReadAsync(ReadBaselineManifests, cancellationToken);
         _takeoverRequests =
@@ -79,13 +79,13 @@ internal sealed class RevisionHandover(
         ];
         var owners = clusters.Owners;
         var conflicts = FindConflicts(owners, manifests);
-        var input = CreateInput(revision, files, manifests, manifestReader) with
+        var input = CreateInput(revision, files, manifests, manifestReader, isRenderSwitch: renderSwitch is not null) with
         {
             Conflicts = conflicts.ToDictionary(conflict => conflict.Key, conflict => conflict.Value.Describe(conflict.Key, scope.Name)),
             PreviousManifests = baseline,
 
             // Waves detect only differences between commits, so they do not cover a change of the render mode.
-            UsesWaves = previousMode is null && !rollout.Waves.IsEmpty,
+            UsesWaves = renderSwitch is null && !rollout.Waves.IsEmpty,
         };
         var outcome = RevisionEvaluation.Evaluate(input);
         var assignments = CreateAssignments(input, outcome, owners, conflicts);
@@ -138,15 +138,19 @@ internal sealed class RevisionHandover(
         string revision,
         RevisionFiles.Read files,
         RevisionManifests manifests,
-        RepositoryManifests manifestReader
+        RepositoryManifests manifestReader,
+        bool isRenderSwitch
     )
     {
         var managedPaths = clusters.ListManifestPaths(scope.Name);
 
         // The status branch shows whether a cluster already received its manifest before the restart. Such a manifest is not a new
         // change. If a safety rule refused the manifest, the cluster's last accepted manifest may still be an older one.
+        // After a switch of the render mode, the same commit can produce another manifest.
         var assignedKeys = manifests
-            .Manifests.Where(manifest => manifest.ManifestRevision.RecordedStatus?.Revision == manifest.ManifestRevision.Commit)
+            .Manifests.Where(manifest =>
+                !isRenderSwitch && manifest.ManifestRevision.RecordedStatus?.Revision == manifest.ManifestRevision.Commit
+            )
             .Select(manifest => manifest.Cluster)
             .ToHashSet();
         return manifests.CreateInput(clusters.ListRunningClusters(scope.Name)) with

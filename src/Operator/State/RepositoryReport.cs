@@ -45,6 +45,4 @@ public sealed record RepositoryReport(string Repository, string? Revision, strin
     public SyncErrorKind? ErrorKind { get; init; }
 
     public bool IsReadPlain { get; init; }
-
-    public bool IsReadAsKustomizeV1 { get; init; }
 }

@@ -22,7 +22,7 @@ public static class ReconcileBlockers
     /// The operator has not been able to read the cluster's repository since startup, so it uses the last accepted manifest. It does not
     /// change a cluster that was suspended or removed from Git.
     /// </summary>
-    /// <remarks>Restore the operator's access to the repository. The message shows the error.</remarks>
+    /// <remarks>Fix the error that the repository's status shows.</remarks>
     public static readonly BlockerRule ManifestUnread = new("document-unread");
 
     /// <summary>

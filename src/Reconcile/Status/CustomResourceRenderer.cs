@@ -50,7 +50,6 @@ public static class CustomResourceRenderer
             ["observedGeneration"] = liveObject.Metadata.Generation ?? 0,
             ["phase"] = report.Phase.ToString(),
             ["summary"] = report.Summary,
-            ["headline"] = report.Summary,
             ["ready"] = report.Members.Count(member => member is { Healthy: true, Role: not "learner" }),
             ["replicas"] = report.Members.Length,
             ["members"] = new JsonArray([.. report.Members.Select(RenderMember)]),
@@ -74,10 +73,9 @@ public static class CustomResourceRenderer
 
         if (report.Blocker is { } blocker)
         {
-            var blockerJson = RenderBlocker(blocker, remediationField: "remediation");
+            var blockerJson = RenderBlocker(blocker);
             SetIfNotEmpty(blockerJson, "since", DriftTime.ToText(report.BlockedSince));
             status["blocked"] = blockerJson;
-            status["refusal"] = RenderBlocker(blocker, remediationField: "wayOut");
         }
 
         return status;
@@ -99,12 +97,12 @@ public static class CustomResourceRenderer
         };
     }
 
-    private static JsonObject RenderBlocker(Blocker blocker, string remediationField) =>
+    private static JsonObject RenderBlocker(Blocker blocker) =>
         new()
         {
             ["rule"] = blocker.Rule,
             ["reason"] = blocker.Reason,
-            [remediationField] = blocker.Remediation,
+            ["remediation"] = blocker.Remediation,
         };
 
     /// <summary>

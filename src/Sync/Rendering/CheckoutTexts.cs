@@ -80,14 +80,14 @@ internal sealed class CheckoutTexts(SourceTree tree, IgnoreRules ignoreRules, IR
         }
     }
 
-    private string? ReadTextUnlessLargeOrBinary(SourceEntry file)
+    private static string? ReadTextUnlessLargeOrBinary(SourceEntry file)
     {
         if (file.Size is null or > RepositoryLimits.MaxInspectedFileBytes)
         {
             return null;
         }
 
-        var text = tree.Decode(file.Read().Content);
+        var text = SourceTree.Decode(file.Read().Content);
         var isBinary = text.Contains('\0');
         return isBinary ? null : text;
     }

@@ -99,7 +99,7 @@ internal sealed class FolderScanner(SourceTree tree, Repository repository, stri
         new FolderReader(repository, tree.Limits, missingIsCorrupt, tree.ChargeBytes)
         {
             Filter = tree.Filter,
-            Decode = tree.Decode,
+            Decode = SourceTree.Decode,
             ReadsFile = readsFile,
             ReadsFolder = readsFolder,
             IsForeignJsonNeeded = text => DeliveryManifests.MayContain(text, tree.Filter),

@@ -32,7 +32,6 @@ public sealed class ManifestRenderer(ImmutableArray<ManifestKind> kinds, TimePro
             return new RevisionFiles.BuildFailed(linkError);
         }
 
-        tree.IsKustomizeV1 = request.Mode == RenderMode.KustomizeV1;
         using var scanner = new FolderScanner(tree, repository, request.Name, request.MissingIsCorrupt);
         return request.Mode == RenderMode.Plain
             ? WithDisplayPaths(tree, scanner.ScanPlain(request.Path))

@@ -39,7 +39,7 @@ internal sealed class OmittedManifests(SourceTree tree, FolderScanner scanner, F
             {
                 hasCheckedAllFiles = false;
             }
-            else if (IsRelevant(file, tree.Decode(entry.Read().Content)))
+            else if (IsRelevant(file, SourceTree.Decode(entry.Read().Content)))
             {
                 var reason = claims.Covers(file) ? ClaimedReason : UnlistedReason;
                 yield return CreateWarning(tree.GetStartLocation(file), reason);

@@ -3,10 +3,7 @@ namespace GitOpsOperator.Sync.Rendering;
 /// <summary>Determines how a folder is turned into manifests.</summary>
 public enum RenderMode
 {
-    /// <summary>
-    /// Behaves like <see cref="Kustomize"/>. Uses <c>Plain</c> instead if rendering with Kustomize would change clusters that were created
-    /// in plain mode.
-    /// </summary>
+    /// <summary>Behaves like <see cref="Kustomize"/>, unless the repository was last read in <see cref="Plain"/> mode.</summary>
     Auto,
 
     /// <summary>Builds Kustomize folders, renders the folders that Flux and Argo CD manifests refer to, and reads JSON manifests.</summary>
@@ -15,12 +12,6 @@ public enum RenderMode
     /// <summary>Reads every YAML file as a complete manifest.</summary>
     Plain,
 
-    /// <summary>
-    /// The reading of release a1aff899. It skips ApplicationSets, rejects repeated resources, ignores byte order marks, and reads some
-    /// folders of Flux and Argo CD sources as plain files.
-    /// </summary>
-    KustomizeV1,
-
-    /// <summary>The current reading. Unlike <see cref="Kustomize"/>, it also applies if it changes an existing installation.</summary>
+    /// <summary>Like <see cref="Kustomize"/>, but also applies to a repository that was last read in the removed first version.</summary>
     KustomizeV2,
 }

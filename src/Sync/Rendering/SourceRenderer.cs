@@ -65,7 +65,7 @@ internal sealed class SourceRenderer(SourceTree tree, FolderScanner scanner, Bui
     /// <exception cref="BuildException">One of these manifests is malformed, so some of its settings would be lost.</exception>
     public List<DeliveryManifest> FindDeliveryManifests(SourceFile file, YamlScalar? defaultNamespace)
     {
-        var text = tree.Decode(file.Content.Span).TrimStart('\uFEFF');
+        var text = SourceTree.Decode(file.Content.Span).TrimStart('\uFEFF');
         if (!MayDefineSourceOrVariables(text))
         {
             return [];
@@ -75,12 +75,7 @@ internal sealed class SourceRenderer(SourceTree tree, FolderScanner scanner, Bui
         var deliveryManifests = new List<DeliveryManifest>();
         foreach (var part in DocumentSplitter.Split(text).Where(part => MayDefineSourceOrVariables(part.Text)))
         {
-            var root = DeliveryManifests.ParseOrWrapTemplate(
-                tree.ToDisplay(file.Path),
-                part,
-                isTemplate,
-                readsApplicationSets: !tree.IsKustomizeV1
-            );
+            var root = DeliveryManifests.ParseOrWrapTemplate(tree.ToDisplay(file.Path), part, isTemplate);
             foreach (var manifest in YamlTrees.ListManifests(root).Where(DefinesSourceOrVariables))
             {
                 deliveryManifests.Add(
@@ -176,7 +171,7 @@ internal sealed class SourceRenderer(SourceTree tree, FolderScanner scanner, Bui
         var isArgoDirectory = source.Directory is not null;
         var skippedFiles = scannedFiles.Files.Where(file => isArgoDirectory && file.Content.Span.IndexOf(marker) >= 0).ToList();
         var reason = $"it contains {ArgoSkipMarker}. To manage it, remove that comment";
-        foreach (var file in skippedFiles.Where(file => tree.Filter.ContainsOwnManifest(tree.Decode(file.Content.Span))))
+        foreach (var file in skippedFiles.Where(file => tree.Filter.ContainsOwnManifest(SourceTree.Decode(file.Content.Span))))
         {
             renderedSource.Findings.Add(OmittedManifests.CreateWarning(tree.GetStartLocation(file.Path), reason));
         }

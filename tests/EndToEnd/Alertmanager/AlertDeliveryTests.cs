@@ -81,7 +81,7 @@ public sealed class AlertDeliveryTests
             "three Alertmanagers converged",
             status =>
                 status.Contains("phase: Converged", StringComparison.Ordinal)
-                && status.Contains("headline: 3/3 ready", StringComparison.Ordinal),
+                && status.Contains("summary: 3/3 ready", StringComparison.Ordinal),
             Token
         );
 

@@ -79,7 +79,7 @@ internal static class AlertmanagerRunHelpers
             $"{members} replicas converged",
             status =>
                 status.Contains("phase: Converged", StringComparison.Ordinal)
-                && status.Contains($"headline: {members}/{members} ready", StringComparison.Ordinal),
+                && status.Contains($"summary: {members}/{members} ready", StringComparison.Ordinal),
             Token
         );
 

@@ -74,19 +74,12 @@ internal sealed class KustomizeRun : IAsyncDisposable
         StartOperator();
     }
 
-    /// <summary>
-    /// Removes the <c>render</c> setting and the stored render mode, to simulate an upgrade from a release without Kustomize support.
-    /// </summary>
-    public async Task RemoveRenderChoiceAsync()
+    /// <summary>Changes the <c>render</c> setting from <c>plain</c> to <c>kustomize</c>.</summary>
+    public async Task SwitchToKustomizeAsync()
     {
         var file = Path.Combine(_folder, "environment", "operator.yaml");
-        var lines = (await File.ReadAllLinesAsync(file, Token)).ToList();
-        Assert.Equal(1, lines.RemoveAll(line => line.Trim().StartsWith("render:", StringComparison.Ordinal)));
-        await File.WriteAllLinesAsync(file, lines, Token);
-
-        const string Record = "configmap/gitops-operator-default-revisions";
-        const string Patch = """[{"op": "remove", "path": "/data/clusters.render"}]""";
-        await KubectlAsync("-n", "gitops-operator-system", "patch", Record, "--type", "json", "-p", Patch);
+        var configuration = await File.ReadAllTextAsync(file, Token);
+        await File.WriteAllTextAsync(file, configuration.Replace("render: plain", "render: kustomize", StringComparison.Ordinal), Token);
     }
 
     /// <summary>Writes, commits and pushes files. Paths are relative to the repository root.</summary>

@@ -132,7 +132,7 @@ public sealed class OverlayTests
         await run.WaitForConvergedAsync(PrometheusStatus, first, members: 1);
         var workloads = await run.ListWorkloadsAsync();
 
-        await run.RestartOperatorAsync(whileStopped: run.RemoveRenderChoiceAsync);
+        await run.RestartOperatorAsync(whileStopped: run.SwitchToKustomizeAsync);
         await run.WaitForLogAsync($"revision {first}");
 
         // These patches take effect only if the operator runs a Kustomize build. Neither patch requires a restart.

@@ -69,7 +69,7 @@ internal static class AgentRunHelpers
             $"{ready} agents converged",
             status =>
                 status.Contains("phase: Converged", StringComparison.Ordinal)
-                && status.Contains($"headline: {ready}/{ready} ready", StringComparison.Ordinal),
+                && status.Contains($"summary: {ready}/{ready} ready", StringComparison.Ordinal),
             cancellationToken
         );
 }

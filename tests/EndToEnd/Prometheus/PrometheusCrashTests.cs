@@ -119,7 +119,7 @@ public sealed class PrometheusCrashTests
                     text =>
                         text.Contains("phase: Converged", StringComparison.Ordinal)
                         && text.Contains($"revision: {commit}", StringComparison.Ordinal)
-                        && text.Contains($"headline: {replicas}/{replicas} ready", StringComparison.Ordinal),
+                        && text.Contains($"summary: {replicas}/{replicas} ready", StringComparison.Ordinal),
                     token
                 ),
             Token

@@ -1,5 +1,6 @@
 using GitOpsOperator.Operator.Clusters;
 using GitOpsOperator.Operator.Records;
+using GitOpsOperator.Operator.Repositories;
 using GitOpsOperator.Operator.Tests.Repositories;
 using GitOpsOperator.Sync.Rendering;
 using GitOpsOperator.TestKit.Git;
@@ -7,10 +8,11 @@ using static GitOpsOperator.Operator.Tests.Rendering.Manifests;
 
 namespace GitOpsOperator.Operator.Tests.Rendering;
 
-/// <summary>An upgraded operator finds the cluster <c>default/orders</c>, which an earlier release created from etcd.yaml.</summary>
+/// <summary>A restarted operator finds the cluster <c>default/orders</c>, which was created from etcd.yaml.</summary>
 [Tier(Tier.Long)]
 public sealed class RenderChoiceTests : IDisposable
 {
+    private const string RecordKey = "platform.render";
     private const string Unchanged = "resources: [etcd.yaml]";
     private const string Resized = $$"""
         {{Unchanged}}
@@ -19,35 +21,22 @@ public sealed class RenderChoiceTests : IDisposable
 
     private readonly TestRepository _git = new();
 
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
+
     public void Dispose() => _git.Dispose();
 
-    [Theory]
-    [InlineData($"{Unchanged}\nnamespace: shop", "etcd/shop/orders")]
-    [InlineData(Resized, "change etcd/orders")]
-    [InlineData("resources: [etcd.yaml, missing.yaml]", "missing.yaml")]
-    public async Task Plain_reading_is_kept_and_the_difference_is_reported(string kustomization, string difference)
+    [Fact]
+    [Tier(Tier.Test)]
+    public async Task Recorded_plain_mode_stays_in_effect_with_a_warning()
     {
-        _git.Commit("Files", ("etcd.yaml", Etcd()), ("kustomization.yaml", kustomization));
-        await using var repository = Start();
+        await using var kept = await RecordModeAsync("plain");
+        _git.Commit("Files", ("etcd.yaml", Etcd()), ("kustomization.yaml", Resized));
+        await using var repository = Start(kept.Open());
 
         Assert.Equal(["etcd/orders with size 3"], await repository.PassAsync());
 
         var warning = Assert.Single(repository.Follower.Report.Findings, finding => finding.Rule == "plain-reading-kept");
-        Assert.Contains(difference, warning.Message, StringComparison.Ordinal);
         Assert.Contains("render: kustomize", warning.Message, StringComparison.Ordinal);
-    }
-
-    [Fact]
-    public async Task Json_manifest_that_was_ignored_before_is_a_difference()
-    {
-        const string Json = """
-            {"apiVersion": "gitops-operator.dev/v1alpha1", "kind": "EtcdCluster", "metadata": {"name": "json"},
-             "spec": {"size": 1, "version": "3.5.16", "storage": {"size": "1Gi"}}}
-            """;
-        _git.Commit("Files", ("etcd.yaml", Etcd()), ("old.json", Json));
-        await using var repository = Start();
-
-        Assert.Equal(["etcd/orders with size 3"], await repository.PassAsync());
         Assert.True(repository.Follower.Report.IsReadPlain);
     }
 
@@ -57,8 +46,9 @@ public sealed class RenderChoiceTests : IDisposable
     [InlineData(RenderMode.Plain, "etcd/orders with size 3")]
     public async Task Setting_selects_either_reading_without_a_warning(RenderMode render, string expected)
     {
+        await using var kept = await RecordModeAsync("plain");
         _git.Commit("Files", ("etcd.yaml", Etcd()), ("kustomization.yaml", Resized));
-        await using var repository = Start(render: render);
+        await using var repository = Start(kept.Open(), render);
 
         Assert.Equal([expected], await repository.PassAsync());
         Assert.DoesNotContain(repository.Follower.Report.Findings, finding => finding.Rule == "plain-reading-kept");
@@ -66,7 +56,7 @@ public sealed class RenderChoiceTests : IDisposable
 
     [Fact]
     [Tier(Tier.Test)]
-    public async Task Equal_result_switches_to_Kustomize_and_a_restart_does_not_switch_back()
+    public async Task Repository_without_a_record_uses_Kustomize_and_a_restart_does_not_switch_back()
     {
         await using var kept = await RepositoryRecordsFixture.StartAsync();
         _git.Commit("Files", ("etcd.yaml", Etcd()), ("kustomization.yaml", Unchanged));
@@ -84,7 +74,7 @@ public sealed class RenderChoiceTests : IDisposable
     [Theory]
     [InlineData("kustomization.yaml")]
     [InlineData("flux.yaml")]
-    public async Task Path_annotation_prevents_a_switch_back_if_the_record_is_lost(string entry)
+    public async Task Kustomize_stays_in_effect_if_the_record_is_lost(string entry)
     {
         _git.Commit("Files", ("app/etcd.yaml", Etcd()), ("app/kustomization.yaml", Resized));
         _git.Commit("Entry", (entry, entry == "flux.yaml" ? Flux("app", "./app") : "resources: [app]"));
@@ -93,35 +83,36 @@ public sealed class RenderChoiceTests : IDisposable
         Assert.Equal(["etcd/orders with size 5"], await restarted.PassAsync());
     }
 
-    [Fact]
-    public async Task Changing_the_setting_is_subject_to_the_bulk_limit_also_after_a_restart()
+    [Theory, InlineData("plain"), InlineData("kustomize")]
+    public async Task Changing_the_setting_is_subject_to_the_bulk_limit_also_after_a_restart(string record)
     {
         await using var kept = await RepositoryRecordsFixture.StartAsync();
         _git.Commit("Files", ("etcd.yaml", $"{Etcd()}---\n{Etcd("users")}"), ("kustomization.yaml", Resized));
-        await using (var upgraded = Start(kept.Open(), limit: 1))
+        await using (var upgraded = Start(kept.Open(), RenderMode.Plain, limit: 1))
         {
             Assert.Equal(["etcd/orders with size 3", "etcd/users with size 3"], await upgraded.PassAsync());
         }
 
+        await kept.Open().WriteOptionalAsync(RecordKey, record, Token);
         for (var start = 0; start < 2; start++)
         {
-            await using var switched = Start(kept.Open(), RenderMode.Kustomize, limit: 1);
+            await using var switched = Start(kept.Open(), RenderMode.KustomizeV2, limit: 1, isLiveSpecDifferent: true);
             Assert.Equal(["etcd/orders kept", "etcd/users kept"], await switched.PassAsync());
         }
     }
 
     [Theory, InlineData(RenderMode.Auto), InlineData(RenderMode.Kustomize)]
-    public async Task Upgrade_does_not_expand_an_ApplicationSet_until_the_user_selects_the_new_mode(RenderMode render)
+    [Tier(Tier.Test)]
+    public async Task Removed_mode_keeps_the_clusters_and_applies_nothing_until_the_user_selects_the_new_mode(RenderMode render)
     {
-        await using var kept = await RepositoryRecordsFixture.StartAsync();
-        await kept.Open().WriteOptionalAsync("platform.render", "kustomize", TestContext.Current.CancellationToken);
+        await using var kept = await RecordModeAsync("kustomize");
+        await new SuspendedOrOrphanedClusters(kept.Open()).WriteAsync("platform", [], Token);
         _git.Commit("Files", ("app/etcd.yaml", Etcd()), ("set.yaml", ApplicationSet("{list: {elements: [{path: app}]}}")));
         for (var start = 0; start < 2; start++)
         {
             await using var upgraded = Start(kept.Open(), render, "app/etcd.yaml");
-            Assert.Equal(["etcd/orders with size 3"], await upgraded.PassAsync());
-            var warning = Assert.Single(upgraded.Follower.Report.Findings, finding => finding.Rule == "previous-reading-kept");
-            Assert.Contains("add etcd/shop/orders", warning.Message, StringComparison.Ordinal);
+            Assert.Equal(["etcd/orders kept"], await upgraded.PassAsync());
+            Assert.Contains("set \"render: kustomizeV2\"", upgraded.Follower.Report.Error, StringComparison.Ordinal);
         }
 
         foreach (var mode in (RenderMode[])[RenderMode.KustomizeV2, render])
@@ -131,14 +122,22 @@ public sealed class RenderChoiceTests : IDisposable
         }
     }
 
+    private static async Task<RepositoryRecordsFixture> RecordModeAsync(string record)
+    {
+        var fixture = await RepositoryRecordsFixture.StartAsync();
+        await fixture.Open().WriteOptionalAsync(RecordKey, record, Token);
+        return fixture;
+    }
+
     private FollowedRepository Start(
         RepositoryRecords? records = null,
         RenderMode render = RenderMode.Auto,
         string origin = "etcd.yaml",
-        int limit = 0
+        int limit = 0,
+        bool isLiveSpecDifferent = false
     )
     {
-        var domain = new RecordingDomain();
+        var domain = new RecordingDomain { Remembers = _ => isLiveSpecDifferent };
         domain.LiveOrigins[new("etcd", "default", "orders")] = new(_git.FileUrl, origin);
         return new(
             "platform",

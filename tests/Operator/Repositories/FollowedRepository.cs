@@ -117,7 +117,7 @@ internal sealed class FollowedRepository : IAsyncDisposable
         return new(
             scope,
             mirror,
-            new(scope, mirror, reader, clusters, records),
+            new(scope, mirror, records),
             new(scope, mirror, records),
             new(
                 mirror,

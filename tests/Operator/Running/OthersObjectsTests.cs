@@ -36,14 +36,14 @@ public sealed class OthersObjectsTests
             );
         }
 
-        var url = $"http://127.0.0.1:{LoopbackPorts.Free()}";
+        var healthPort = LoopbackPorts.Free();
         var configuration = world.Write(
             "config.yaml",
             $$"""
             kubeconfig: {{world.Kubeconfig}}
             stateDirectory: {{world.Folder}}/state
             repositories: [{name: platform, url: {{world.RepositoryUrl}}, interval: 2s}]
-            http: {listen: "{{url["http://".Length..]}}"}
+            http: {listen: "127.0.0.1:0", healthPort: {{healthPort}} }
             prometheus: {enabled: true, objectsFromCluster: true}
             leaderElection: {enabled: true}
             """
@@ -61,7 +61,7 @@ public sealed class OthersObjectsTests
         var output = Task.WhenAll(program.StandardOutput.ReadToEndAsync(Token), program.StandardError.ReadToEndAsync(Token));
         try
         {
-            using var http = new HttpClient { BaseAddress = new(url) };
+            using var http = new HttpClient { BaseAddress = new($"http://127.0.0.1:{healthPort}") };
             await OperatorWorld.UntilAsync(async () => program.HasExited || await IsReadyAsync(http), "ready");
             Assert.False(program.HasExited, program.HasExited ? string.Concat(await output) : "");
             await OperatorWorld.UntilAsync(

@@ -145,7 +145,7 @@ internal sealed class PrometheusRun : IAsyncDisposable
             $"{ready} replicas converged",
             status =>
                 status.Contains("phase: Converged", StringComparison.Ordinal)
-                && status.Contains($"headline: {ready}/{ready} ready", StringComparison.Ordinal),
+                && status.Contains($"summary: {ready}/{ready} ready", StringComparison.Ordinal),
             cancellationToken
         );
 

@@ -7,10 +7,7 @@ using GitOpsOperator.Reconcile.Reviews;
 namespace GitOpsOperator.Operator.Outputs.Commands;
 
 /// <summary>The output of <c>plan</c> or <c>diff</c> for one cluster, as rendered by the running operator.</summary>
-/// <param name="Verdict">
-/// The overall result. For <c>diff</c>, <see cref="PlanVerdict.Changes"/> means that the cluster has drifted. Released CLIs report success
-/// for values that they do not know, so this field never contains a value after <see cref="PlanVerdict.Waits"/>.
-/// </param>
+/// <param name="Verdict">For <c>diff</c>, <see cref="PlanVerdict.Changes"/> means that the cluster has drifted.</param>
 /// <param name="Json">The JSON object that the command prints for the cluster.</param>
 internal sealed record CommandResponse(PlanVerdict Verdict, string Text, string Markdown, string Json)
 {
@@ -21,25 +18,15 @@ internal sealed record CommandResponse(PlanVerdict Verdict, string Text, string 
         Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
     };
 
-    /// <summary>The plan's exact verdict, which may be unknown to released CLIs. Null for <c>diff</c> and from older operators.</summary>
-    public PlanVerdict? ExactVerdict { get; init; }
-
     /// <inheritdoc cref="PlanForecast.NeedsCommit"/>
     public bool NeedsCommit { get; init; }
-
-    /// <summary>Always false. The field is part of the response because released CLIs read it.</summary>
-    public bool IsUnmanaged { get; init; }
 
     /// <summary>The text with the details of the fault analysis. Null unless the caller requested the details.</summary>
     public string? VerboseText { get; init; }
 
     public static CommandResponse FromForecast(PlanForecast forecast, bool isVerbose = false) =>
-        new(ToCompatibleVerdict(forecast), PlanText.Render(forecast), PlanMarkdown.Render(forecast), WriteJson(forecast))
+        new(GetVerdict(forecast), PlanText.Render(forecast), PlanMarkdown.Render(forecast), WriteJson(forecast))
         {
-            // A change to a restriction can have an effect without a step.
-            ExactVerdict = forecast is { Verdict: PlanVerdict.NothingToDo, ChangeEffects.IsEmpty: false }
-                ? PlanVerdict.Changes
-                : forecast.Verdict,
             NeedsCommit = forecast.NeedsCommit,
             VerboseText = isVerbose && forecast.Faults is not null ? PlanText.Render(forecast, verbose: true) : null,
         };
@@ -47,16 +34,19 @@ internal sealed record CommandResponse(PlanVerdict Verdict, string Text, string 
     /// <summary>Applies the rules of reviews to the plan's ending, which is all that the response tells about the plan.</summary>
     public ReviewVerdict DecideVerdict(ClusterKey cluster)
     {
-        var ending = ExactVerdict ?? Verdict;
-        var isRefused = NeedsCommit && ending != PlanVerdict.Unknown;
-        var plan = new PlanForecast(cluster, "", "", [], [], default, [], isRefused ? PlanVerdict.Refused : ending, Stop: null)
+        var isRefused = NeedsCommit && Verdict != PlanVerdict.Unknown;
+        var plan = new PlanForecast(cluster, "", "", [], [], default, [], isRefused ? PlanVerdict.Refused : Verdict, Stop: null)
         {
             Noun = "",
         };
         return new ClusterReview(cluster, ManifestChangeKind.Changed, Fields: [], plan).Verdict;
     }
 
-    private static PlanVerdict ToCompatibleVerdict(PlanForecast forecast) =>
+    /// <summary>A change to a restriction can have an effect without a step.</summary>
+    private static PlanVerdict GetVerdict(PlanForecast forecast) =>
+        forecast is { Verdict: PlanVerdict.NothingToDo, ChangeEffects.IsEmpty: false } ? PlanVerdict.Changes : forecast.Verdict;
+
+    private static PlanVerdict ToJsonVerdict(PlanForecast forecast) =>
         forecast.Verdict switch
         {
             PlanVerdict.NothingToDo or PlanVerdict.Changes or PlanVerdict.Refused => forecast.Verdict,
@@ -64,16 +54,16 @@ internal sealed record CommandResponse(PlanVerdict Verdict, string Text, string 
             _ => PlanVerdict.Waits,
         };
 
-    /// <summary>Limits <c>verdict</c> to the values that existing scripts know, and puts any other value in <c>verdictDetail</c>.</summary>
+    /// <summary>Limits <c>verdict</c> to its four documented values, and puts any other value in <c>verdictDetail</c>.</summary>
     private static string WriteJson(PlanForecast forecast)
     {
-        var compatibleVerdict = ToCompatibleVerdict(forecast);
-        if (compatibleVerdict == forecast.Verdict)
+        var jsonVerdict = ToJsonVerdict(forecast);
+        if (jsonVerdict == forecast.Verdict)
         {
             return PlanJson.Render(forecast);
         }
 
-        var json = JsonNode.Parse(PlanJson.Render(forecast with { Verdict = compatibleVerdict }))!;
+        var json = JsonNode.Parse(PlanJson.Render(forecast with { Verdict = jsonVerdict }))!;
         json["verdictDetail"] = JsonNamingPolicy.KebabCaseLower.ConvertName(forecast.Verdict.ToString());
         return json.ToJsonString(Indented) + "\n";
     }

@@ -8,6 +8,7 @@ using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Status;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Routing;
 
 namespace GitOpsOperator.Operator.Outputs.Commands;
@@ -27,13 +28,16 @@ internal sealed class CommandRoutes(
     Func<Viewer, IReadOnlySet<string>?, string> renderSettings
 )
 {
-    public const string Settings = "/api/settings";
     public const string Refresh = "/api/refresh";
     public const string Plan = "plan";
     public const string Drift = "drift";
     public const string Explanation = "explanation";
+    public const string ReleaseMismatch = "the CLI and the operator are from different releases. Upgrade both together";
 
     private const string Cluster = "/api/clusters/{domain}/{namespace}/{name}";
+
+    /// <summary>Every plan reads the settings first, so the protocol in this path stops a CLI that would misread the responses.</summary>
+    public static readonly string Settings = $"/api/settings/{ReportRoutes.Protocol}";
 
     public static readonly TimeSpan RefreshTimeout = TimeSpan.FromSeconds(8);
 
@@ -64,11 +68,11 @@ internal sealed class CommandRoutes(
     public void Map(IEndpointRouteBuilder routes)
     {
         routes.MapGet(Settings, (HttpContext context) => Results.Text(RenderSettings(ViewerFilter.GetViewer(context)), "application/yaml"));
+        routes.MapGet("/api/settings/{protocol?}", RejectOtherProtocol);
         routes.MapGet(Refresh, (HttpContext context, string? cluster, string? @namespace) => RefreshAsync(context, cluster, @namespace));
         routes.MapGet(
             $"{Cluster}/{Explanation}",
-            (HttpContext context, string domain, string @namespace, string name, bool? omitFindings) =>
-                ServeExplanation(context, new(domain, @namespace, name), omitFindings ?? false)
+            (HttpContext context, string domain, string @namespace, string name) => ServeExplanation(context, new(domain, @namespace, name))
         );
         routes.MapGet(
             $"{Cluster}/{Plan}",
@@ -82,6 +86,13 @@ internal sealed class CommandRoutes(
     }
 
     private static IResult NotFound => Results.Text("not found\n", statusCode: StatusCodes.Status404NotFound);
+
+    /// <summary>The message is the reason phrase, because that is the only part of a failed response that the CLI prints.</summary>
+    private static IResult RejectOtherProtocol(HttpContext context)
+    {
+        context.Features.GetRequiredFeature<IHttpResponseFeature>().ReasonPhrase = ReleaseMismatch;
+        return Results.StatusCode(StatusCodes.Status409Conflict);
+    }
 
     private static IResult ToJsonResult(CommandResponse response) => Results.Json(response, OperatorStatusDto.Json);
 
@@ -113,9 +124,10 @@ internal sealed class CommandRoutes(
         return Results.Json(passes.Where(pass => !pass.Task.IsCompleted).Select(pass => pass.Name).ToArray(), OperatorStatusDto.Json);
     }
 
-    private IResult ServeExplanation(HttpContext context, ClusterKey cluster, bool omitFindings)
+    /// <summary>Omits the warnings that the cluster's status already shows.</summary>
+    private IResult ServeExplanation(HttpContext context, ClusterKey cluster)
     {
-        var report = omitFindings ? state.Clusters.Find(cluster)?.Report : null;
+        var report = state.Clusters.Find(cluster)?.Report;
         var omittedFindings = (report?.Findings ?? []).Select(finding => finding.TrimEnd('.')).ToHashSet();
         var explanation = FindVisibleDomain(context, cluster)?.Explain(cluster, warning => omittedFindings.Contains(warning.TrimEnd('.')));
         return explanation is null ? NotFound : Results.Text(explanation);

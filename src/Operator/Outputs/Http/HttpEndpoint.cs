@@ -14,8 +14,7 @@ namespace GitOpsOperator.Operator.Outputs.Http;
 /// during startup, standby and shutdown. Unknown paths return 404.
 /// </summary>
 /// <remarks>
-/// Probes have their own listener, so that the kubelet gets a response even if the web UI's port has no free connections. The web UI's
-/// listener also serves the probes, for deployments that still send probes to that port.
+/// Probes have their own listener, so that the kubelet gets a response even if the web UI's port has no free connections.
 /// </remarks>
 internal sealed class HttpEndpoint(
     HttpOptions options,
@@ -75,11 +74,11 @@ internal sealed class HttpEndpoint(
         _healthServer = await HttpServer.StartAsync(
             options.ListenHealth,
             maxConnections: null,
-            AddHealthChecks,
+            services => HealthRoutes.AddChecks(services, state),
             HealthRoutes.Map,
             cancellationToken
         );
-        _server = await HttpServer.StartAsync(options.Listen, MaxConnections, AddHealthAndPageServices, MapRoutes, cancellationToken);
+        _server = await HttpServer.StartAsync(options.Listen, MaxConnections, PageRoutes.AddServices, MapRoutes, cancellationToken);
     }
 
     public Task StopAsync(CancellationToken cancellationToken) =>
@@ -99,14 +98,6 @@ internal sealed class HttpEndpoint(
         _healthServer = null;
     }
 
-    private void AddHealthChecks(IServiceCollection services) => HealthRoutes.AddChecks(services, state);
-
-    private void AddHealthAndPageServices(IServiceCollection services)
-    {
-        AddHealthChecks(services);
-        PageRoutes.AddServices(services);
-    }
-
     private void MapRoutes(WebApplication web)
     {
         if (options.Viewers.IsEmpty)
@@ -114,7 +105,6 @@ internal sealed class HttpEndpoint(
             ForwardedNames.RejectUnknownHosts(web, options.PublicHost);
         }
 
-        HealthRoutes.Map(web);
         _metricsRoutes.Map(web);
         _page?.Map(web);
         foreach (var routes in additionalRoutes)

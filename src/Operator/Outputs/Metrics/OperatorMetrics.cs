@@ -87,7 +87,6 @@ internal sealed class OperatorMetrics : IDisposable
     {
         _meter.CreateObservableGauge("gitops_operator.sync.age", GetSyncAges, "s", "Time since the last successful poll of the repository");
         _meter.CreateObservableGauge("gitops_operator.repository.error", GetErrors, null, "1 if the repository fails to sync, otherwise 0");
-        _meter.CreateObservableGauge("gitops_operator.repository.fault", GetErrors, null, "Alias of gitops_operator_repository_error");
         _meter.CreateObservableGauge(
             "gitops_operator.repository.status.error",
             () => MeasureRepositories(_state.StatusWriteErrors.ContainsKey),
@@ -227,12 +226,6 @@ internal sealed class OperatorMetrics : IDisposable
             GetBlockers,
             null,
             "The rule that blocks the cluster. The value is always 1"
-        );
-        _meter.CreateObservableGauge(
-            "gitops_operator.cluster.refusal.info",
-            GetBlockers,
-            null,
-            "Alias of gitops_operator_cluster_blocked_info"
         );
     }
 

@@ -98,8 +98,6 @@ internal sealed class BlockerDto
 
     public string? Remediation { get; set; }
 
-    public string? WayOut { get; set; }
-
     /// <summary>
     /// The digest to put in the manifest's approval annotation to unblock the cluster. Null if an approval cannot unblock the cluster.
     /// </summary>

@@ -10,10 +10,6 @@ namespace GitOpsOperator.Operator.Outputs.Reports;
 /// The serialized form of a cluster report. It is written as YAML to the status branch and as JSON to API clients. CLI commands read this
 /// format. The operator also reads it after a restart.
 /// </summary>
-/// <remarks>
-/// <c>headline</c> and <c>refusal</c> (with <c>wayOut</c>) are aliases of <c>summary</c> and <c>blocker</c>. Both sets of names are always
-/// written, because scripts may read either set.
-/// </remarks>
 internal sealed class ClusterReportDto
 {
     public string? Cluster { get; set; }
@@ -27,8 +23,6 @@ internal sealed class ClusterReportDto
     public string? Since { get; set; }
 
     public string? Summary { get; set; }
-
-    public string? Headline { get; set; }
 
     public string? Revision { get; set; }
 
@@ -52,8 +46,6 @@ internal sealed class ClusterReportDto
 
     public BlockerDto? Blocked { get; set; }
 
-    public BlockerDto? Refusal { get; set; }
-
     public List<string>? Findings { get; set; }
 
     public IncidentDto? LastIncident { get; set; }
@@ -68,7 +60,7 @@ internal sealed class ClusterReportDto
 
     public List<string>? LeftOut { get; set; }
 
-    /// <summary>The fields of each entry in <see cref="Findings"/> that is not a note. Older operators omit this list.</summary>
+    /// <summary>The fields of each entry in <see cref="Findings"/> that is not a note.</summary>
     public List<RepositoryFindingDto>? FindingDetails { get; set; }
 
     public BackupReportDto? Backup { get; set; }
@@ -89,7 +81,6 @@ internal sealed class ClusterReportDto
             Phase = report.Phase.ToString(),
             Since = DriftTime.ToText(report.Since),
             Summary = report.Summary,
-            Headline = report.Summary,
             Revision = report.Revision,
             Path = report.Path,
             Desired = report.Desired,
@@ -101,7 +92,6 @@ internal sealed class ClusterReportDto
             Remaining = [.. report.Remaining],
             Progress = report.Progress is { } progress ? new() { Done = progress.Done, Total = progress.Total } : null,
             Blocked = report.Blocker is null ? null : ToBlockerDto(report.Blocker, report.BlockedSince),
-            Refusal = report.Blocker is null ? null : ToRefusalDto(report.Blocker),
             Findings = [.. report.Findings],
             LastIncident = report.LastIncident is null ? null : ToIncidentDto(report.LastIncident),
             History = [.. report.History.Select(ToHistoryEntryDto)],
@@ -172,15 +162,7 @@ internal sealed class ClusterReportDto
     }
 
     /// <summary>Returns the severity of an entry in <see cref="Findings"/>, or null for a note.</summary>
-    public FindingSeverity? FindSeverity(string finding)
-    {
-        if (FindingDetails is not null)
-        {
-            return FindingDetails.Find(detail => detail.Text == finding)?.ToFinding().Severity;
-        }
-
-        return FindingLine.IsNote(finding) ? null : FindingLine.Parse(finding).Severity;
-    }
+    public FindingSeverity? FindSeverity(string finding) => FindingDetails?.Find(detail => detail.Text == finding)?.ToFinding().Severity;
 
     private static ConditionDto ToConditionDto(Condition condition) =>
         new()
@@ -216,14 +198,6 @@ internal sealed class ClusterReportDto
             Remediation = blocker.Remediation,
             Approval = blocker.Approval,
             Since = DriftTime.ToText(blockedSince),
-        };
-
-    private static BlockerDto ToRefusalDto(Blocker blocker) =>
-        new()
-        {
-            Rule = blocker.Rule,
-            Reason = blocker.Reason,
-            WayOut = blocker.Remediation,
         };
 
     private static IncidentDto ToIncidentDto(Incident incident) =>

@@ -48,6 +48,9 @@ internal sealed class OperatorReplicaDto
 
     public string? Version { get; set; }
 
+    /// <summary>The version of the protocol between the CLI and the operator. The CLI rejects any version but its own.</summary>
+    public int Protocol { get; set; }
+
     /// <summary>The start time of the operator process.</summary>
     public string? Started { get; set; }
 
@@ -106,18 +109,11 @@ internal sealed class RepositoryStatusDto
     /// <summary>The name of a <see cref="SyncErrorKind"/>. Null unless <see cref="Error"/> describes a failed poll.</summary>
     public string? ErrorKind { get; set; }
 
-    /// <summary>Older operators report the kind only as a prefix of <see cref="Error"/>.</summary>
     [JsonIgnore, YamlIgnore]
-    public bool IsRewritten =>
-        ErrorKind is null
-            ? Error?.StartsWith($"{SyncErrorKind.Rewritten}:", StringComparison.Ordinal) == true
-            : ErrorKind == nameof(SyncErrorKind.Rewritten);
+    public bool IsRewritten => ErrorKind == nameof(SyncErrorKind.Rewritten);
 
     /// <summary>True if the YAML files are read as plain manifests. Null if the folder is rendered with Kustomize.</summary>
     public bool? ReadPlain { get; set; }
-
-    /// <summary>True if the render mode is <c>kustomizeV1</c>. Null if the operator has no later version.</summary>
-    public bool? ReadAsKustomizeV1 { get; set; }
 
     /// <summary>The error that prevents writing the status branch, or null if writes succeed.</summary>
     public string? StatusError { get; set; }
@@ -127,22 +123,14 @@ internal sealed class RepositoryStatusDto
 
     public List<string>? Findings { get; set; }
 
-    /// <summary>The fields of each entry in <see cref="Findings"/>. Older operators omit this list.</summary>
+    /// <summary>The fields of each entry in <see cref="Findings"/>.</summary>
     public List<RepositoryFindingDto>? FindingDetails { get; set; }
 
     /// <summary>The progress of the commit that is being rolled out in waves, or null if no rollout is in progress.</summary>
     public RolloutReportDto? Rollout { get; set; }
 
-    public IEnumerable<(string Text, Finding Finding)> ListFindings()
-    {
-        var detailsByLine = (FindingDetails ?? []).ToLookup(detail => detail.Text);
-        foreach (var line in Findings ?? [])
-        {
-            var detail = detailsByLine[line].FirstOrDefault();
-            var finding = detail is null ? FindingLine.Parse(line) : detail.ToFinding();
-            yield return (line, finding);
-        }
-    }
+    public IEnumerable<(string Text, Finding Finding)> ListFindings() =>
+        (FindingDetails ?? []).Select(detail => (detail.Text, detail.ToFinding()));
 }
 
 internal sealed class RolloutReportDto

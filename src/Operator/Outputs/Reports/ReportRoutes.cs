@@ -10,6 +10,9 @@ namespace GitOpsOperator.Operator.Outputs.Reports;
 /// <summary>Serves the read-only status API, which returns the same data as the web UI.</summary>
 internal sealed class ReportRoutes(string operatorId, string version, string configMap, OperatorState state, TimeProvider time)
 {
+    /// <summary>Increment this value if the CLI of the previous release would misread a response, or the other way around.</summary>
+    public const int Protocol = 2;
+
     public const string Status = "/api/status";
 
     /// <summary>
@@ -39,6 +42,7 @@ internal sealed class ReportRoutes(string operatorId, string version, string con
             {
                 Id = operatorId,
                 Version = version,
+                Protocol = Protocol,
                 Started = DriftTime.ToText(_startedAt),
                 IsActive = state.Leadership.IsLeader,
                 Leader = state.Leadership.Holder,
@@ -95,7 +99,6 @@ internal sealed class ReportRoutes(string operatorId, string version, string con
             Error = repository.Report.Error,
             ErrorKind = repository.Report.ErrorKind?.ToString(),
             ReadPlain = repository.Report.IsReadPlain ? true : null,
-            ReadAsKustomizeV1 = repository.Report.IsReadAsKustomizeV1,
             PullRequestError = viewer.Redact(state.PullRequests.FindError(repository.Name)),
             StatusError = viewer.Redact(state.StatusWriteErrors.GetValueOrDefault(repository.Name)),
             Rollout = RolloutReportDto.FromReport(repository.Report.Rollout),

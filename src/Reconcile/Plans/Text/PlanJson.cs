@@ -75,6 +75,5 @@ public static class PlanJson
             blocker.Rule,
             blocker.Reason,
             blocker.Remediation,
-            wayOut = blocker.Remediation,
         };
 }

@@ -11,10 +11,7 @@ public sealed partial class GitMirror
     /// <summary>The renderer for the configured folder. If null, every YAML file is read without rendering.</summary>
     public ManifestRenderer? Renderer { get; private init; }
 
-    /// <summary>
-    /// The default render mode. If the mode is <see cref="RenderMode.Auto"/>, the operator selects a specific mode after observing the
-    /// running clusters.
-    /// </summary>
+    /// <summary>The default render mode. The operator replaces the configured mode after it has read the recorded mode.</summary>
     public RenderMode Mode { get; set; }
 
     /// <summary>Reads the manifest files of a revision that <c>PollAsync</c> has returned.</summary>

@@ -14,25 +14,8 @@ internal sealed class ApplicationSet(SourceTree tree, SourceMatcher matcher)
     private long _characters;
 
     /// <summary>Returns the Applications of an ApplicationSet, and any other manifest unchanged.</summary>
-    public IEnumerable<DeliveryManifest> Expand(DeliveryManifest delivery)
-    {
-        if (delivery.Kind != "ApplicationSet")
-        {
-            return [delivery];
-        }
-
-        if (tree.IsKustomizeV1)
-        {
-            matcher.SkipSource(
-                delivery.Manifest,
-                "",
-                "the render mode kustomizeV1 does not support ApplicationSets. Set render: kustomizeV2"
-            );
-            return [];
-        }
-
-        return GenerateApplications(delivery);
-    }
+    public IEnumerable<DeliveryManifest> Expand(DeliveryManifest delivery) =>
+        delivery.Kind == "ApplicationSet" ? GenerateApplications(delivery) : [delivery];
 
     private IEnumerable<DeliveryManifest> GenerateApplications(DeliveryManifest applicationSet)
     {

@@ -39,11 +39,6 @@ internal sealed class ArgoApplication(SourceTree tree, SourceMatcher matcher)
 
         // Generated Applications can share a name if the operator cannot evaluate it.
         var applicationId = ++_applicationCount;
-        if (tree.IsKustomizeV1)
-        {
-            return [.. sources];
-        }
-
         return [.. sources.Select((source, index) => source with { ArgoSource = (applicationId, index) })];
     }
 
@@ -162,8 +157,7 @@ internal sealed class ArgoApplication(SourceTree tree, SourceMatcher matcher)
             return true;
         }
 
-        var acceptsInCluster = tree.IsKustomizeV1 ? ownDestinations.Contains(InCluster) : ownDestinations.Exists(IsInCluster);
-        return acceptsInCluster && IsInCluster(destination);
+        return ownDestinations.Exists(IsInCluster) && IsInCluster(destination);
     }
 
     private static bool IsInCluster(string destination) =>
@@ -204,7 +198,7 @@ internal sealed class ArgoApplication(SourceTree tree, SourceMatcher matcher)
 
     private ManifestSource? ReadFolderSource(YamlMapping application, YamlNode source, string path, string folder)
     {
-        var kind = Classify(source, tree.Find(tree.IsKustomizeV1 ? folder : tree.Resolve("", folder, []).Path));
+        var kind = Classify(source, tree.Find(tree.Resolve("", folder, []).Path));
         if (kind == ArgoSourceKind.Helm)
         {
             matcher.ClaimFolderAndSkipSource(application, path, HelmObstacle);

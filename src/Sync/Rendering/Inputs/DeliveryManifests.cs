@@ -29,7 +29,7 @@ internal static partial class DeliveryManifests
     /// expression is replaced by <see cref="TemplatedSources.WrapHelmTemplateAsManifest"/>.
     /// </param>
     /// <exception cref="BuildException">A Flux or Argo CD manifest or one of its ConfigMaps has a syntax error.</exception>
-    public static YamlNode? ParseOrWrapTemplate(string path, DocumentSplitter.Part part, bool isTemplate, bool readsApplicationSets)
+    public static YamlNode? ParseOrWrapTemplate(string path, DocumentSplitter.Part part, bool isTemplate)
     {
         var document = YamlTrees.Parse(path, part);
         var error = document.Findings.ListFindings(null, 1).FirstOrDefault(finding => finding.Severity == FindingSeverity.Error);
@@ -45,16 +45,13 @@ internal static partial class DeliveryManifests
         }
 
         var losesContent = !document.IsComplete || error.Rule == ManifestRules.DuplicateKey.Id;
-        if (losesContent && HasStrictKind(part.Text, readsApplicationSets))
+        if (losesContent && StrictKindPattern().IsMatch(part.Text))
         {
             throw new BuildException(error.Location, $"cannot parse the manifest: {error.Message}", error.Field);
         }
 
         return document.Root;
     }
-
-    private static bool HasStrictKind(string text, bool readsApplicationSets) =>
-        StrictKindPattern().Matches(text).Any(match => readsApplicationSets || !match.Groups["set"].Success);
 
     public static bool IsDelivery(YamlMapping manifest) =>
         (manifest.GetGroup(), manifest.GetText("kind")) switch
@@ -70,7 +67,7 @@ internal static partial class DeliveryManifests
     private static bool Contains(string text, string marker) => text.Contains(marker, StringComparison.Ordinal);
 
     [GeneratedRegex(
-        """^ {0,2}["']?kind["']?: *["']?(?:Kustomization|GitRepository|Application(?<set>Set)?|ConfigMap)\b""",
+        """^ {0,2}["']?kind["']?: *["']?(?:Kustomization|GitRepository|Application(?:Set)?|ConfigMap)\b""",
         RegexOptions.CultureInvariant | RegexOptions.Multiline
     )]
     private static partial Regex StrictKindPattern();

@@ -26,18 +26,10 @@ internal sealed partial class FolderClaims(SourceTree tree, string rootFolder)
     public static bool IsTemplated(string text) => ExpressionPattern().IsMatch(text);
 
     /// <param name="path">A folder or file. It may contain template expressions.</param>
-    /// <param name="appliesToKustomizeV1">True if <see cref="RenderMode.KustomizeV1"/> also claims the folder.</param>
     /// <param name="isFollowed">False if the source is skipped, so that the operator cannot tell which files it includes.</param>
-    public void ClaimPath(string path, bool appliesToKustomizeV1 = false, bool isFollowed = false)
+    public void ClaimPath(string path, bool isFollowed = false)
     {
-        if (tree.IsKustomizeV1)
-        {
-            if (appliesToKustomizeV1 && path != rootFolder && TreePath.IsWithin(path, rootFolder))
-            {
-                _visiblePathsByFolder[path] = [];
-            }
-        }
-        else if (IsTemplated(path))
+        if (IsTemplated(path))
         {
             _patterns.Add(ExpressionPattern().Replace(path, "*"));
         }

@@ -109,8 +109,7 @@ internal sealed partial class SourceMatcher(SourceTree tree, RepositoryIdentity 
     {
         if (FindSubfolder(path) is { } folder)
         {
-            var manifestFile = TreePath.Join(tree.DisplayRoot, manifest.Location.Path) ?? "";
-            claims.ClaimPath(folder, appliesToKustomizeV1: !TreePath.IsWithin(manifestFile, folder));
+            claims.ClaimPath(folder);
         }
 
         return SkipSource(manifest, path, reason);

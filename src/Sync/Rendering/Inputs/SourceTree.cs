@@ -38,17 +38,13 @@ internal sealed class SourceTree(SourceEntry root, RepositoryLimits limits, Mani
     /// </summary>
     public bool IsRootUnknown { get; init; }
 
-    /// <summary>True for <see cref="RenderMode.KustomizeV1"/>.</summary>
-    public bool IsKustomizeV1 { get; set; }
-
     /// <summary>The folders that may be the repository's root, starting with the nearest.</summary>
     public IEnumerable<string> PossibleRoots => IsRootUnknown ? TreePath.ListFromRoot(DisplayRoot).Skip(1).Reverse() : [""];
 
     /// <summary>Decodes a file as Kustomize, Flux and Argo CD do, which all accept UTF-16.</summary>
-    public string Decode(ReadOnlySpan<byte> content) =>
+    public static string Decode(ReadOnlySpan<byte> content) =>
         content switch
         {
-            _ when IsKustomizeV1 => Encoding.UTF8.GetString(content),
             [0xFF, 0xFE, .. var rest] => Encoding.Unicode.GetString(rest),
             [0xFE, 0xFF, .. var rest] => Encoding.BigEndianUnicode.GetString(rest),
             _ => Encoding.UTF8.GetString(content).TrimStart('\uFEFF'),

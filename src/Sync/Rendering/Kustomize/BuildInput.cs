@@ -92,7 +92,7 @@ internal sealed class BuildInput
     {
         var content = _tree.ReadBytes(file);
         var hasUtf16ByteOrderMark = content is [0xFF or 0xFE, ..];
-        var text = hasUtf16ByteOrderMark ? _tree.Decode(content) : YamlText.DecodeUtf8(content, out _);
+        var text = hasUtf16ByteOrderMark ? SourceTree.Decode(content) : YamlText.DecodeUtf8(content, out _);
         var isOnlyResource = IsResource(file) && !settingsFiles.Contains(file);
         if (!isOnlyResource || text is null || !NeedsSourceAnnotation(text))
         {
@@ -142,8 +142,7 @@ internal sealed class BuildInput
         }
 
         // Replacements can depend on each other, so they are removed only if none of them matters.
-        var needsReplacements =
-            _tree.IsKustomizeV1 || Root.All.SelectMany(included => included.Fields.GetItems("replacements")).Any(MayAffectManifests);
+        var needsReplacements = Root.All.SelectMany(included => included.Fields.GetItems("replacements")).Any(MayAffectManifests);
         return needsReplacements ? fields : fields.With("replacements", null);
     }
 
@@ -192,8 +191,7 @@ internal sealed class BuildInput
     /// </summary>
     private bool MustPatchMatchAnObject(string kind)
     {
-        var isFollowedSet = kind == "ApplicationSet" && !_tree.IsKustomizeV1;
-        var isCriticalKind = _tree.Filter.IsClusterKind(kind) || kind is "Kustomization" or "Application" || isFollowedSet;
+        var isCriticalKind = _tree.Filter.IsClusterKind(kind) || kind is "Kustomization" or "Application" or "ApplicationSet";
         return isCriticalKind && _resources.Any(file => DefinesKind(file, kind));
     }
 

@@ -31,6 +31,17 @@ public sealed class SlowOperatorTests
         Assert.Equal((2, $"The operator at {server.Address} does not respond: timed out after 1 s\n"), (code, text));
     }
 
+    [Theory, InlineData("status"), InlineData("diff")]
+    public async Task Operator_from_another_release_is_reported(string command)
+    {
+        await using var server = await ServeAsync(context => RespondAsync(context, new() { Operator = new() { IsActive = true } }));
+
+        var (code, text) = await RunAsync(command, "--server", $"{server.Address}");
+
+        Assert.Equal(2, code);
+        Assert.Contains("Upgrade both together", text, StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task Status_watch_continues_after_a_failed_request()
     {

@@ -44,9 +44,6 @@ public sealed class StaleCheckoutTests
         var json = (await PlanAsync("json")).Text.Split($"Warning: {warning}");
         Assert.Equal(2, json.Length);
         Assert.StartsWith(warning, (string?)Assert.Single(ParseFirstValue(json[0])["warnings"]!.AsArray()), StringComparison.Ordinal);
-        var list = (await PlanAsync("json-list")).Text.Split($"Warning: {warning}");
-        Assert.Equal(2, list.Length);
-        Assert.Single(ParseFirstValue(list[0]).AsArray());
 
         Task<(int Code, string Text)> PlanAsync(string format) =>
             Programs.RunAsync(

@@ -65,18 +65,17 @@ public sealed class CommandResultTests
         }
     }
 
-    /// <summary>Released CLIs report success for a verdict that they do not know.</summary>
     [Theory]
     [InlineData(PlanVerdict.Waits, null)]
     [InlineData(PlanVerdict.Suspended, "suspended")]
     [InlineData(PlanVerdict.ReportOnly, "report-only")]
     [InlineData(PlanVerdict.Unknown, "unknown")]
-    public void Stopped_plan_has_a_verdict_that_released_CLIs_and_scripts_know(PlanVerdict verdict, string? detail)
+    public void Stopped_plan_waits_in_JSON_and_has_its_exact_verdict_in_verdictDetail(PlanVerdict verdict, string? detail)
     {
         var response = CommandResponse.FromForecast(CreatePlan(verdict, null));
 
         var json = JsonNode.Parse(response.Json)!;
-        Assert.Equal(PlanVerdict.Waits, response.Verdict);
+        Assert.Equal(verdict, response.Verdict);
         Assert.Equal("waits", (string?)json["verdict"]);
         Assert.Equal(detail, (string?)json["verdictDetail"]);
     }
@@ -98,7 +97,7 @@ public sealed class CommandResultTests
         Assert.Equal(ReviewVerdict.Unknown, new CommandResponse((PlanVerdict)99, "", "", "").DecideVerdict(Orders));
 
     [Theory]
-    [InlineData("text"), InlineData("markdown"), InlineData("json"), InlineData("json-list")]
+    [InlineData("text"), InlineData("markdown"), InlineData("json")]
     public void Untrusted_text_is_harmless_in_every_part_of_a_result(string format)
     {
         var revision = new CommandResult { IsMerge = true };
@@ -136,14 +135,14 @@ public sealed class CommandResultTests
     }
 
     [Theory]
-    [InlineData("text", true), InlineData("markdown", true), InlineData("json-list", false)]
-    public void Skipped_check_is_printed_on_one_stream(string format, bool isInOutput)
+    [InlineData("text"), InlineData("markdown")]
+    public void Skipped_check_is_printed_on_one_stream(string format)
     {
         const string Skipped = "Not checked: a limit.";
 
         var (output, error) = Print(new() { SkippedCheckNotes = { Skipped } }, format);
 
-        Assert.Equal((isInOutput, !isInOutput), (output.Contains(Skipped, StringComparison.Ordinal), error.Length > 0));
+        Assert.Equal((true, false), (output.Contains(Skipped, StringComparison.Ordinal), error.Length > 0));
     }
 
     private static Verdict Evaluate(Review review)

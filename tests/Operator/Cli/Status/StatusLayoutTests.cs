@@ -12,6 +12,9 @@ public sealed class StatusLayoutTests
     private const string Error = "a.yaml:1:1: error: spec.size: must be at least 1 [out-of-range]";
     private const string Warning = "b.yaml:2:3: warning: spec.size: an even size adds no fault tolerance [even-size]";
 
+    private static readonly RepositoryFindingDto ErrorDetails = new(Error, "error", "a.yaml", 1, 1, "", "out-of-range");
+    private static readonly RepositoryFindingDto WarningDetails = new(Warning, "warning", "b.yaml", 2, 3, "", "even-size");
+
     private readonly RepositoryStatusDto _platform = new() { Name = "platform" };
     private readonly ClusterReportDto _orders = CreateBlocked("etcd/orders");
 
@@ -21,7 +24,7 @@ public sealed class StatusLayoutTests
     public void Errors_and_blockers_precede_the_table_and_are_not_truncated()
     {
         _platform.Error = "cannot fetch";
-        _platform.Findings = [Warning, Error];
+        _platform.FindingDetails = [WarningDetails, ErrorDetails];
 
         Assert.StartsWith(
             $"repository platform: cannot fetch\netcd/orders: Blocked: quorum: {Reason}\n  {Fix}\n{Error}\n\nCLUSTER ",
@@ -93,7 +96,7 @@ public sealed class StatusLayoutTests
     [InlineData(1, "1 warning"), InlineData(3, "3 warnings")]
     public void Warnings_are_counted_unless_they_are_requested(int count, string expected)
     {
-        _platform.Findings = [Error, .. Enumerable.Repeat(Warning, count)];
+        _platform.FindingDetails = [ErrorDetails, .. Enumerable.Repeat(WarningDetails, count)];
 
         Assert.EndsWith($"\n\n{expected}. For details, run: gitops-operator status --warnings\n", Overview(), StringComparison.Ordinal);
         Assert.DoesNotContain(Warning, Overview(), StringComparison.Ordinal);
@@ -105,6 +108,7 @@ public sealed class StatusLayoutTests
     {
         const string Skipped = "rules.yaml:1: PrometheusRule a/b has an invalid expression";
         _orders.Findings = [Warning, Error, Skipped];
+        _orders.FindingDetails = [WarningDetails, ErrorDetails];
         _orders.LeftOut = [Skipped];
 
         var details = StatusText.Format(Status, _orders, TerminalColors.Disabled);
@@ -139,6 +143,7 @@ public sealed class StatusLayoutTests
     public void Cluster_details_show_the_first_notes_without_a_severity_in_full()
     {
         _orders.Findings = [Warning, .. Enumerable.Range(1, 7).Select(number => $"Secret s{number} is missing")];
+        _orders.FindingDetails = [WarningDetails];
 
         var details = StatusText.Format(Status, _orders, TerminalColors.Disabled);
 

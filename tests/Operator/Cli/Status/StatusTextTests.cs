@@ -55,7 +55,8 @@ public sealed class StatusTextTests
     [Fact]
     public void Rows_and_findings_show_the_repository_if_several_are_configured()
     {
-        Status.Repositories!.Add(new() { Name = "shop", Findings = ["clusters/copied.yaml:1:1: error: not allowed"] });
+        const string Text = "clusters/copied.yaml:1:1: error: not allowed";
+        Status.Repositories!.Add(new() { Name = "shop", FindingDetails = [new(Text, "error", "clusters/copied.yaml", 1, 1, "", "")] });
 
         Assert.Matches(@"REPOSITORY +ACTIVITY\nprometheus/main .* platform +1 selected resource", Table);
         Assert.StartsWith(
@@ -125,7 +126,8 @@ public sealed class StatusTextTests
     [Fact]
     public void Warning_that_quotes_an_error_remains_a_warning()
     {
-        _platform.Findings = ["a.yaml:1:1: warning: spec.note: \"b.yaml:2:2: error: x\" is too long [too-long]"];
+        const string Text = "a.yaml:1:1: warning: spec.note: \"b.yaml:2:2: error: x\" is too long [too-long]";
+        _platform.FindingDetails = [new(Text, "warning", "a.yaml", 1, 1, "", "too-long")];
 
         Assert.EndsWith("1 warning. For details, run: gitops-operator status --warnings\n", Table, StringComparison.Ordinal);
     }
@@ -145,14 +147,4 @@ public sealed class StatusTextTests
             StringComparison.Ordinal
         );
     }
-
-    [Fact]
-    public void Explain_omits_findings_that_the_status_already_shows() =>
-        Assert.Equal(
-            "- PrometheusRule a/b\n  ! another warning\n",
-            ExplainCommand.RemoveFindingLines(
-                $"- PrometheusRule a/b\n! {SkipMessage}\n  ! {SkipMessage}\n  ! another warning\n",
-                [SkipMessage]
-            )
-        );
 }

@@ -37,7 +37,7 @@ public sealed class BusyPortTests
         var idle = await Task.WhenAll(Enumerable.Range(0, count).Select(_ => ConnectAsync(endpoint.Address!)));
         try
         {
-            Assert.False(await RespondsAsync(endpoint.Address!, "/healthz"), "the page's port still has room, so that nothing is proved");
+            Assert.False(await RespondsAsync(endpoint.Address!, "/metrics"), "the page's port still has room, so that nothing is proved");
             for (var probe = 0; probe < 10; probe++)
             {
                 Assert.True(await IsHealthyAsync(endpoint.HealthAddress!, "/healthz"), $"liveness fails at probe {probe + 1} of 10");

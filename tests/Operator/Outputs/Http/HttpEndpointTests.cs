@@ -75,18 +75,17 @@ public sealed partial class HttpEndpointTests
         Assert.Equal(HttpStatusCode.NotFound, (await OperatorWorld.QueryAsync(health, path)).Code);
     }
 
-    /// <summary>Existing Deployments may still send their probes to the web UI port.</summary>
     [Fact]
-    public async Task Probes_are_also_served_on_the_web_UI_port()
+    [Tier(Tier.Test)]
+    public async Task CLI_from_another_release_is_told_to_upgrade_instead_of_receiving_the_settings()
     {
         await using var world = await OperatorWorld.StartAsync();
         var host = await world.StartOperatorAsync("operator");
-        var page = host.Services.GetRequiredService<HttpEndpoint>().Address!;
-        Assert.Equal((HttpStatusCode.OK, "ok\n"), await OperatorWorld.QueryAsync(page, "/healthz"));
-        await OperatorWorld.UntilAsync(
-            async () => (await OperatorWorld.QueryAsync(page, "/readyz")).Code == HttpStatusCode.OK,
-            "it is ready"
-        );
+        using var client = new HttpClient { BaseAddress = host.Services.GetRequiredService<HttpEndpoint>().Address };
+
+        var error = await Assert.ThrowsAsync<HttpRequestException>(() => client.GetStringAsync("/api/settings", Token));
+
+        Assert.Contains("Upgrade both together", error.Message, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -118,14 +117,13 @@ public sealed partial class HttpEndpointTests
             {
                 metrics = (await OperatorWorld.QueryAsync(host, "/metrics")).Text;
 
-                // The blocked and refusal metrics exist only while a change is blocked or refused.
+                // The blocked metric exists only while a change is blocked or refused.
                 outputs =
                 [
                     .. TypeLine()
                         .Matches(metrics)
                         .Select(match => match.Groups[1].Value)
                         .Append("gitops_operator_cluster_blocked_info")
-                        .Append("gitops_operator_cluster_refusal_info")
                         // The backup metrics exist only after a backup, which requires running members.
                         .Append("gitops_operator_cluster_backup_timestamp_seconds")
                         .Append("gitops_operator_cluster_backup_due_timestamp_seconds")

@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using GitOpsOperator.Operator.Configuration;
 using GitOpsOperator.Operator.Outputs;
+using GitOpsOperator.Operator.Outputs.Commands;
 using GitOpsOperator.Operator.Outputs.Http;
 using GitOpsOperator.Operator.Outputs.Viewers;
 using GitOpsOperator.Operator.Tests.Applied;
@@ -36,7 +37,7 @@ public sealed class AccessControlTests
             }
 
             client.DefaultRequestHeaders.Add(ViewerFilter.KeyHeader, "");
-            foreach (var path in (string[])["/", "/api/status", "/api/settings", "/api/refresh", .. ListPaths("default/orders")])
+            foreach (var path in (string[])["/", "/api/status", CommandRoutes.Settings, "/api/refresh", .. ListPaths("default/orders")])
             {
                 using var response = await client.GetAsync(path, Token);
                 Assert.Equal(HttpStatusCode.Forbidden, response.StatusCode);
@@ -46,7 +47,6 @@ public sealed class AccessControlTests
             using var poll = await client.PostAsync("/api/poll", null, Token);
             Assert.Equal(HttpStatusCode.Forbidden, poll.StatusCode);
             Assert.Contains("gitops_", await client.GetStringAsync("/metrics", Token), StringComparison.Ordinal);
-            Assert.Equal("ok\n", await client.GetStringAsync("/healthz", Token));
         }
 
         using var keyHolder = CreateSidecarClient(leader);
@@ -97,7 +97,7 @@ public sealed class AccessControlTests
         Assert.Equal(HttpStatusCode.Unauthorized, withoutToken.StatusCode);
 
         client.DefaultRequestHeaders.Authorization = new("Bearer", "team-a");
-        foreach (var path in (string[])["/", "/api/status", "/api/settings"])
+        foreach (var path in (string[])["/", "/api/status", CommandRoutes.Settings])
         {
             var text = await client.GetStringAsync(path, Token);
             Assert.Contains("team-a", text, StringComparison.Ordinal);

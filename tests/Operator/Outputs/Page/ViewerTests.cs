@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Http.Headers;
 using System.Text;
+using GitOpsOperator.Operator.Outputs.Commands;
 using GitOpsOperator.Operator.Outputs.Viewers;
 
 namespace GitOpsOperator.Operator.Tests.Outputs.Page;
@@ -66,9 +67,9 @@ public sealed class ViewerTests : IDisposable
         sample.Add("teams", PageSample.Converged("own", 0) with { Cluster = new("etcd", "team-a", "own") });
         await using var page = await ServedPage.StartAsync(sample, new(Write("of-teams"), ["teams"]), new(Write("of-all"), null));
 
-        var (_, own) = await QueryAsync(page, "/api/settings", new("Bearer", "of-teams"));
+        var (_, own) = await QueryAsync(page, CommandRoutes.Settings, new("Bearer", "of-teams"));
         Assert.Contains("namespaces: [team-a]", own, StringComparison.Ordinal);
-        var (_, all) = await QueryAsync(page, "/api/settings", new("Bearer", "of-all"));
+        var (_, all) = await QueryAsync(page, CommandRoutes.Settings, new("Bearer", "of-all"));
         Assert.Contains("namespaces: [all]", all, StringComparison.Ordinal);
     }
 

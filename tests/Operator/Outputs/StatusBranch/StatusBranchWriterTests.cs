@@ -223,7 +223,7 @@ public sealed class StatusBranchWriterTests : IDisposable
         Assert.Equal(Many - 1, _tree.Clusters.Count);
         Assert.DoesNotContain("default/c11.yaml", Files("status"));
         Assert.Contains("phase: Orphaned", Show("status/default/c09.yaml"), StringComparison.Ordinal);
-        Assert.Contains("headline: 2/3 healthy", Show("status/default/c03.yaml"), StringComparison.Ordinal);
+        Assert.Contains("summary: 2/3 healthy", Show("status/default/c03.yaml"), StringComparison.Ordinal);
         Assert.Equal(commit, _git.Git(_git.Bare, "rev-parse", "gitops-status/default~1"));
     }
 
@@ -256,7 +256,7 @@ public sealed class StatusBranchWriterTests : IDisposable
         _state.Repositories.PublishPollResult(known);
         await _writer.WriteAsync(Token);
 
-        Assert.Contains("headline: 2/3 healthy", Show("status/default/c07.yaml"), StringComparison.Ordinal);
+        Assert.Contains("summary: 2/3 healthy", Show("status/default/c07.yaml"), StringComparison.Ordinal);
     }
 
     private static ClusterKey Of(int number) => new("etcd", "default", $"c{number:00}");
