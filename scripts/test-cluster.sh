@@ -19,7 +19,7 @@ for profile in "${profiles[@]}"; do
 done
 
 version=$(sed -n 's/.*<Version>\(.*\)<.*/\1/p' Directory.Build.props)
-export TEST_CLUSTER_PREVIOUS_COMMIT=e6ebed35
+export TEST_CLUSTER_PREVIOUS_COMMIT=51694e104
 export TEST_CLUSTER_IMAGE=${TEST_CLUSTER_IMAGE:-gitops-operator:$version}
 export TEST_CLUSTER_SANDBOX_IMAGE=${TEST_CLUSTER_SANDBOX_IMAGE:-gitops-sandbox:$version}
 export TEST_CLUSTER_PREVIOUS_IMAGE=${TEST_CLUSTER_PREVIOUS_IMAGE:-gitops-operator:$TEST_CLUSTER_PREVIOUS_COMMIT}

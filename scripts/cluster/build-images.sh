@@ -91,4 +91,4 @@ build_image "$checkout" "$1" operator "${options[@]}"
 (($# == 4)) || exit 0
 rm -rf "$work/previous"
 "$checkout/scripts/extract-commit.sh" "$4" "$work/previous"
-build_image "$work/previous" "$3" previous
+build_image "$work/previous" "$3" previous "${options[@]}"

@@ -66,7 +66,7 @@ public sealed class SourceTests
     [Fact]
     public async Task Enabling_the_feature_after_an_upgrade_creates_changes_and_stops_nothing()
     {
-        var release = await OperatorUpgradeTests.BuildReleaseAsync("22d0e9d4a");
+        var release = await OperatorUpgradeTests.BuildReleaseAsync();
         await using var run = await AppliedRun.StartWithoutOperatorAsync();
         TestedCluster[] mirrored = [new AppliedValkey(run, "carts"), new AppliedEtcd(run, "orders")];
         TestedCluster[] copied = [new AppliedValkey(run, "pages"), new AppliedEtcd(run, "payments")];

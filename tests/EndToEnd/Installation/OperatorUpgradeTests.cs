@@ -50,7 +50,7 @@ public sealed partial class OperatorUpgradeTests
     [Fact]
     public async Task Upgrade_restarts_no_pod_closes_no_connection_and_changes_no_record()
     {
-        await using var run = await ValkeyRun.StartWithoutOperatorAsync(release: await BuildReleaseAsync(Release));
+        await using var run = await ValkeyRun.StartWithoutOperatorAsync(release: await BuildReleaseAsync());
         run.Sandbox.Environment.StartOperator();
         await PrometheusAccess.GrantAsync(run.Sandbox.Environment, Token);
         var manifest = run.Carts.WriteManifest(3, fields: "config: {maxmemory-policy: volatile-lru}");
@@ -82,7 +82,7 @@ public sealed partial class OperatorUpgradeTests
     [Fact]
     public async Task Backups_of_the_release_are_listed_and_restored()
     {
-        await using var run = await ValkeyRun.StartWithoutOperatorAsync(release: await BuildReleaseAsync(Release));
+        await using var run = await ValkeyRun.StartWithoutOperatorAsync(release: await BuildReleaseAsync());
         run.Sandbox.Environment.StartOperator();
         await PrometheusAccess.GrantAsync(run.Sandbox.Environment, Token);
         await CommitAsync(run, run.Carts.WriteManifest(3, fields: "tls: {client: {mode: Allowed}}"), comment: "");
@@ -116,21 +116,67 @@ public sealed partial class OperatorUpgradeTests
         await run.WaitForTextAsync("status/default/copy.yaml", "phase: Converged");
     }
 
+    [Fact]
+    public async Task Repository_in_the_removed_render_mode_is_repaired_and_applies_nothing_until_render_is_set()
+    {
+        await using var run = await ValkeyRun.StartWithoutOperatorAsync(release: await BuildReleaseAsync());
+        await ReplaceSettingAsync(run, "path: clusters", "path: clusters\n    render: kustomizeV1");
+        run.Sandbox.Environment.StartOperator();
+        await PrometheusAccess.GrantAsync(run.Sandbox.Environment, Token);
+        await CommitAsync(run, run.Carts.WriteManifest(3), comment: "");
+        await run.Carts.SendAsync("SET", "before", "the upgrade");
+        var before = await ReadPodsAndRecordsAsync(run);
+
+        // The released operator read this setting as kustomizeV1, so it is no consent to the current mode.
+        await ReplaceSettingAsync(run, "render: kustomizeV1", "render: kustomize");
+        await run.Sandbox.Environment.KillOperatorAsync();
+        var commit = await run.PushAsync(run.Carts.WriteManifest(3, fields: "config: {maxmemory-policy: volatile-lru}"));
+        run.Sandbox.Environment.StartOperator([DemoPrograms.Beside.Operator]);
+        await run.WaitForTextAsync("README.md", "applies nothing new");
+        await AssertServicesAreRepairedAsync(run, "orders-client", "valkey-carts", "prometheus-operated", "alertmanager-operated");
+
+        Assert.Equal(before, await ReadPodsAndRecordsAsync(run));
+        Assert.DoesNotContain("volatile-lru", await run.Carts.SendAsync("CONFIG", "GET", "maxmemory-policy"), StringComparison.Ordinal);
+
+        await ReplaceSettingAsync(run, "render: kustomize", "render: kustomizeV2");
+        await UpgradeAsync(run);
+        await run.WaitAsync(rule: null, commit);
+
+        Assert.Contains("volatile-lru", await run.Carts.SendAsync("CONFIG", "GET", "maxmemory-policy"), StringComparison.Ordinal);
+        Assert.Equal("the upgrade", await run.Carts.SendAsync("GET", "before"));
+        Assert.Equal(before[0], (await ReadPodsAndRecordsAsync(run))[0]);
+    }
+
+    private static async Task AssertServicesAreRepairedAsync(ValkeyRun run, params string[] names)
+    {
+        run.Sandbox.MayHaveDrift = true;
+        var services = await run.KubectlAsync("get", "services", "-o", "name");
+        await run.KubectlAsync(["delete", "--wait=false", "service", .. names]);
+        await run.WaitUntilAsync("the deleted Services", async () => await run.KubectlAsync("get", "services", "-o", "name") == services);
+    }
+
+    private static async Task ReplaceSettingAsync(ValkeyRun run, string oldText, string newText)
+    {
+        var file = Path.Combine(run.Sandbox.EnvironmentFolder, "operator.yaml");
+        var configuration = await File.ReadAllTextAsync(file, Token);
+        await File.WriteAllTextAsync(file, configuration.Replace(oldText, newText, StringComparison.Ordinal), Token);
+    }
+
     private static async Task UpgradeAsync(ValkeyRun run)
     {
         await run.Sandbox.Environment.KillOperatorAsync();
         run.Sandbox.Environment.StartOperator([DemoPrograms.Beside.Operator]);
     }
 
-    /// <summary>Returns the folder of a built checkout, which later runs reuse.</summary>
-    internal static async Task<string> BuildReleaseAsync(string commit)
+    /// <summary>Returns the folder of a built checkout of the release, which later runs reuse.</summary>
+    internal static async Task<string> BuildReleaseAsync()
     {
         const string Script = """
             [ ! -e "$3/built" ] || exit 0
             "$1/scripts/extract-commit.sh" "$2" "$3" && "$3/scripts/build.sh" operator && touch "$3/built"
             """;
-        var folder = Checkout.File(".cache", "releases", commit);
-        await ProgramRun.OutputAsync(["bash", "-c", Script, "-", Checkout.Root, commit, folder], null, Token);
+        var folder = Checkout.File(".cache", "releases", Release);
+        await ProgramRun.OutputAsync(["bash", "-c", Script, "-", Checkout.Root, Release, folder], null, Token);
         return folder;
     }
 

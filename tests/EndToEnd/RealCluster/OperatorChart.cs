@@ -27,15 +27,15 @@ internal sealed class OperatorChart(ClusterRun run)
             $@"nodeSelector.kubernetes\.io/hostname={run.Workers[0]}"
         );
 
-    /// <summary>Installs the previous release with that release's own chart. Its promtool image is unavailable.</summary>
+    /// <summary>Installs the previous release with that release's own chart.</summary>
     public async Task InstallPreviousAsync()
     {
         var archive = Path.Combine(run.Folder, "previous-chart.tgz");
         await ProgramRun.OutputAsync(["git", "archive", "-o", archive, $"{PreviousCommit}:deploy", "chart"], Checkout.Root, Token);
-        await InstallAsync(archive, PreviousImage, "--set", "config.prometheus.enabled=false");
+        await InstallAsync(archive, PreviousImage);
     }
 
-    public static Task UpgradeAsync() => UpgradeAsync(["--set", "config.prometheus.enabled=true", .. Select(OperatorImage)]);
+    public static Task UpgradeAsync() => UpgradeAsync(Select(OperatorImage));
 
     /// <summary>Helm replaces a list as a whole, so the new values repeat the installed repository.</summary>
     public static async Task EnableHelmAsync()
