@@ -1,3 +1,4 @@
+using GitOpsOperator.Operator.Clusters;
 using GitOpsOperator.Operator.Records;
 using GitOpsOperator.Sync.Git.Mirror;
 using GitOpsOperator.Sync.Rendering;

@@ -44,7 +44,7 @@ public sealed class FolderPlanTests
     {
         await using var world = await OperatorWorld.StartAsync();
         world.Commit("stock.yaml", _ => world.Document.Replace("orders", "stock", StringComparison.Ordinal));
-        var closedMonth = DateTime.UtcNow.AddMonths(6).Month;
+        var closedMonth = TimeProvider.System.GetUtcNow().AddMonths(6).Month;
         var window = $", maintenanceWindows: [{{cron: '0 3 1 {closedMonth} *', duration: 1h, clusters: [etcd/orders]}}]";
 
         var (code, text) = await PlanAsync(world, new ToyCommands(world).Configure(window, "limits: {clustersChangedAtOnce: 1}"));

@@ -1,4 +1,3 @@
-using GitOpsOperator.Cli;
 using GitOpsOperator.Cli.Running;
 using GitOpsOperator.Operator.Outputs.Reports;
 using GitOpsOperator.Reconcile.Commands;
