@@ -213,6 +213,7 @@ public sealed class WaitProgressTests
                     Revision = "1234567890",
                     HasRevision = true,
                     Error = $"{new SyncError(kind, "why")}",
+                    ErrorKind = $"{kind}",
                 },
             ],
             Clusters =
