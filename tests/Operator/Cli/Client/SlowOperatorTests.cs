@@ -144,7 +144,12 @@ public sealed class SlowOperatorTests
                 context,
                 new()
                 {
-                    Operator = new() { ConfigMap = "default/requests", Request = request },
+                    Operator = new()
+                    {
+                        Protocol = ReportRoutes.Protocol,
+                        ConfigMap = "default/requests",
+                        Request = request,
+                    },
                 }
             );
         });
@@ -163,7 +168,13 @@ public sealed class SlowOperatorTests
         await using var server = await ServeAsync(async context =>
         {
             await OperatorWorld.UntilAsync(IsStoppedAsync, "the stop is written");
-            await RespondAsync(context, new() { Operator = new() { Stopped = StopSwitch.FormatMessage("") } });
+            await RespondAsync(
+                context,
+                new()
+                {
+                    Operator = new() { Protocol = ReportRoutes.Protocol, Stopped = StopSwitch.FormatMessage("") },
+                }
+            );
         });
         await CreateLeaseAsync("databases", commonHolder);
         await CreateLeaseAsync("databases-shard-0", "pod-0_1");
