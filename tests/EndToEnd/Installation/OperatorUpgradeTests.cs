@@ -136,13 +136,13 @@ public sealed partial class OperatorUpgradeTests
         await AssertServicesAreRepairedAsync(run, "orders-client", "valkey-carts", "prometheus-operated", "alertmanager-operated");
 
         Assert.Equal(before, await ReadPodsAndRecordsAsync(run));
-        Assert.DoesNotContain("volatile-lru", await run.Carts.SendAsync("CONFIG", "GET", "maxmemory-policy"), StringComparison.Ordinal);
+        Assert.DoesNotContain("volatile-lru", await run.Carts.SendAsync("INFO", "memory"), StringComparison.Ordinal);
 
         await ReplaceSettingAsync(run, "render: kustomize", "render: kustomizeV2");
         await UpgradeAsync(run);
         await run.WaitAsync(rule: null, commit);
 
-        Assert.Contains("volatile-lru", await run.Carts.SendAsync("CONFIG", "GET", "maxmemory-policy"), StringComparison.Ordinal);
+        Assert.Contains("volatile-lru", await run.Carts.SendAsync("INFO", "memory"), StringComparison.Ordinal);
         Assert.Equal("the upgrade", await run.Carts.SendAsync("GET", "before"));
         Assert.Equal(before[0], (await ReadPodsAndRecordsAsync(run))[0]);
     }
