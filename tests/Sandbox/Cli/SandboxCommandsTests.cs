@@ -15,7 +15,7 @@ public sealed class SandboxCommandsTests
     [InlineData("fault silent-addresses sandbox-2 --seconds 0")]
     [InlineData("up --start-delay 1-120 --storage-delay 5 --silent-addresses 0.5-20")]
     [InlineData("up --image gitops-operator=out --image other=folder=with=signs")]
-    [InlineData("run --reach 8080 --reach 8081")]
+    [InlineData("up --reach 8080 --reach 8081")]
     [InlineData("verify --endpoint http://orders-client.default.svc:2379 --history history.jsonl")]
     public void Valid_command_line_parses_without_errors(string line) => Assert.Empty(Errors(line));
 

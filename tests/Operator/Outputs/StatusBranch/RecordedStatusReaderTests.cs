@@ -56,6 +56,24 @@ public sealed class RecordedStatusReaderTests
         Assert.Null(RecordedStatusReader.ReadStatuses(Rendered(Report(null))).Find(Orders));
     }
 
+    [Fact]
+    public void Released_status_file_with_the_removed_aliases_is_read()
+    {
+        const string Content = """
+            cluster: etcd/etcd/orders
+            uid: abc
+            phase: Blocked
+            summary: 2/3 healthy
+            headline: 2/3 healthy
+            blocked: {rule: quorum, reason: orders-1 is down, remediation: Restore it}
+            refusal: {rule: quorum, reason: orders-1 is down, wayOut: Restore it}
+            """;
+
+        var report = StatusFiles.ParseReport(Content)!;
+
+        Assert.Equal(("abc", "2/3 healthy", "Restore it"), (report.Uid, report.Summary, report.Blocker?.Remediation));
+    }
+
     private static ImmutableSortedDictionary<string, string> Rendered(ClusterReport report) =>
         StatusFiles.Render(report, StatusFiles.GetBasePath(report.Cluster));
 
