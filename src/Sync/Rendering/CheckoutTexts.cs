@@ -1,3 +1,4 @@
+using GitOpsOperator.Specs.Yaml;
 using GitOpsOperator.Sync.Files;
 using GitOpsOperator.Sync.Git;
 using GitOpsOperator.Sync.Rendering.Inputs;
@@ -87,7 +88,7 @@ internal sealed class CheckoutTexts(SourceTree tree, IgnoreRules ignoreRules, IR
             return null;
         }
 
-        var text = SourceTree.Decode(file.Read().Content);
+        var text = YamlText.Decode(file.Read().Content);
         var isBinary = text.Contains('\0');
         return isBinary ? null : text;
     }

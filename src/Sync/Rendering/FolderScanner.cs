@@ -1,3 +1,4 @@
+using GitOpsOperator.Specs.Yaml;
 using GitOpsOperator.Sync.Files;
 using GitOpsOperator.Sync.Rendering.Inputs;
 using GitOpsOperator.Sync.Rendering.Kustomize;
@@ -99,7 +100,7 @@ internal sealed class FolderScanner(SourceTree tree, Repository repository, stri
         new FolderReader(repository, tree.Limits, missingIsCorrupt, tree.ChargeBytes)
         {
             Filter = tree.Filter,
-            Decode = SourceTree.Decode,
+            Decode = YamlText.Decode,
             ReadsFile = readsFile,
             ReadsFolder = readsFolder,
             IsForeignJsonNeeded = text => DeliveryManifests.MayContain(text, tree.Filter),

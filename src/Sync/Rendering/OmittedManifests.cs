@@ -1,3 +1,4 @@
+using GitOpsOperator.Specs.Yaml;
 using GitOpsOperator.Sync.Git;
 using GitOpsOperator.Sync.Rendering.Inputs;
 
@@ -39,7 +40,7 @@ internal sealed class OmittedManifests(SourceTree tree, FolderScanner scanner, F
             {
                 hasCheckedAllFiles = false;
             }
-            else if (IsRelevant(file, SourceTree.Decode(entry.Read().Content)))
+            else if (IsRelevant(file, YamlText.Decode(entry.Read().Content)))
             {
                 var reason = claims.Covers(file) ? ClaimedReason : UnlistedReason;
                 yield return CreateWarning(tree.GetStartLocation(file), reason);

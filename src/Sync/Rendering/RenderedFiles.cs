@@ -74,7 +74,7 @@ internal sealed class RenderedFiles(SourceTree tree)
     {
         var skippedBuildInputs = sources.SelectMany(source => source.Rendered.Skipped);
         var claimWarnings = warnings.Where(warning => warning.Cause == OmittedManifests.ClaimedReason);
-        var plainManifestFiles = plainFiles.Where(file => tree.Filter.MentionsOwnKind(SourceTree.Decode(file.Content.Span)));
+        var plainManifestFiles = plainFiles.Where(file => tree.Filter.MentionsOwnKind(YamlText.Decode(file.Content.Span)));
         return new(CountManifestsByOwner(sources), [.. skippedSources, .. skippedBuildInputs])
         {
             ReaderCounts = sources.SelectMany(ListManifestPaths).CountBy(path => path).ToImmutableDictionary(),
@@ -104,7 +104,7 @@ internal sealed class RenderedFiles(SourceTree tree)
         return countsByOwner.ToImmutable();
     }
 
-    private bool HasManifests(RenderedFile file) => file.IsBuilt || tree.Filter.MentionsOwnKind(SourceTree.Decode(file.Content.Span));
+    private bool HasManifests(RenderedFile file) => file.IsBuilt || tree.Filter.MentionsOwnKind(YamlText.Decode(file.Content.Span));
 
     private static bool IsKustomization(string path) => Kustomization.FileNames.Contains(TreePath.GetName(path));
 

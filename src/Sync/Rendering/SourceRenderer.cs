@@ -65,7 +65,7 @@ internal sealed class SourceRenderer(SourceTree tree, FolderScanner scanner, Bui
     /// <exception cref="BuildException">One of these manifests is malformed, so some of its settings would be lost.</exception>
     public List<DeliveryManifest> FindDeliveryManifests(SourceFile file, YamlScalar? defaultNamespace)
     {
-        var text = SourceTree.Decode(file.Content.Span).TrimStart('\uFEFF');
+        var text = YamlText.Decode(file.Content.Span);
         if (!MayDefineSourceOrVariables(text))
         {
             return [];
@@ -171,7 +171,7 @@ internal sealed class SourceRenderer(SourceTree tree, FolderScanner scanner, Bui
         var isArgoDirectory = source.Directory is not null;
         var skippedFiles = scannedFiles.Files.Where(file => isArgoDirectory && file.Content.Span.IndexOf(marker) >= 0).ToList();
         var reason = $"it contains {ArgoSkipMarker}. To manage it, remove that comment";
-        foreach (var file in skippedFiles.Where(file => tree.Filter.ContainsOwnManifest(SourceTree.Decode(file.Content.Span))))
+        foreach (var file in skippedFiles.Where(file => tree.Filter.ContainsOwnManifest(YamlText.Decode(file.Content.Span))))
         {
             renderedSource.Findings.Add(OmittedManifests.CreateWarning(tree.GetStartLocation(file.Path), reason));
         }

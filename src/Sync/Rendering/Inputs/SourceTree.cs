@@ -1,5 +1,5 @@
-using System.Text;
 using GitOpsOperator.Specs.Reading;
+using GitOpsOperator.Specs.Yaml;
 using GitOpsOperator.Sync.Files;
 using GitOpsOperator.Sync.Git;
 
@@ -40,15 +40,6 @@ internal sealed class SourceTree(SourceEntry root, RepositoryLimits limits, Mani
 
     /// <summary>The folders that may be the repository's root, starting with the nearest.</summary>
     public IEnumerable<string> PossibleRoots => IsRootUnknown ? TreePath.ListFromRoot(DisplayRoot).Skip(1).Reverse() : [""];
-
-    /// <summary>Decodes a file as Kustomize, Flux and Argo CD do, which all accept UTF-16.</summary>
-    public static string Decode(ReadOnlySpan<byte> content) =>
-        content switch
-        {
-            [0xFF, 0xFE, .. var rest] => Encoding.Unicode.GetString(rest),
-            [0xFE, 0xFF, .. var rest] => Encoding.BigEndianUnicode.GetString(rest),
-            _ => Encoding.UTF8.GetString(content).TrimStart('\uFEFF'),
-        };
 
     public string ToDisplay(string path) => DisplayRoot.Length == 0 ? path : TreePath.GetRelative(DisplayRoot, path);
 
@@ -180,7 +171,7 @@ internal sealed class SourceTree(SourceEntry root, RepositoryLimits limits, Mani
         ChargeBytes(0);
     }
 
-    public string ReadText(string path) => _retainedTexts.GetValueOrDefault(path) ?? Decode(ReadBytes(path)).TrimStart('\uFEFF');
+    public string ReadText(string path) => _retainedTexts.GetValueOrDefault(path) ?? YamlText.Decode(ReadBytes(path));
 
     /// <summary>
     /// Reads a file and keeps the text in memory for use after the repository is closed. Each file counts against the memory budget only

@@ -92,7 +92,7 @@ internal sealed class BuildInput
     {
         var content = _tree.ReadBytes(file);
         var hasUtf16ByteOrderMark = content is [0xFF or 0xFE, ..];
-        var text = hasUtf16ByteOrderMark ? SourceTree.Decode(content) : YamlText.DecodeUtf8(content, out _);
+        var text = hasUtf16ByteOrderMark ? YamlText.Decode(content) : YamlText.DecodeUtf8(content, out _);
         var isOnlyResource = IsResource(file) && !settingsFiles.Contains(file);
         if (!isOnlyResource || text is null || !NeedsSourceAnnotation(text))
         {
