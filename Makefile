@@ -69,7 +69,7 @@ kube: ## download a real kube-apiserver from conda-forge to .cache/ (KUBERNETES=
 
 test-kube: binaries $(if $(KUBEBUILDER_ASSETS),,kube) ## run the API contract tests and end-to-end tests against a real kube-apiserver (options: KUBEBUILDER_ASSETS=FOLDER, TIER=long)
 	@TEST_KUBERNETES=real KUBEBUILDER_ASSETS=$${KUBEBUILDER_ASSETS:-$$(scripts/kube.sh)} scripts/test.sh \
-		--tier "$${TIER:-check,test}" EndToEnd Sandbox Operator/InstallTests
+		--tier "$${TIER:-check,test}" EndToEnd Sandbox Distribution/InstallTests
 
 bench: build binaries ## build the operator as in the image and run the benchmarks (ONLY="fleet commit" selects some, see docs/performance.md)
 	$(if $(OPERATOR),,bench/publish.sh out/bench/operator)

@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using System.Globalization;
 using GitOpsOperator.Operator;
-using GitOpsOperator.Specs;
+using GitOpsOperator.Specs.Manifests;
 using GitOpsOperator.Sync.Files;
 using GitOpsOperator.Sync.Git.Mirror;
 using GitOpsOperator.Sync.Git.Network;

@@ -4,7 +4,7 @@ using GitOpsOperator.Domains.Prometheus.Assembling;
 using GitOpsOperator.Domains.Prometheus.Checking;
 using GitOpsOperator.Domains.Prometheus.Live;
 using GitOpsOperator.Domains.Prometheus.Spec;
-using GitOpsOperator.Specs;
+using GitOpsOperator.Specs.Manifests;
 using GitOpsOperator.TestKit;
 
 namespace GitOpsOperator.Bench;

@@ -63,7 +63,7 @@ logs=()
 
 if (($# == 0)); then
   # Start the slowest areas first to keep both workers busy until the end.
-  mapfile -t selections < <({ printf '%s\n' EndToEnd Operator Etcd Prometheus Forge; list_areas; } | awk '!seen[$0]++')
+  mapfile -t selections < <({ printf '%s\n' EndToEnd Operator Etcd Prometheus Cli Preview Forge; list_areas; } | awk '!seen[$0]++')
 fi
 if [[ $# == 0 && $tiers == check ]]; then
   run_analyzers=true

@@ -1,14 +1,16 @@
-using System.CommandLine;
 using GitOpsOperator.Cli.Backups;
 using GitOpsOperator.Cli.Checking;
+using GitOpsOperator.Cli.Control;
 using GitOpsOperator.Cli.Help;
-using GitOpsOperator.Cli.Running;
+using GitOpsOperator.Cli.Offline;
+using GitOpsOperator.Cli.Planning;
+using GitOpsOperator.Cli.Status;
+using GitOpsOperator.Cli.Syncing;
 using GitOpsOperator.Drift.Cache;
-using GitOpsOperator.Operator;
-using GitOpsOperator.Operator.Configuration;
-using GitOpsOperator.Operator.Hosting;
-using GitOpsOperator.Reconcile.Backups;
-using GitOpsOperator.Reconcile.Commands;
+using GitOpsOperator.Drift.Cache.Api;
+using GitOpsOperator.Operator.Configuration.Reading;
+using GitOpsOperator.Reconcile.Backups.Scheduling;
+using GitOpsOperator.Reconcile.Backups.Stores;
 
 namespace GitOpsOperator.Cli;
 

@@ -1,9 +1,4 @@
-using System.CommandLine;
 using GitOpsOperator.Drift.Cache;
-using GitOpsOperator.Operator;
-using GitOpsOperator.Operator.Configuration;
-using GitOpsOperator.Operator.Hosting;
-using GitOpsOperator.Reconcile.Commands;
 
 namespace GitOpsOperator.Cli;
 

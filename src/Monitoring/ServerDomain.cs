@@ -1,24 +1,23 @@
-using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Drift.Ledger;
 using GitOpsOperator.Drift.Owners;
 using GitOpsOperator.Monitoring.Health;
-using GitOpsOperator.Monitoring.Live;
 using GitOpsOperator.Monitoring.Live.Observing;
 using GitOpsOperator.Monitoring.Preview;
 using GitOpsOperator.Monitoring.References;
 using GitOpsOperator.Monitoring.Rendering;
+using GitOpsOperator.Monitoring.Rendering.Containers;
 using GitOpsOperator.Monitoring.Reporting;
 using GitOpsOperator.Monitoring.Steps;
 using GitOpsOperator.Monitoring.Upstream;
 using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Engine;
+using GitOpsOperator.Reconcile.Engine.Contract;
 using GitOpsOperator.Reconcile.Members;
-using GitOpsOperator.Reconcile.Objects;
+using GitOpsOperator.Reconcile.Objects.Drifts;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Status;
+using GitOpsOperator.Reconcile.Status.Health;
 using GitOpsOperator.Specs.Charts;
-using k8s;
-using k8s.Models;
+using GitOpsOperator.Specs.Findings;
 
 namespace GitOpsOperator.Monitoring;
 

@@ -7,8 +7,8 @@ using GitOpsOperator.Domains.Valkey;
 using GitOpsOperator.Monitoring.Migration;
 using GitOpsOperator.Monitoring.Preview;
 using GitOpsOperator.Preview;
+using GitOpsOperator.Preview.Checkouts;
 using GitOpsOperator.Reconcile.Commands;
-using GitOpsOperator.Reconcile.Engine;
 using GitOpsOperator.Specs.Charts;
 
 namespace GitOpsOperator.Operator;

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using GitOpsOperator.Preview.Checkouts;
 
 namespace GitOpsOperator.Preview;
 

@@ -1,3 +1,5 @@
+using GitOpsOperator.Specs.Text;
+
 namespace GitOpsOperator.Preview;
 
 /// <summary>Lists the receivers of the alerting rules in a local folder, for the <c>explain KIND/NAME PATH</c> command.</summary>

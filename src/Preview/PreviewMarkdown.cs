@@ -1,6 +1,6 @@
 using System.Text;
 using System.Text.RegularExpressions;
-using static GitOpsOperator.Specs.MarkdownText;
+using static GitOpsOperator.Specs.Text.MarkdownText;
 
 namespace GitOpsOperator.Preview;
 

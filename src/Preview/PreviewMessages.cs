@@ -1,3 +1,5 @@
+using GitOpsOperator.Specs.Text;
+
 namespace GitOpsOperator.Preview;
 
 /// <summary>

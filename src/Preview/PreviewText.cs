@@ -1,3 +1,5 @@
+using GitOpsOperator.Specs.Text;
+
 namespace GitOpsOperator.Preview;
 
 public static class PreviewText

@@ -1,17 +1,12 @@
-using System.Text.Json.Nodes;
-using GitOpsOperator.Cli;
-using GitOpsOperator.Cli.Running;
 using GitOpsOperator.Domains.Prometheus;
-using GitOpsOperator.Operator.Applied;
+using GitOpsOperator.Operator.Applied.Plans;
 using GitOpsOperator.Operator.Configuration;
-using GitOpsOperator.Operator.Tests.Applied;
-using GitOpsOperator.Reconcile.Commands;
+using GitOpsOperator.OperatorKit.Applied;
 using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Specs;
 using GitOpsOperator.TestKit.Manifests;
-using static GitOpsOperator.Operator.Tests.Applied.AppliedWorld;
+using static GitOpsOperator.OperatorKit.Applied.AppliedWorld;
 
-namespace GitOpsOperator.Operator.Tests.Commands;
+namespace GitOpsOperator.Cli.Tests;
 
 /// <summary>Runs the commands for applied clusters. A Prometheus without replicas converges without a kubelet.</summary>
 [Tier(Tier.Long)]

@@ -1,7 +1,4 @@
-using GitOpsOperator.Cli;
-using GitOpsOperator.Reconcile.Commands;
-
-namespace GitOpsOperator.Operator.Tests.Commands;
+namespace GitOpsOperator.Cli.Tests;
 
 /// <summary>What a user has learned from one kind or command works on the others, or gets a message with the right form.</summary>
 public sealed class SharedConventionTests : IDisposable
@@ -70,7 +67,10 @@ public sealed class SharedConventionTests : IDisposable
 
     [Fact]
     public void Logs_accepts_the_namespace_in_both_the_name_and_the_flag() =>
-        Assert.Equal((new("etcd", "shop", "orders"), null), Cli.Running.LogsCommand.ParseCandidateTargets("etcd/shop/orders", "shop")[0]);
+        Assert.Equal(
+            (new("etcd", "shop", "orders"), null),
+            GitOpsOperator.Cli.Status.LogsCommand.ParseCandidateTargets("etcd/shop/orders", "shop")[0]
+        );
 
     [Theory]
     [InlineData("sync")]
@@ -103,7 +103,7 @@ public sealed class SharedConventionTests : IDisposable
     public void Snapshot_waits_longer_than_the_operator_waits_for_a_node() =>
         Assert.True(
             RootCommandFactory.Create(Modules.Create).Parse("snapshot etcd/orders").GetValue<TimeSpan>("--timeout")
-                > Reconcile.Objects.PodLimits.Provisioning
+                > GitOpsOperator.Reconcile.Objects.Pods.PodLimits.Provisioning
         );
 
     private static async Task<(int Code, string Output)> RunAsync(params string[] arguments)

@@ -1,6 +1,4 @@
-using System.Text.Json;
-
-namespace GitOpsOperator.Operator.Tests;
+namespace GitOpsOperator.Distribution.Tests;
 
 /// <summary>
 /// The sandbox and the demo start the operator as a separate program. If the operator referenced them, they would be included in its image.
@@ -20,7 +18,7 @@ public sealed class ProgramContentsTests
 
         Assert.Contains("GitOpsOperator.Reconcile", projects);
         var sources = Directory
-            .EnumerateFiles(TestKit.Checkout.File("src"), "*.csproj", SearchOption.AllDirectories)
+            .EnumerateFiles(GitOpsOperator.TestKit.Checkout.File("src"), "*.csproj", SearchOption.AllDirectories)
             .Select(path => $"GitOpsOperator.{Path.GetFileNameWithoutExtension(path)}")
             .Append("gitops-operator");
         Assert.Empty(projects.Except(sources));

@@ -1,5 +1,4 @@
-using GitOpsOperator.Specs;
-using Microsoft.Extensions.Time.Testing;
+using GitOpsOperator.Specs.Values;
 
 namespace GitOpsOperator.Drift.Tests;
 

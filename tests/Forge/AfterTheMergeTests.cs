@@ -1,13 +1,7 @@
 using GitOpsOperator.Domains.Etcd;
-using GitOpsOperator.Domains.Etcd.Tests.Planning;
 using GitOpsOperator.Operator.State;
 using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Plans;
-using GitOpsOperator.Reconcile.Status;
-using GitOpsOperator.Specs;
 using GitOpsOperator.Sync.Budgets;
-using GitOpsOperator.TestKit.GitHub;
-using Microsoft.Extensions.Time.Testing;
 
 namespace GitOpsOperator.Forge.Tests;
 

@@ -1,7 +1,3 @@
-using GitOpsOperator.Domains.Etcd.Tests.Planning;
-using GitOpsOperator.TestKit.GitHub;
-using Microsoft.Extensions.Time.Testing;
-
 namespace GitOpsOperator.Forge.Tests;
 
 [Tier(Tier.Test)]

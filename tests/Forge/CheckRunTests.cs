@@ -1,10 +1,5 @@
 using System.Collections.Immutable;
-using System.Security.Cryptography;
-using GitOpsOperator.Domains.Etcd.Tests.Planning;
-using GitOpsOperator.Specs;
-using GitOpsOperator.Sync.Forges;
-using GitOpsOperator.TestKit.GitHub;
-using Microsoft.Extensions.Time.Testing;
+using GitOpsOperator.Specs.Findings;
 
 namespace GitOpsOperator.Forge.Tests;
 

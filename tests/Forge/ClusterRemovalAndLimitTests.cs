@@ -1,6 +1,4 @@
-using GitOpsOperator.Domains.Etcd.Tests.Planning;
 using GitOpsOperator.Sync.Git;
-using GitOpsOperator.TestKit.GitHub;
 
 namespace GitOpsOperator.Forge.Tests;
 

@@ -1,5 +1,3 @@
-using System.Text.RegularExpressions;
-using GitOpsOperator.TestKit;
 using Markdig;
 using Markdig.Extensions.Tables;
 using Markdig.Syntax;

@@ -1,7 +1,5 @@
 using System.Net;
 using System.Net.Http.Headers;
-using GitOpsOperator.Sync.Forges;
-using Microsoft.Extensions.Time.Testing;
 
 namespace GitOpsOperator.Forge.Tests;
 

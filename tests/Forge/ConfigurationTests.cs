@@ -1,5 +1,5 @@
 using GitOpsOperator.Operator.Configuration;
-using GitOpsOperator.Sync.Forges;
+using GitOpsOperator.Operator.Configuration.Reading;
 
 namespace GitOpsOperator.Forge.Tests;
 

@@ -1,6 +1,3 @@
-using GitOpsOperator.Domains.Etcd.Tests.Planning;
-using GitOpsOperator.TestKit.Forges;
-
 namespace GitOpsOperator.Forge.Tests;
 
 /// <summary>Tests that pull request reviews behave identically on Gitea and GitLab. Other test classes cover GitHub.</summary>

@@ -1,5 +1,3 @@
-using GitOpsOperator.Sync.Forges;
-
 namespace GitOpsOperator.Forge.Tests;
 
 public sealed class ForgeLinksTests

@@ -1,7 +1,5 @@
-using System.Text.RegularExpressions;
 using GitOpsOperator.Operator.Configuration;
-using GitOpsOperator.Sync.Forges;
-using GitOpsOperator.TestKit;
+using GitOpsOperator.Operator.Configuration.Reading;
 
 namespace GitOpsOperator.Forge.Tests;
 

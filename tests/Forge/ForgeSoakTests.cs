@@ -1,6 +1,4 @@
-using GitOpsOperator.TestKit.GitHub;
 using GitOpsOperator.TestKit.Runs;
-using Microsoft.Extensions.Time.Testing;
 
 namespace GitOpsOperator.Forge.Tests;
 

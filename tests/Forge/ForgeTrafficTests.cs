@@ -1,7 +1,4 @@
-using GitOpsOperator.Domains.Etcd.Tests.Planning;
 using GitOpsOperator.Sync;
-using GitOpsOperator.TestKit.GitHub;
-using Microsoft.Extensions.Time.Testing;
 
 namespace GitOpsOperator.Forge.Tests;
 

@@ -1,13 +1,12 @@
 using System.Collections.Immutable;
-using System.Security.Cryptography;
 using GitOpsOperator.Operator.Configuration;
+using GitOpsOperator.Operator.Configuration.Reading;
 using GitOpsOperator.Sandbox.Git;
 using GitOpsOperator.Sync.Git;
 using GitOpsOperator.Sync.Git.Mirror;
 using GitOpsOperator.Sync.Git.Network;
 using GitOpsOperator.Sync.Git.Status;
 using GitOpsOperator.TestKit.Git;
-using GitOpsOperator.TestKit.GitHub;
 
 namespace GitOpsOperator.Forge.Tests;
 

@@ -1,7 +1,3 @@
-using System.Security.Cryptography;
-using GitOpsOperator.TestKit.GitHub;
-using Microsoft.Extensions.Time.Testing;
-
 namespace GitOpsOperator.Forge.Tests;
 
 /// <summary>Tests authentication as a GitHub App installation.</summary>

@@ -1,13 +1,10 @@
 using System.Globalization;
 using System.Net;
 using System.Net.Http.Headers;
-using System.Security.Cryptography;
 using System.Text;
 using System.Web;
 using GitOpsOperator.Sync.Backoffs;
-using GitOpsOperator.Sync.Forges;
 using GitOpsOperator.Sync.Forges.GitHub;
-using Microsoft.Extensions.Time.Testing;
 
 namespace GitOpsOperator.Forge.Tests;
 

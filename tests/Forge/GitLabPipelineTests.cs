@@ -1,6 +1,3 @@
-using GitOpsOperator.TestKit;
-using GitOpsOperator.TestKit.Forges;
-using Microsoft.Extensions.Time.Testing;
 using YamlDotNet.RepresentationModel;
 
 namespace GitOpsOperator.Forge.Tests;

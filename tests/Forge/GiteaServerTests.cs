@@ -1,6 +1,3 @@
-using GitOpsOperator.Domains.Etcd.Tests.Planning;
-using GitOpsOperator.TestKit.Forges;
-
 namespace GitOpsOperator.Forge.Tests;
 
 /// <summary>Runs against a real Gitea server, because the fake servers in the other tests could contain mistakes.</summary>

@@ -1,5 +1,3 @@
-using GitOpsOperator.TestKit.Forges;
-
 namespace GitOpsOperator.Forge.Tests;
 
 [Tier(Tier.Long)]

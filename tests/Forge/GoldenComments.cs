@@ -1,6 +1,3 @@
-using System.Text.RegularExpressions;
-using GitOpsOperator.TestKit;
-
 namespace GitOpsOperator.Forge.Tests;
 
 /// <summary>Compares pull request comments with the golden files in <c>golden-comments/</c>.</summary>

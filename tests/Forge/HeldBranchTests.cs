@@ -1,6 +1,3 @@
-using System.Text.RegularExpressions;
-using GitOpsOperator.TestKit.GitHub;
-
 namespace GitOpsOperator.Forge.Tests;
 
 /// <summary>

@@ -1,7 +1,4 @@
-using GitOpsOperator.Reconcile.Status;
-using GitOpsOperator.Specs;
 using GitOpsOperator.TestKit.Charts;
-using GitOpsOperator.TestKit.GitHub;
 
 namespace GitOpsOperator.Forge.Tests;
 

@@ -1,6 +1,4 @@
 using GitOpsOperator.Sync.Budgets;
-using GitOpsOperator.TestKit.GitHub;
-using Microsoft.Extensions.Time.Testing;
 
 namespace GitOpsOperator.Forge.Tests;
 

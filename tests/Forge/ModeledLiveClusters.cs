@@ -2,21 +2,16 @@ using System.Collections.Immutable;
 using GitOpsOperator.Domains.Etcd;
 using GitOpsOperator.Domains.Etcd.Faults;
 using GitOpsOperator.Domains.Etcd.Live;
-using GitOpsOperator.Domains.Etcd.Planning;
+using GitOpsOperator.Domains.Etcd.Live.Desired;
+using GitOpsOperator.Domains.Etcd.Planning.Forecasting;
 using GitOpsOperator.Domains.Etcd.Spec;
-using GitOpsOperator.Domains.Etcd.Tests.Planning;
 using GitOpsOperator.Drift.Comparison;
 using GitOpsOperator.Drift.Ledger;
 using GitOpsOperator.Drift.Owners;
 using GitOpsOperator.Operator.Planning;
 using GitOpsOperator.Operator.PullRequests;
 using GitOpsOperator.Operator.State;
-using GitOpsOperator.Reconcile.Engine;
-using GitOpsOperator.Reconcile.Plans;
-using GitOpsOperator.Reconcile.Status;
-using GitOpsOperator.Specs;
-using GitOpsOperator.TestKit;
-using Microsoft.Extensions.Time.Testing;
+using GitOpsOperator.Reconcile.Engine.Contract;
 
 namespace GitOpsOperator.Forge.Tests;
 

@@ -1,12 +1,9 @@
 using GitOpsOperator.Domains.Etcd;
-using GitOpsOperator.Domains.Etcd.Live;
+using GitOpsOperator.Domains.Etcd.Live.Desired;
 using GitOpsOperator.Domains.Etcd.Reporting;
 using GitOpsOperator.Domains.Etcd.Spec;
-using GitOpsOperator.Domains.Etcd.Tests.Planning;
 using GitOpsOperator.Drift.Owners;
 using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Status;
-using GitOpsOperator.TestKit.GitHub;
 using static GitOpsOperator.Forge.Tests.ReviewedRepository;
 
 namespace GitOpsOperator.Forge.Tests;

@@ -1,8 +1,8 @@
 using System.Collections.Immutable;
 using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Plans;
+using GitOpsOperator.Reconcile.Decisions.Steps;
 using GitOpsOperator.Reconcile.Reviews;
-using GitOpsOperator.Specs;
+using GitOpsOperator.Specs.Findings;
 
 namespace GitOpsOperator.Forge.Tests;
 

@@ -1,10 +1,4 @@
-using System.Text.RegularExpressions;
-using GitOpsOperator.Domains.Etcd.Tests.Planning;
 using GitOpsOperator.Drift.Comparison;
-using GitOpsOperator.Reconcile.Plans;
-using GitOpsOperator.Specs;
-using GitOpsOperator.TestKit.GitHub;
-using Microsoft.Extensions.Time.Testing;
 
 namespace GitOpsOperator.Forge.Tests;
 

@@ -1,21 +1,16 @@
-using System.Security.Cryptography;
-using GitOpsOperator.Domains.Etcd.Tests.Planning;
 using GitOpsOperator.Operator;
 using GitOpsOperator.Operator.Configuration;
 using GitOpsOperator.Operator.Planning;
 using GitOpsOperator.Operator.PullRequests;
+using GitOpsOperator.Operator.PullRequests.Changes;
+using GitOpsOperator.Operator.PullRequests.Merges;
 using GitOpsOperator.Operator.Rollouts;
 using GitOpsOperator.Operator.State;
-using GitOpsOperator.Specs;
-using GitOpsOperator.Sync.Forges;
+using GitOpsOperator.Specs.Findings;
 using GitOpsOperator.Sync.Git;
 using GitOpsOperator.Sync.Git.Mirror;
 using GitOpsOperator.Sync.Git.Network;
-using GitOpsOperator.TestKit;
-using GitOpsOperator.TestKit.Forges;
 using GitOpsOperator.TestKit.Git;
-using GitOpsOperator.TestKit.GitHub;
-using Microsoft.Extensions.Time.Testing;
 
 namespace GitOpsOperator.Forge.Tests;
 

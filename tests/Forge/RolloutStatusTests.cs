@@ -1,9 +1,6 @@
-using GitOpsOperator.Domains.Etcd.Tests.Planning;
 using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Status;
-using GitOpsOperator.TestKit.Forges;
-using GitOpsOperator.TestKit.GitHub;
-using Microsoft.Extensions.Time.Testing;
+using GitOpsOperator.Reconcile.Status.Health;
+using GitOpsOperator.Reconcile.Status.History;
 using static GitOpsOperator.Forge.Tests.ReviewedRepository;
 
 namespace GitOpsOperator.Forge.Tests;

@@ -1,5 +1,3 @@
-using Microsoft.Extensions.Time.Testing;
-
 namespace GitOpsOperator.Forge.Tests;
 
 /// <summary>A stopped clock that immediately advances past delays of up to one second, such as the delay before a retry.</summary>

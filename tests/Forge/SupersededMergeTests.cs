@@ -1,8 +1,3 @@
-using GitOpsOperator.Reconcile.Plans;
-using GitOpsOperator.Reconcile.Status;
-using GitOpsOperator.Specs;
-using GitOpsOperator.TestKit.GitHub;
-
 namespace GitOpsOperator.Forge.Tests;
 
 /// <summary>A later commit ends the tracking of a merged pull request only if it replaces all of the merged changes.</summary>

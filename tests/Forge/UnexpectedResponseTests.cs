@@ -1,7 +1,3 @@
-using GitOpsOperator.TestKit.Forges;
-using GitOpsOperator.TestKit.GitHub;
-using Microsoft.Extensions.Time.Testing;
-
 namespace GitOpsOperator.Forge.Tests;
 
 /// <summary>Tests unexpected responses from Gitea, GitLab and the proxies in front of them.</summary>

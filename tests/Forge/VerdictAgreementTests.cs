@@ -1,11 +1,9 @@
-using GitOpsOperator.Cli;
+using GitOpsOperator.Cli.Results;
 using GitOpsOperator.Operator.PullRequests;
 using GitOpsOperator.Reconcile.Commands;
-using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Plans;
+using GitOpsOperator.Reconcile.Decisions.Steps;
 using GitOpsOperator.Reconcile.Reviews;
-using GitOpsOperator.Sync.Forges;
-using GitOpsOperator.TestKit;
+using GitOpsOperator.Reconcile.Reviews.Text;
 
 namespace GitOpsOperator.Forge.Tests;
 

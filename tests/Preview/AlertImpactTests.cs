@@ -1,9 +1,7 @@
 using GitOpsOperator.Domains.Prometheus.Live;
-using GitOpsOperator.Domains.Prometheus.Preview;
-using GitOpsOperator.Domains.Prometheus.Spec;
-using GitOpsOperator.Preview;
+using GitOpsOperator.Preview.Impact;
 
-namespace GitOpsOperator.Operator.Tests.Preview;
+namespace GitOpsOperator.Preview.Tests;
 
 /// <summary>Each case edits <see cref="ScrapedShop"/>, and expects every loss with its severity and cause.</summary>
 [Tier(Tier.Test)]

@@ -1,9 +1,7 @@
 using System.Text.Json;
-using System.Text.Json.Nodes;
 using GitOpsOperator.Demo;
-using GitOpsOperator.TestKit;
 
-namespace GitOpsOperator.Operator.Tests.Preview;
+namespace GitOpsOperator.Preview.Tests;
 
 /// <summary>Previews generated rules on a real Prometheus. <c>promtool test rules</c> and amtool then verify each result.</summary>
 public sealed class BacktestOracleTests

@@ -1,6 +1,4 @@
-using GitOpsOperator.TestKit;
-
-namespace GitOpsOperator.Operator.Tests.Preview;
+namespace GitOpsOperator.Preview.Tests;
 
 /// <summary>Replays rules on a Prometheus whose data starts at minute 80, and that is down from minute 150 to minute 180.</summary>
 [Tier(Tier.Long)]

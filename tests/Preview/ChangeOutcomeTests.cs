@@ -1,7 +1,4 @@
-using System.Text.Json.Nodes;
-using Microsoft.AspNetCore.Http;
-
-namespace GitOpsOperator.Operator.Tests.Preview;
+namespace GitOpsOperator.Preview.Tests;
 
 /// <summary><c>preview</c> gives each changed file one outcome, and a team can fail its job on the result.</summary>
 [Tier(Tier.Test)]
@@ -270,18 +267,19 @@ public sealed class ChangeOutcomeTests : IAsyncLifetime
     [Theory, InlineData("kustomization.yaml"), InlineData("ks.yaml")]
     public async Task Old_errors_in_unused_folders_hide_no_rule_and_cause_no_comment(string name)
     {
-        var broken = name == "ks.yaml" ? Rendering.Manifests.Flux("old", "./missing") : "resources: [missing.yaml]";
+        var broken =
+            name == "ks.yaml" ? GitOpsOperator.OperatorKit.Rendering.Manifests.Flux("old", "./missing") : "resources: [missing.yaml]";
         _checkout.Git.Commit(
             "Archive",
             [
                 .. Enumerable.Range(0, 12).Select(index => ($"archive/{index}/{name}", (string?)broken)),
-                ("clusters/a/flux.yaml", Rendering.Manifests.Flux("app", "./app")),
-                ("app/rule.yaml", Rendering.Manifests.Rule()),
+                ("clusters/a/flux.yaml", GitOpsOperator.OperatorKit.Rendering.Manifests.Flux("app", "./app")),
+                ("app/rule.yaml", GitOpsOperator.OperatorKit.Rendering.Manifests.Rule()),
             ]
         );
 
         Assert.Equal(0, (await _checkout.Write("nodes/machine.yaml.j2", "disk: {{ disk }}").RunAsync("--base=HEAD")).Code);
-        _checkout.Write("app/rule.yaml", Rendering.Manifests.Rule().Replace("== 0", "== 1"));
+        _checkout.Write("app/rule.yaml", GitOpsOperator.OperatorKit.Rendering.Manifests.Rule().Replace("== 0", "== 1"));
         Assert.EndsWith("\nThe change affects 1 alerting rule.\n", (await _checkout.RunAsync("--base=HEAD")).Output);
         Assert.Equal(4, (await _checkout.Write($"archive/new/{name}", broken.Replace("missing", "typo")).RunAsync("--base=HEAD")).Code);
     }
@@ -341,7 +339,12 @@ public sealed class ChangeOutcomeTests : IAsyncLifetime
     [Fact]
     public async Task Documentation_next_to_releases_is_no_change_even_if_Git_has_no_rule()
     {
-        _checkout.Git.Commit("Helm", ("rules.yml", null), ("alertmanager.yml", null), ("a.yaml", HelmPlans.ReleaseCheckout.Release()));
+        _checkout.Git.Commit(
+            "Helm",
+            ("rules.yml", null),
+            ("alertmanager.yml", null),
+            ("a.yaml", GitOpsOperator.OperatorKit.Charts.ReleaseCheckout.Release())
+        );
 
         Assert.Equal((0, "No rule has changed.\n", ""), await _checkout.Write("README.md", "text").RunAsync("--base=HEAD"));
     }
@@ -352,11 +355,15 @@ public sealed class ChangeOutcomeTests : IAsyncLifetime
     [InlineData("app.yaml", "prune: false", "prune: true", "No rule has changed.")]
     public async Task Application_with_a_named_destination_is_followed(string path, string before, string after, string expected)
     {
-        var application = Rendering.Manifests.Application("app", "targetRevision: v1.0", server: "https://production.example");
+        var application = GitOpsOperator.OperatorKit.Rendering.Manifests.Application(
+            "app",
+            "targetRevision: v1.0",
+            server: "https://production.example"
+        );
         _checkout.Git.Commit(
             "Argo",
             ("app.yaml", application + "  syncPolicy: {prune: false}"),
-            ("app/rule.yaml", Rendering.Manifests.Rule())
+            ("app/rule.yaml", GitOpsOperator.OperatorKit.Rendering.Manifests.Rule())
         );
         var text = await File.ReadAllTextAsync(Path.Combine(_checkout.Git.Work, path), TestContext.Current.CancellationToken);
 

@@ -1,9 +1,7 @@
-using GitOpsOperator.Operator.Tests.Preview;
-using GitOpsOperator.TestKit;
-using static GitOpsOperator.Operator.Tests.HelmPlans.ReleaseCheckout;
-using static GitOpsOperator.Operator.Tests.Rendering.Manifests;
+using static GitOpsOperator.OperatorKit.Charts.ReleaseCheckout;
+using static GitOpsOperator.OperatorKit.Rendering.Manifests;
 
-namespace GitOpsOperator.Operator.Tests.HelmPlans;
+namespace GitOpsOperator.Preview.Tests;
 
 /// <summary>The flags of <c>preview</c> decide whether a changed chart is rendered.</summary>
 [Tier(Tier.Test)]

@@ -1,6 +1,4 @@
-using GitOpsOperator.TestKit;
-
-namespace GitOpsOperator.Operator.Tests.Preview;
+namespace GitOpsOperator.Preview.Tests;
 
 /// <summary>Runs all shell steps of the Action without a checkout, the CLI, promtool, amtool, Kustomize or Helm.</summary>
 [Tier(Tier.Long)]

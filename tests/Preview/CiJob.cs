@@ -1,13 +1,12 @@
 using System.Globalization;
 using System.Text;
 using System.Text.Json;
-using GitOpsOperator.Operator.Tests.Tenants;
-using GitOpsOperator.TestKit;
+using GitOpsOperator.OperatorKit.Running;
+using GitOpsOperator.OperatorKit.Tools;
 using GitOpsOperator.TestKit.Git;
-using Microsoft.AspNetCore.Http;
 using YamlDotNet.RepresentationModel;
 
-namespace GitOpsOperator.Operator.Tests.Preview;
+namespace GitOpsOperator.Preview.Tests;
 
 /// <summary>Runs the unmodified GitHub Action and GitLab CI template with the real CLI against a mock of the provider.</summary>
 public abstract class CiJob : IAsyncLifetime

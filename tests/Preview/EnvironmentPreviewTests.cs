@@ -1,6 +1,4 @@
-using Microsoft.AspNetCore.Http;
-
-namespace GitOpsOperator.Operator.Tests.Preview;
+namespace GitOpsOperator.Preview.Tests;
 
 /// <summary>Runs <c>preview</c> on two overlays that share a monitor, a rule and a server.</summary>
 [Tier(Tier.Test)]

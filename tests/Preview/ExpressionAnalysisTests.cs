@@ -1,6 +1,4 @@
-using GitOpsOperator.Domains.Prometheus.Preview;
-
-namespace GitOpsOperator.Operator.Tests.Preview;
+namespace GitOpsOperator.Preview.Tests;
 
 public sealed class ExpressionAnalysisTests
 {

@@ -1,13 +1,11 @@
 using System.Diagnostics;
-using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
-using GitOpsOperator.Operator.Tests.HelmPlans;
-using GitOpsOperator.Operator.Tests.Rendering;
-using GitOpsOperator.TestKit;
+using GitOpsOperator.OperatorKit.Charts;
+using GitOpsOperator.OperatorKit.Rendering;
 using GitOpsOperator.TestKit.Charts;
 using GitOpsOperator.TestKit.Runs;
 
-namespace GitOpsOperator.Operator.Tests.Preview;
+namespace GitOpsOperator.Preview.Tests;
 
 /// <summary>Changes one input of a Flux, Argo CD or Kustomize layout, and checks <c>preview</c> against Helm and Kustomize.</summary>
 public sealed partial class GeneratedDeliveryTests

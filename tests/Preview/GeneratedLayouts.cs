@@ -1,6 +1,6 @@
 using System.Text;
 
-namespace GitOpsOperator.Operator.Tests.Preview;
+namespace GitOpsOperator.Preview.Tests;
 
 /// <summary>
 /// The ways in which teams store rules and routes. Each <c>@</c> stands for a number from 1 to 9, and <c>NAME</c> for a unique name.

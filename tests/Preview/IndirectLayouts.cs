@@ -1,7 +1,7 @@
-using GitOpsOperator.Operator.Tests.HelmPlans;
-using static GitOpsOperator.Operator.Tests.Rendering.Manifests;
+using GitOpsOperator.OperatorKit.Charts;
+using static GitOpsOperator.OperatorKit.Rendering.Manifests;
 
-namespace GitOpsOperator.Operator.Tests.Preview;
+namespace GitOpsOperator.Preview.Tests;
 
 /// <summary>Layouts in which the version and the limit reach the chart <c>shop</c> through another file, chart or source.</summary>
 internal static class IndirectLayouts

@@ -1,7 +1,4 @@
-using GitOpsOperator.Preview;
-using GitOpsOperator.TestKit;
-
-namespace GitOpsOperator.Operator.Tests.Preview;
+namespace GitOpsOperator.Preview.Tests;
 
 /// <summary>Explains rules that never fire on a real Prometheus, which is down from minute 150 to minute 170.</summary>
 [Tier(Tier.Test)]

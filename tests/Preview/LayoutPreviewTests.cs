@@ -1,9 +1,8 @@
-using System.Text.Json.Nodes;
-using GitOpsOperator.Operator.Tests.HelmPlans;
+using GitOpsOperator.OperatorKit.Charts;
 using GitOpsOperator.TestKit.Charts;
-using static GitOpsOperator.Operator.Tests.Rendering.Manifests;
+using static GitOpsOperator.OperatorKit.Rendering.Manifests;
 
-namespace GitOpsOperator.Operator.Tests.Preview;
+namespace GitOpsOperator.Preview.Tests;
 
 /// <summary><c>preview</c> hides no change in the usual layouts of Flux and Argo CD, and is quiet about unrelated changes.</summary>
 [Tier(Tier.Test)]

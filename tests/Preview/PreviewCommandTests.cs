@@ -1,6 +1,4 @@
-using GitOpsOperator.TestKit;
-
-namespace GitOpsOperator.Operator.Tests.Preview;
+namespace GitOpsOperator.Preview.Tests;
 
 [Tier(Tier.Test)]
 public sealed class PreviewCommandTests : IAsyncLifetime

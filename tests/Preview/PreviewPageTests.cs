@@ -4,18 +4,15 @@ using GitOpsOperator.Domains.Alertmanager.Spec;
 using GitOpsOperator.Domains.Prometheus.Live;
 using GitOpsOperator.Domains.Prometheus.Planning;
 using GitOpsOperator.Domains.Prometheus.Rendering;
-using GitOpsOperator.Domains.Prometheus.Spec;
 using GitOpsOperator.Domains.Prometheus.Steps;
 using GitOpsOperator.Monitoring.Steps;
-using GitOpsOperator.Preview;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Reviews;
-using GitOpsOperator.Specs;
-using GitOpsOperator.Specs.Configuration;
-using GitOpsOperator.TestKit;
-using static GitOpsOperator.Operator.Tests.Preview.PreviewManifests;
+using GitOpsOperator.Reconcile.Reviews.Text;
+using GitOpsOperator.Specs.Manifests;
+using static GitOpsOperator.OperatorKit.Previews.PreviewManifests;
 
-namespace GitOpsOperator.Operator.Tests.Preview;
+namespace GitOpsOperator.Preview.Tests;
 
 /// <summary>Generates the sample comment in the manual with the real planner. Set UPDATE_DOCS=1 to update the page.</summary>
 public sealed class PreviewPageTests

@@ -1,6 +1,6 @@
 using GitOpsOperator.TestKit.Runs;
 
-namespace GitOpsOperator.Operator.Tests.Preview;
+namespace GitOpsOperator.Preview.Tests;
 
 public sealed class PreviewPropertyTests
 {

@@ -1,13 +1,9 @@
 using GitOpsOperator.Domains.Prometheus.Live;
-using GitOpsOperator.Domains.Prometheus.Preview;
-using GitOpsOperator.Domains.Prometheus.Spec;
 using GitOpsOperator.Monitoring.Live;
 using GitOpsOperator.Monitoring.Live.Access;
-using GitOpsOperator.Preview;
-using GitOpsOperator.Specs;
-using GitOpsOperator.TestKit;
+using GitOpsOperator.Specs.Manifests;
 
-namespace GitOpsOperator.Operator.Tests.Preview;
+namespace GitOpsOperator.Preview.Tests;
 
 /// <summary>A Prometheus that runs the given manifests, and whose replicas are servers that the test has started.</summary>
 /// <param name="shards">The replicas of each shard.</param>

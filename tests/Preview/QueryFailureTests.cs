@@ -1,7 +1,4 @@
-using GitOpsOperator.Preview;
-using Microsoft.AspNetCore.Http;
-
-namespace GitOpsOperator.Operator.Tests.Preview;
+namespace GitOpsOperator.Preview.Tests;
 
 public sealed class QueryFailureTests : IAsyncLifetime
 {

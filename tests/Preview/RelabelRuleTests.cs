@@ -1,11 +1,6 @@
-using System.Text.Json.Nodes;
 using GitOpsOperator.Demo;
-using GitOpsOperator.Domains.Prometheus.Preview;
-using GitOpsOperator.Preview;
-using GitOpsOperator.Specs.Configuration;
-using GitOpsOperator.TestKit;
 
-namespace GitOpsOperator.Operator.Tests.Preview;
+namespace GitOpsOperator.Preview.Tests;
 
 /// <summary>Targets and alerts use the same relabeling code, so promtool's service discovery check provides the expected labels.</summary>
 [Tier(Tier.Test)]

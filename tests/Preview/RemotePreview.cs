@@ -1,10 +1,8 @@
-using GitOpsOperator.Domains.Prometheus.Preview;
+using GitOpsOperator.Domains.Prometheus.Preview.Impact;
 using GitOpsOperator.Monitoring.Live.Access;
-using GitOpsOperator.Preview;
-using GitOpsOperator.Specs;
-using GitOpsOperator.TestKit;
+using GitOpsOperator.Specs.Manifests;
 
-namespace GitOpsOperator.Operator.Tests.Preview;
+namespace GitOpsOperator.Preview.Tests;
 
 /// <summary>Previews rules on the server at a URL, for the same period as <see cref="PreviewCheckout"/> but without Git.</summary>
 internal static class RemotePreview

@@ -1,17 +1,15 @@
-using GitOpsOperator.Cli;
+using GitOpsOperator.Cli.Parsing;
 using GitOpsOperator.Demo;
 using GitOpsOperator.Domains.Alertmanager.Configuration;
 using GitOpsOperator.Domains.Alertmanager.Preview;
 using GitOpsOperator.Domains.Alertmanager.Spec;
-using GitOpsOperator.Domains.Prometheus.Preview;
-using GitOpsOperator.Domains.Prometheus.Spec;
-using GitOpsOperator.Preview;
-using GitOpsOperator.Specs;
-using GitOpsOperator.Specs.Configuration;
-using GitOpsOperator.TestKit;
-using static GitOpsOperator.Operator.Tests.Preview.PreviewManifests;
+using GitOpsOperator.Domains.Prometheus.Preview.Impact;
+using GitOpsOperator.Operator;
+using GitOpsOperator.Preview.Impact;
+using GitOpsOperator.Specs.Manifests;
+using static GitOpsOperator.OperatorKit.Previews.PreviewManifests;
 
-namespace GitOpsOperator.Operator.Tests.Preview;
+namespace GitOpsOperator.Preview.Tests;
 
 /// <summary>Routes the alerts of a Prometheus that cannot be queried.</summary>
 public sealed class RoutingPreviewTests : IDisposable

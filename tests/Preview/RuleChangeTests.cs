@@ -1,6 +1,6 @@
-using GitOpsOperator.Preview;
+using GitOpsOperator.Preview.Impact;
 
-namespace GitOpsOperator.Operator.Tests.Preview;
+namespace GitOpsOperator.Preview.Tests;
 
 /// <summary>Tests which rules a preview lists, and how it presents their changes.</summary>
 public sealed class RuleChangeTests : IAsyncLifetime

@@ -1,9 +1,9 @@
 using System.Text;
 using System.Text.Json;
-using GitOpsOperator.Preview;
+using GitOpsOperator.Preview.Checkouts;
 using GitOpsOperator.Specs.Charts;
 
-namespace GitOpsOperator.Operator.Tests.Preview;
+namespace GitOpsOperator.Preview.Tests;
 
 /// <summary>Runs <c>preview</c> on changed scrape jobs. The alerts exist only on the server, which is <see cref="ScrapedShop"/>.</summary>
 [Tier(Tier.Test)]

@@ -1,14 +1,10 @@
 using GitOpsOperator.Domains.Alertmanager.Configuration;
 using GitOpsOperator.Domains.Alertmanager.Preview;
-using GitOpsOperator.Domains.Prometheus.Preview;
+using GitOpsOperator.Domains.Prometheus.Preview.Impact;
 using GitOpsOperator.Monitoring.Live.Access;
-using GitOpsOperator.Operator.Tests.Tenants;
-using GitOpsOperator.Preview;
-using GitOpsOperator.Specs.Configuration;
-using GitOpsOperator.TestKit;
-using Microsoft.AspNetCore.Http;
+using GitOpsOperator.OperatorKit.Running;
 
-namespace GitOpsOperator.Operator.Tests.Preview;
+namespace GitOpsOperator.Preview.Tests;
 
 /// <summary>A real Prometheus with a plain configuration, on which many changes are previewed. It starts with the first preview.</summary>
 public sealed class ScrapedShop : IAsyncDisposable

@@ -1,13 +1,11 @@
 using System.Diagnostics;
 using GitOpsOperator.Monitoring.Live.Access;
 using GitOpsOperator.Operator.PullRequests;
-using GitOpsOperator.Preview;
-using GitOpsOperator.Reconcile.Reviews;
-using GitOpsOperator.TestKit;
+using GitOpsOperator.Reconcile.Reviews.Text;
 using Microsoft.Extensions.Time.Testing;
-using static GitOpsOperator.Operator.Tests.Preview.PreviewManifests;
+using static GitOpsOperator.OperatorKit.Previews.PreviewManifests;
 
-namespace GitOpsOperator.Operator.Tests.Preview;
+namespace GitOpsOperator.Preview.Tests;
 
 /// <summary>Tests the queries of an alert preview, and how their results are reported.</summary>
 public sealed class SeriesPreviewTests : IAsyncLifetime

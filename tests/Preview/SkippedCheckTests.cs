@@ -1,6 +1,4 @@
-using Microsoft.AspNetCore.Http;
-
-namespace GitOpsOperator.Operator.Tests.Preview;
+namespace GitOpsOperator.Preview.Tests;
 
 /// <summary><c>preview</c> never counts a check that did not run as passed.</summary>
 [Tier(Tier.Test)]

@@ -1,10 +1,4 @@
-using System.Collections.Immutable;
-using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Drift.Ledger;
-using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Engine;
-using GitOpsOperator.Reconcile.Plans;
-using GitOpsOperator.Reconcile.Status;
 using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Reconcile.Tests;

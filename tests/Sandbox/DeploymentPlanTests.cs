@@ -1,5 +1,4 @@
 using GitOpsOperator.Sandbox.Controllers.Deployments;
-using k8s.Models;
 
 namespace GitOpsOperator.Sandbox.Tests;
 

@@ -1,6 +1,3 @@
-using System.Net;
-using System.Net.Sockets;
-
 namespace GitOpsOperator.Sync.Tests;
 
 /// <summary>A TCP server that accepts every connection and passes it to a handler from the test.</summary>

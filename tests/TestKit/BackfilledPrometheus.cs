@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using GitOpsOperator.Demo;
 
 namespace GitOpsOperator.TestKit;
 

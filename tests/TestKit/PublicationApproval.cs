@@ -1,5 +1,6 @@
-using GitOpsOperator.Reconcile.Members;
-using GitOpsOperator.Specs;
+using GitOpsOperator.Reconcile.Members.Certificates;
+using GitOpsOperator.Reconcile.Members.Settings;
+using GitOpsOperator.Specs.Manifests;
 
 namespace GitOpsOperator.TestKit;
 

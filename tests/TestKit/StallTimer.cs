@@ -1,5 +1,3 @@
-using System.Globalization;
-
 namespace GitOpsOperator.TestKit;
 
 /// <summary>Measures how long a wait has seen no progress, so that a test that cannot succeed fails before its time limit.</summary>

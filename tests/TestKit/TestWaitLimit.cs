@@ -1,5 +1,3 @@
-using System.Globalization;
-
 namespace GitOpsOperator.TestKit;
 
 /// <summary>

@@ -1,8 +1,9 @@
 using GitOpsOperator.Reconcile.Commands;
-using GitOpsOperator.Reconcile.Decisions;
+using GitOpsOperator.Reconcile.Decisions.Steps;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Reviews;
-using GitOpsOperator.Specs;
+using GitOpsOperator.Reconcile.Reviews.Text;
+using GitOpsOperator.Specs.Findings;
 
 namespace GitOpsOperator.TestKit;
 

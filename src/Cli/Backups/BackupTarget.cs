@@ -1,13 +1,6 @@
-using System.CommandLine;
-using System.Net;
-using GitOpsOperator.Cli.Running;
-using GitOpsOperator.Drift.Cache;
-using GitOpsOperator.Operator;
-using GitOpsOperator.Reconcile.Backups;
-using GitOpsOperator.Reconcile.Commands;
-using k8s;
+using GitOpsOperator.Drift.Cache.Api;
+using GitOpsOperator.Reconcile.Backups.Catalog;
 using k8s.Autorest;
-using k8s.Models;
 
 namespace GitOpsOperator.Cli.Backups;
 

@@ -1,14 +1,9 @@
-using System.CommandLine;
 using System.Text.Json;
-using System.Text.Json.Nodes;
-using GitOpsOperator.Cli.Running;
+using GitOpsOperator.Cli.Status;
 using GitOpsOperator.Drift.Comparison;
-using GitOpsOperator.Operator;
-using GitOpsOperator.Operator.Outputs.Reports;
-using GitOpsOperator.Reconcile.Backups;
-using GitOpsOperator.Reconcile.Commands;
-using GitOpsOperator.Reconcile.Status;
-using k8s.Models;
+using GitOpsOperator.Reconcile.Backups.Catalog;
+using GitOpsOperator.Reconcile.Backups.Settings;
+using GitOpsOperator.Reconcile.Status.Text;
 
 namespace GitOpsOperator.Cli.Backups;
 

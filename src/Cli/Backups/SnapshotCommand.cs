@@ -1,11 +1,10 @@
-using System.CommandLine;
 using GitOpsOperator.Drift.Cache;
+using GitOpsOperator.Drift.Cache.Watching;
 using GitOpsOperator.Drift.Owners;
-using GitOpsOperator.Operator;
-using GitOpsOperator.Reconcile.Backups;
-using GitOpsOperator.Reconcile.Commands;
-using GitOpsOperator.Reconcile.Objects;
-using k8s.Models;
+using GitOpsOperator.Reconcile.Backups.Catalog;
+using GitOpsOperator.Reconcile.Backups.Scheduling;
+using GitOpsOperator.Reconcile.Objects.Pods;
+using GitOpsOperator.Reconcile.Objects.Writing;
 
 namespace GitOpsOperator.Cli.Backups;
 

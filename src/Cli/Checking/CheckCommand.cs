@@ -1,13 +1,5 @@
-using System.CommandLine;
-using System.Text.Json.Nodes;
-using GitOpsOperator.Cli.Running;
-using GitOpsOperator.Drift.Cache;
-using GitOpsOperator.Operator;
-using GitOpsOperator.Operator.Configuration;
-using GitOpsOperator.Operator.Hosting;
-using GitOpsOperator.Operator.Outputs.Reports;
-using GitOpsOperator.Reconcile.Commands;
-using k8s;
+using GitOpsOperator.Drift.Cache.Api;
+using GitOpsOperator.Operator.Configuration.Reading;
 
 namespace GitOpsOperator.Cli.Checking;
 

@@ -1,6 +1,3 @@
-using System.Text.Json.Nodes;
-using GitOpsOperator.Reconcile.Commands;
-
 namespace GitOpsOperator.Cli.Checking;
 
 internal enum CheckSeverity

@@ -1,8 +1,3 @@
-using System.Net;
-using GitOpsOperator.Cli.Running;
-using GitOpsOperator.Operator.Configuration;
-using GitOpsOperator.Operator.Hosting;
-using k8s;
 using k8s.Autorest;
 
 namespace GitOpsOperator.Cli.Checking;

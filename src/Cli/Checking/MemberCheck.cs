@@ -1,11 +1,7 @@
 using GitOpsOperator.Drift.Owners;
-using GitOpsOperator.Operator.Configuration;
-using GitOpsOperator.Operator.Hosting;
 using GitOpsOperator.Reconcile.Connecting;
-using GitOpsOperator.Reconcile.Objects;
-using k8s;
+using GitOpsOperator.Reconcile.Objects.Pods;
 using k8s.Autorest;
-using k8s.Models;
 
 namespace GitOpsOperator.Cli.Checking;
 

@@ -1,4 +1,3 @@
-using GitOpsOperator.Operator.Configuration;
 using k8s.Autorest;
 
 namespace GitOpsOperator.Cli.Checking;

@@ -1,4 +1,4 @@
-using GitOpsOperator.Operator.Configuration;
+using GitOpsOperator.Operator.Configuration.Reading;
 using GitOpsOperator.Operator.Repositories;
 using GitOpsOperator.Sync.Files;
 using GitOpsOperator.Sync.Forges;

@@ -1,7 +1,3 @@
-using GitOpsOperator.Reconcile.Engine;
-using k8s;
-using k8s.Models;
-
 namespace GitOpsOperator.Cli.Checking;
 
 /// <param name="Resource">The resource, including any subresource, such as <c>pods/eviction</c>.</param>

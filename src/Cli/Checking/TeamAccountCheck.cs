@@ -1,9 +1,3 @@
-using System.Net;
-using GitOpsOperator.Cli.Running;
-using GitOpsOperator.Operator.Clusters;
-using GitOpsOperator.Operator.Configuration;
-using GitOpsOperator.Reconcile.Engine;
-using k8s;
 using k8s.Autorest;
 
 namespace GitOpsOperator.Cli.Checking;

@@ -1,6 +1,3 @@
-using GitOpsOperator.Operator.Configuration;
-using GitOpsOperator.Reconcile.Engine;
-
 namespace GitOpsOperator.Cli.Checking;
 
 /// <summary>Checks that external validation tools, such as promtool and amtool, are installed.</summary>

@@ -1,9 +1,6 @@
-using System.CommandLine;
-using GitOpsOperator.Operator.Configuration;
-using GitOpsOperator.Operator.Hosting;
-using GitOpsOperator.Reconcile.Commands;
+using GitOpsOperator.Operator.Configuration.Reading;
 
-namespace GitOpsOperator.Cli.Running;
+namespace GitOpsOperator.Cli.Client;
 
 /// <summary>
 /// The argument that selects a cluster, such as <c>etcd/orders</c>, <c>etcd/shop/orders</c> or <c>etcd/orders -n shop</c>.

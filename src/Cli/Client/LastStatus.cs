@@ -1,13 +1,11 @@
-using System.Net;
-using System.Text.Json.Nodes;
+using GitOpsOperator.Cli.Status;
 using GitOpsOperator.Drift.Cache;
+using GitOpsOperator.Drift.Cache.Api;
 using GitOpsOperator.Drift.Owners;
-using GitOpsOperator.Operator;
-using GitOpsOperator.Reconcile.Commands;
-using GitOpsOperator.Reconcile.Status;
-using k8s.Models;
+using GitOpsOperator.Reconcile.Status.Text;
+using GitOpsOperator.Specs.Values;
 
-namespace GitOpsOperator.Cli.Running;
+namespace GitOpsOperator.Cli.Client;
 
 /// <summary>
 /// Prints the status that the operator last wrote to its custom resources. Commands use this status if the operator does not respond.

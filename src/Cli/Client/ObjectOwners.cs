@@ -1,10 +1,7 @@
-using System.Net;
 using System.Text.RegularExpressions;
 using GitOpsOperator.Drift.Owners;
-using k8s;
-using k8s.Models;
 
-namespace GitOpsOperator.Cli.Running;
+namespace GitOpsOperator.Cli.Client;
 
 /// <summary>
 /// Finds the operator that manages a live cluster. The owner label on the cluster's StatefulSets or DaemonSets contains only a hash of the

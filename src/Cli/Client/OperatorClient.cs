@@ -1,17 +1,10 @@
-using System.Net;
 using System.Text.Json;
 using System.Text.RegularExpressions;
-using GitOpsOperator.Drift.Cache;
-using GitOpsOperator.Operator.Clusters;
-using GitOpsOperator.Operator.Configuration;
-using GitOpsOperator.Operator.Hosting;
+using GitOpsOperator.Drift.Cache.Api;
 using GitOpsOperator.Operator.Outputs.Commands;
-using GitOpsOperator.Operator.Outputs.Reports;
 using GitOpsOperator.Operator.Requests;
-using GitOpsOperator.Reconcile.Commands;
-using k8s;
 
-namespace GitOpsOperator.Cli.Running;
+namespace GitOpsOperator.Cli.Client;
 
 /// <summary>
 /// A client that queries the running operator for its observations and decisions. The client reads the leader election Lease to find the

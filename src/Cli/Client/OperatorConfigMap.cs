@@ -1,9 +1,6 @@
-using System.Net;
-using k8s;
 using k8s.Autorest;
-using k8s.Models;
 
-namespace GitOpsOperator.Cli.Running;
+namespace GitOpsOperator.Cli.Client;
 
 /// <summary>
 /// Sends requests to an operator by annotating its ConfigMap, which is created if necessary. Write permission on the ConfigMap authorizes

@@ -1,12 +1,10 @@
-using System.Net;
-using GitOpsOperator.Operator.Configuration;
+using GitOpsOperator.Operator.Configuration.Reading;
 using GitOpsOperator.Operator.Election;
 using GitOpsOperator.Operator.Outputs.Viewers;
-using GitOpsOperator.Reconcile.Commands;
 using GitOpsOperator.Reconcile.Connecting;
-using k8s.Models;
+using GitOpsOperator.Specs.Values;
 
-namespace GitOpsOperator.Cli.Running;
+namespace GitOpsOperator.Cli.Client;
 
 /// <summary>Connects to the active replica of an operator, directly or through the API server.</summary>
 /// <param name="server">The operator's URL, or null to discover the URL from the Lease.</param>

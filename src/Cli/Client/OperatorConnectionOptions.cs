@@ -1,8 +1,6 @@
-using System.CommandLine;
-using GitOpsOperator.Operator.Configuration;
-using GitOpsOperator.Operator.Hosting;
+using GitOpsOperator.Operator.Configuration.Reading;
 
-namespace GitOpsOperator.Cli.Running;
+namespace GitOpsOperator.Cli.Client;
 
 internal sealed class OperatorConnectionOptions(Command command)
 {

@@ -1,11 +1,7 @@
-using System.Net;
 using GitOpsOperator.Operator.Election;
-using GitOpsOperator.Reconcile.Commands;
-using GitOpsOperator.Reconcile.Status;
-using k8s;
-using k8s.Models;
+using GitOpsOperator.Reconcile.Status.Text;
 
-namespace GitOpsOperator.Cli.Running;
+namespace GitOpsOperator.Cli.Client;
 
 /// <summary>
 /// Reads an operator's leader election Lease, which commands use to find the active replica. The ConfigMap for stop and reconcile requests

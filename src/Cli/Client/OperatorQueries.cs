@@ -1,12 +1,11 @@
 using GitOpsOperator.Drift.Comparison;
 using GitOpsOperator.Operator.Outputs.Commands;
-using GitOpsOperator.Operator.Outputs.Reports;
-using GitOpsOperator.Reconcile.Commands;
 using GitOpsOperator.Reconcile.Decisions;
 using GitOpsOperator.Reconcile.Plans;
-using GitOpsOperator.Reconcile.Status;
+using GitOpsOperator.Reconcile.Plans.Text;
+using GitOpsOperator.Reconcile.Status.Text;
 
-namespace GitOpsOperator.Cli.Running;
+namespace GitOpsOperator.Cli.Client;
 
 /// <summary>Queries the running operator for the <c>plan</c> or <c>diff</c> output of all its clusters.</summary>
 internal static class OperatorQueries

@@ -1,7 +1,4 @@
-using GitOpsOperator.Operator.Outputs.Reports;
-using GitOpsOperator.Reconcile.Commands;
-
-namespace GitOpsOperator.Cli.Running;
+namespace GitOpsOperator.Cli.Client;
 
 /// <summary>A client for all shards of a running operator. An unsharded operator is treated as a single shard.</summary>
 /// <remarks>

@@ -1,6 +1,4 @@
-using GitOpsOperator.Reconcile.Commands;
-
-namespace GitOpsOperator.Cli.Running;
+namespace GitOpsOperator.Cli.Client;
 
 /// <summary>
 /// Thrown when the operator does not respond. The failure may be temporary, for example during startup or while another replica takes over.

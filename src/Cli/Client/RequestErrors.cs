@@ -1,10 +1,7 @@
-using System.Net;
-using GitOpsOperator.Operator.Outputs.Reports;
-using GitOpsOperator.Reconcile.Commands;
-using GitOpsOperator.Reconcile.Objects;
+using GitOpsOperator.Reconcile.Objects.Writing;
 using k8s.Autorest;
 
-namespace GitOpsOperator.Cli.Running;
+namespace GitOpsOperator.Cli.Client;
 
 /// <summary>Converts the failure of a request into a message for the CLI user, or into null if the failure is expected.</summary>
 internal static class RequestErrors

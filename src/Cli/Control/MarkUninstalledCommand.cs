@@ -1,11 +1,7 @@
 using GitOpsOperator.Drift.Owners;
 using GitOpsOperator.Operator.Applied;
-using GitOpsOperator.Operator.Clusters;
-using GitOpsOperator.Reconcile.Commands;
-using k8s;
-using k8s.Models;
 
-namespace GitOpsOperator.Cli.Running;
+namespace GitOpsOperator.Cli.Control;
 
 /// <summary>
 /// The hidden command of the chart's post-delete hook. The operator cannot do this as it exits, because Helm has deleted its role by then.

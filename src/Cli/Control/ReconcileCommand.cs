@@ -1,12 +1,8 @@
-using System.CommandLine;
-using GitOpsOperator.Operator.Hosting;
-using GitOpsOperator.Operator.Outputs.Reports;
+using GitOpsOperator.Cli.Status;
 using GitOpsOperator.Operator.Requests;
-using GitOpsOperator.Reconcile.Commands;
 using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Status;
 
-namespace GitOpsOperator.Cli.Running;
+namespace GitOpsOperator.Cli.Control;
 
 /// <param name="target">The name of a repository or cluster, or null for all repositories.</param>
 internal sealed class ReconcileCommand(string? target, Terminal terminal)

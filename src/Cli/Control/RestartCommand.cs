@@ -1,9 +1,4 @@
-using System.CommandLine;
-using GitOpsOperator.Reconcile.Commands;
-using GitOpsOperator.Reconcile.Engine;
-using GitOpsOperator.Reconcile.Status;
-
-namespace GitOpsOperator.Cli.Running;
+namespace GitOpsOperator.Cli.Control;
 
 internal static class RestartCommand
 {

@@ -1,10 +1,6 @@
-using System.CommandLine;
 using GitOpsOperator.Operator.ChangeControl;
-using GitOpsOperator.Operator.Hosting;
-using GitOpsOperator.Operator.Outputs.Reports;
-using GitOpsOperator.Reconcile.Commands;
 
-namespace GitOpsOperator.Cli.Running;
+namespace GitOpsOperator.Cli.Control;
 
 /// <summary>
 /// Implements <c>suspend</c> and <c>resume</c>, which set and remove the annotation that stops the operator from changing any cluster.

@@ -1,7 +1,7 @@
 using GitOpsOperator.Specs.Charts;
 using GitOpsOperator.Specs.Yaml;
 
-namespace GitOpsOperator.Cli;
+namespace GitOpsOperator.Cli.Folders;
 
 /// <summary>Reads the file of <c>--chart-output</c> as a changed release.</summary>
 internal static class ChartOutputReader

@@ -1,9 +1,8 @@
-using GitOpsOperator.Operator.Outputs.Reports;
-using GitOpsOperator.Operator.Planning;
-using GitOpsOperator.Reconcile.Engine;
+using GitOpsOperator.Cli.Planning;
+using GitOpsOperator.Operator.Planning.Charts;
 using GitOpsOperator.Sync.Rendering;
 
-namespace GitOpsOperator.Cli;
+namespace GitOpsOperator.Cli.Folders;
 
 /// <summary>Adds Helm releases to <c>plan PATH</c>: those that the checkout changes, or the output of Helm.</summary>
 /// <param name="chartOutput">The file of <c>--chart-output</c>, or null.</param>

@@ -1,8 +1,6 @@
-using GitOpsOperator.Operator.Configuration;
-using GitOpsOperator.Operator.Outputs.Reports;
 using GitOpsOperator.Sync.Rendering.Inputs;
 
-namespace GitOpsOperator.Cli;
+namespace GitOpsOperator.Cli.Folders;
 
 /// <summary>The location of a local folder or file within its Git repository.</summary>
 /// <param name="Path">The path relative to the repository's root. Empty for the root itself.</param>

@@ -1,13 +1,9 @@
-using GitOpsOperator.Operator.Clusters;
-using GitOpsOperator.Operator.Configuration;
-using GitOpsOperator.Operator.Outputs.Reports;
-using GitOpsOperator.Operator.Repositories;
-using GitOpsOperator.Reconcile.Engine;
-using GitOpsOperator.Reconcile.Status;
+using GitOpsOperator.Cli.Offline;
+using GitOpsOperator.Operator.Repositories.Evaluation;
 using GitOpsOperator.Specs.Kubernetes;
 using GitOpsOperator.Sync.Rendering;
 
-namespace GitOpsOperator.Cli;
+namespace GitOpsOperator.Cli.Folders;
 
 /// <summary>The manifests in a local folder, as the operator would read them after a commit.</summary>
 internal sealed record FolderManifests(ImmutableArray<SourcedManifest> Manifests, ImmutableArray<Finding> Findings, RevisionInput Revision)

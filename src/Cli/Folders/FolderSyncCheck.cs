@@ -1,11 +1,7 @@
-using GitOpsOperator.Operator.Clusters;
-using GitOpsOperator.Operator.Outputs.Reports;
-using GitOpsOperator.Operator.Repositories;
+using GitOpsOperator.Operator.Repositories.Evaluation;
 using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Engine;
-using GitOpsOperator.Reconcile.Status;
 
-namespace GitOpsOperator.Cli;
+namespace GitOpsOperator.Cli.Folders;
 
 /// <summary>
 /// Predicts whether the operator would reject the manifests in a local folder after they are committed. Also lists the checks that cannot

@@ -1,13 +1,10 @@
-using System.CommandLine;
-using GitOpsOperator.Operator;
-using GitOpsOperator.Operator.Planning;
-using GitOpsOperator.Reconcile.Commands;
+using GitOpsOperator.Operator.Planning.Charts;
 using GitOpsOperator.Specs.Charts;
 using GitOpsOperator.Sync.Charts;
 using GitOpsOperator.Sync.Rendering;
 using GitOpsOperator.Sync.Rendering.Helm;
 
-namespace GitOpsOperator.Cli;
+namespace GitOpsOperator.Cli.Folders;
 
 /// <summary>The flags with which <c>preview</c> renders changed Helm releases.</summary>
 internal sealed class HelmFlags(Command command)

@@ -1,7 +1,6 @@
-using System.CommandLine;
 using GitOpsOperator.Sync.Rendering.Inputs;
 
-namespace GitOpsOperator.Cli;
+namespace GitOpsOperator.Cli.Folders;
 
 /// <summary>The flags that tell a command which Flux and Argo CD sources refer to a checkout.</summary>
 internal sealed class IdentityOptions(Command command)

@@ -1,16 +1,13 @@
 using System.Text;
 using GitOpsOperator.Monitoring.Preview;
-using GitOpsOperator.Operator;
-using GitOpsOperator.Operator.Configuration;
-using GitOpsOperator.Preview;
-using GitOpsOperator.Reconcile.Engine;
+using GitOpsOperator.Preview.Checkouts;
 using GitOpsOperator.Specs.Reading;
 using GitOpsOperator.Sync.Files;
 using GitOpsOperator.Sync.Rendering;
 using GitOpsOperator.Sync.Rendering.Helm;
 using GitOpsOperator.Sync.Rendering.Inputs;
 
-namespace GitOpsOperator.Cli;
+namespace GitOpsOperator.Cli.Folders;
 
 /// <summary>
 /// A folder or file that the user passed on the command line. The command renders it in the same way as the operator renders a repository.

@@ -1,9 +1,8 @@
 using System.Text;
-using GitOpsOperator.Operator.Configuration;
 using GitOpsOperator.Specs.Kubernetes;
 using GitOpsOperator.Sync.Git;
 
-namespace GitOpsOperator.Cli;
+namespace GitOpsOperator.Cli.Folders;
 
 /// <summary>
 /// The manifest files in a local folder, including uncommitted changes. The files are read with the operator's own logic, so local results

@@ -1,7 +1,6 @@
-using System.CommandLine;
 using GitOpsOperator.Sync.Rendering;
 
-namespace GitOpsOperator.Cli;
+namespace GitOpsOperator.Cli.Folders;
 
 internal sealed class RenderOption : Option<string?>
 {

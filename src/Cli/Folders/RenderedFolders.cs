@@ -1,10 +1,9 @@
-using System.Text.Json.Nodes;
-using GitOpsOperator.Preview;
+using GitOpsOperator.Preview.Checkouts;
 using GitOpsOperator.Specs.Charts;
 using GitOpsOperator.Specs.Kubernetes;
 using GitOpsOperator.Specs.Yaml;
 
-namespace GitOpsOperator.Cli;
+namespace GitOpsOperator.Cli.Folders;
 
 /// <summary>Reads two folders with the output of a tool such as Helmfile or Jsonnet as two versions of one release.</summary>
 internal static class RenderedFolders

@@ -1,4 +1,4 @@
-namespace GitOpsOperator.Cli;
+namespace GitOpsOperator.Cli.Folders;
 
 /// <summary>A temporary directory for one command. The directory is deleted when this object is disposed.</summary>
 internal sealed class ScratchFolder : IDisposable

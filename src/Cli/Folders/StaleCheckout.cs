@@ -1,6 +1,4 @@
-using GitOpsOperator.Operator.Outputs.Reports;
-
-namespace GitOpsOperator.Cli;
+namespace GitOpsOperator.Cli.Folders;
 
 /// <summary>
 /// Detects a local checkout that lacks commits that the operator has already applied. A plan for such a checkout appears to undo the

@@ -1,4 +1,4 @@
-namespace GitOpsOperator.Cli;
+namespace GitOpsOperator.Cli.Folders;
 
 /// <summary>The result of validating a folder against the <c>allow</c> section and limits of the configured repositories.</summary>
 /// <param name="RepositoryNames">

@@ -1,7 +1,7 @@
 using GitOpsOperator.Sync.Files;
 using GitOpsOperator.Sync.Git;
 
-namespace GitOpsOperator.Cli;
+namespace GitOpsOperator.Cli.Folders;
 
 /// <summary>A local Git checkout.</summary>
 /// <param name="root">The directory that contains <c>.git</c>.</param>

@@ -1,7 +1,5 @@
-using System.CommandLine;
 using System.CommandLine.Completions;
-using GitOpsOperator.Cli.Running;
-using GitOpsOperator.Reconcile.Commands;
+using GitOpsOperator.Cli.Control;
 using k8s.Exceptions;
 
 namespace GitOpsOperator.Cli.Help;

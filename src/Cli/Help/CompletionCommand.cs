@@ -1,6 +1,3 @@
-using System.CommandLine;
-using GitOpsOperator.Reconcile.Commands;
-
 namespace GitOpsOperator.Cli.Help;
 
 internal static class CompletionCommand

@@ -1,4 +1,3 @@
-using System.CommandLine;
 using System.Text;
 
 namespace GitOpsOperator.Cli.Help;

@@ -1,7 +1,4 @@
-using System.CommandLine;
-using GitOpsOperator.Reconcile.Commands;
-
-namespace GitOpsOperator.Cli;
+namespace GitOpsOperator.Cli.Offline;
 
 /// <summary>Implements <c>convert</c>, which passes its input to the first converter that recognizes it.</summary>
 internal static class ConvertCommand

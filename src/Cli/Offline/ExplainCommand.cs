@@ -1,11 +1,8 @@
-using System.CommandLine;
-using GitOpsOperator.Cli.Running;
-using GitOpsOperator.Operator;
+using GitOpsOperator.Cli.Planning;
+using GitOpsOperator.Cli.Status;
 using GitOpsOperator.Preview;
-using GitOpsOperator.Reconcile.Commands;
-using GitOpsOperator.Reconcile.Engine;
 
-namespace GitOpsOperator.Cli;
+namespace GitOpsOperator.Cli.Offline;
 
 internal sealed class ExplainCommand(string clusterName, ParseResult parsed, Terminal terminal)
 {

@@ -1,6 +1,4 @@
-using GitOpsOperator.Reconcile.Engine;
-
-namespace GitOpsOperator.Cli;
+namespace GitOpsOperator.Cli.Offline;
 
 /// <summary>Returns a warning for each manifest that the operator ignores because of its configuration.</summary>
 internal static class IgnoredManifests

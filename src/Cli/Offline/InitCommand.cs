@@ -1,11 +1,7 @@
-using System.CommandLine;
 using System.Text;
 using System.Text.RegularExpressions;
-using GitOpsOperator.Operator;
-using GitOpsOperator.Reconcile.Commands;
-using GitOpsOperator.Reconcile.Engine;
 
-namespace GitOpsOperator.Cli;
+namespace GitOpsOperator.Cli.Offline;
 
 internal static partial class InitCommand
 {

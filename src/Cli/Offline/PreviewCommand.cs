@@ -1,11 +1,9 @@
-using System.CommandLine;
 using GitOpsOperator.Monitoring.Preview;
-using GitOpsOperator.Operator;
 using GitOpsOperator.Preview;
-using GitOpsOperator.Reconcile.Commands;
+using GitOpsOperator.Preview.Checkouts;
 using GitOpsOperator.Specs.Charts;
 
-namespace GitOpsOperator.Cli;
+namespace GitOpsOperator.Cli.Offline;
 
 internal static class PreviewCommand
 {

@@ -1,10 +1,7 @@
-using System.CommandLine;
-using GitOpsOperator.Operator;
-using GitOpsOperator.Operator.Configuration;
-using GitOpsOperator.Reconcile.Commands;
-using GitOpsOperator.Reconcile.Engine;
+using GitOpsOperator.Cli.Planning;
+using GitOpsOperator.Operator.Configuration.Reading;
 
-namespace GitOpsOperator.Cli;
+namespace GitOpsOperator.Cli.Offline;
 
 internal static class ValidateCommand
 {

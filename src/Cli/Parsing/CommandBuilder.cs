@@ -1,8 +1,6 @@
-using System.CommandLine;
 using System.CommandLine.Parsing;
-using GitOpsOperator.Reconcile.Commands;
 
-namespace GitOpsOperator.Cli;
+namespace GitOpsOperator.Cli.Parsing;
 
 /// <summary>Declares a command's arguments, options and action. The help lists the options in the order in which they are added.</summary>
 internal static class CommandBuilder

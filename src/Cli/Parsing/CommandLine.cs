@@ -1,11 +1,7 @@
-using System.CommandLine;
 using System.CommandLine.Help;
 using GitOpsOperator.Cli.Help;
-using GitOpsOperator.Operator;
-using GitOpsOperator.Operator.Hosting;
-using GitOpsOperator.Reconcile.Commands;
 
-namespace GitOpsOperator.Cli;
+namespace GitOpsOperator.Cli.Parsing;
 
 internal static class CommandLine
 {

@@ -1,8 +1,4 @@
-using System.CommandLine;
-using GitOpsOperator.Operator.Hosting;
-using GitOpsOperator.Reconcile.Commands;
-
-namespace GitOpsOperator.Cli;
+namespace GitOpsOperator.Cli.Parsing;
 
 internal static class CommonOptions
 {

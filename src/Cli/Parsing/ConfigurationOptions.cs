@@ -1,9 +1,7 @@
-using System.CommandLine;
-using GitOpsOperator.Operator;
-using GitOpsOperator.Operator.Configuration;
+using GitOpsOperator.Operator.Configuration.Reading;
 using GitOpsOperator.Specs.Yaml;
 
-namespace GitOpsOperator.Cli;
+namespace GitOpsOperator.Cli.Parsing;
 
 internal sealed class ConfigurationOptions(Command command, ModuleFactory modules)
 {

@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 
-namespace GitOpsOperator.Cli;
+namespace GitOpsOperator.Cli.Parsing;
 
 /// <summary>
 /// Detects whether the program was started under its own name or as a kubectl plugin. kubectl runs plugins from executables named

@@ -1,10 +1,9 @@
-using System.CommandLine;
 using System.CommandLine.Invocation;
 using System.CommandLine.Parsing;
 using System.Text.RegularExpressions;
 using GitOpsOperator.Specs.Reading;
 
-namespace GitOpsOperator.Cli;
+namespace GitOpsOperator.Cli.Parsing;
 
 internal static partial class UsageError
 {

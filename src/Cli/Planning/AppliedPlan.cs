@@ -1,21 +1,14 @@
-using System.CommandLine;
-using GitOpsOperator.Cli.Running;
-using GitOpsOperator.Operator;
-using GitOpsOperator.Operator.Configuration;
-using GitOpsOperator.Operator.Hosting;
-using GitOpsOperator.Operator.Outputs.Reports;
 using GitOpsOperator.Operator.Planning;
 using GitOpsOperator.Operator.PullRequests;
 using GitOpsOperator.Operator.State;
-using GitOpsOperator.Reconcile.Commands;
-using GitOpsOperator.Reconcile.Objects;
-using GitOpsOperator.Reconcile.Status;
+using GitOpsOperator.Reconcile.Objects.References;
+using GitOpsOperator.Reconcile.Objects.Writing;
 using GitOpsOperator.Specs.Charts;
 using GitOpsOperator.Specs.Kubernetes;
 using GitOpsOperator.Specs.Reading;
 using GitOpsOperator.Specs.Yaml;
 
-namespace GitOpsOperator.Cli;
+namespace GitOpsOperator.Cli.Planning;
 
 /// <summary>Shows the effect of applying local files or the output of Helm with kubectl or Helm.</summary>
 /// <param name="namespaceOption">The value of <c>--namespace</c>, or null.</param>

@@ -1,9 +1,4 @@
-using System.CommandLine;
-using GitOpsOperator.Cli.Running;
-using GitOpsOperator.Operator;
-using GitOpsOperator.Reconcile.Commands;
-
-namespace GitOpsOperator.Cli;
+namespace GitOpsOperator.Cli.Planning;
 
 internal static class DiffCommand
 {

@@ -1,22 +1,16 @@
-using System.CommandLine;
-using GitOpsOperator.Cli.Running;
 using GitOpsOperator.Operator.ChangeControl;
-using GitOpsOperator.Operator.Clusters;
-using GitOpsOperator.Operator.Configuration;
-using GitOpsOperator.Operator.Outputs.Reports;
 using GitOpsOperator.Operator.Planning;
+using GitOpsOperator.Operator.Planning.Charts;
 using GitOpsOperator.Operator.PullRequests;
-using GitOpsOperator.Operator.Repositories;
+using GitOpsOperator.Operator.Repositories.Evaluation;
 using GitOpsOperator.Operator.State;
-using GitOpsOperator.Reconcile.Commands;
-using GitOpsOperator.Reconcile.Objects;
+using GitOpsOperator.Reconcile.Objects.References;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Reviews;
-using GitOpsOperator.Reconcile.Status;
 using GitOpsOperator.Sync.Git;
 using GitOpsOperator.Sync.Rendering;
 
-namespace GitOpsOperator.Cli;
+namespace GitOpsOperator.Cli.Planning;
 
 /// <summary>Implements <c>plan PATH</c>, which shows the effect of committing a local folder.</summary>
 /// <param name="simulatedLoss">The failure to simulate before planning, or null to plan without a simulated failure.</param>

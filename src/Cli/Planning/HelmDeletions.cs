@@ -1,12 +1,11 @@
 using System.Text;
 using System.Text.Json;
 using System.Text.RegularExpressions;
-using GitOpsOperator.Operator.Applied;
+using GitOpsOperator.Operator.Applied.Plans;
 using GitOpsOperator.Specs.Charts;
 using GitOpsOperator.Specs.Kubernetes;
-using k8s.Models;
 
-namespace GitOpsOperator.Cli;
+namespace GitOpsOperator.Cli.Planning;
 
 /// <summary>The applied objects that <c>helm upgrade</c> deletes, because the output of <c>helm template</c> lacks them.</summary>
 /// <param name="NotChecked">The objects of any release, if the output does not identify its own release.</param>

@@ -1,20 +1,15 @@
 using System.Collections.Frozen;
 using GitOpsOperator.Cli.Checking;
-using GitOpsOperator.Operator.Applied;
+using GitOpsOperator.Operator.Applied.Plans;
 using GitOpsOperator.Operator.ChangeControl;
-using GitOpsOperator.Operator.Clusters;
-using GitOpsOperator.Operator.Configuration;
-using GitOpsOperator.Operator.Hosting;
 using GitOpsOperator.Operator.Planning;
+using GitOpsOperator.Operator.Planning.Charts;
 using GitOpsOperator.Operator.PullRequests;
 using GitOpsOperator.Operator.Repositories;
-using GitOpsOperator.Reconcile.Commands;
-using GitOpsOperator.Reconcile.Engine;
-using GitOpsOperator.Reconcile.Objects;
-using GitOpsOperator.Reconcile.Plans;
-using k8s;
+using GitOpsOperator.Reconcile.Objects.References;
+using GitOpsOperator.Reconcile.Plans.Text;
 
-namespace GitOpsOperator.Cli;
+namespace GitOpsOperator.Cli.Planning;
 
 /// <summary>
 /// A read-only session in which a command observes live clusters directly. Disposing of the session deletes the session's temporary files.

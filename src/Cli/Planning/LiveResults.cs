@@ -1,18 +1,14 @@
-using GitOpsOperator.Cli.Running;
 using GitOpsOperator.Drift.Comparison;
 using GitOpsOperator.Drift.Ledger;
 using GitOpsOperator.Operator.ChangeControl;
 using GitOpsOperator.Operator.Outputs.Commands;
 using GitOpsOperator.Operator.Planning;
 using GitOpsOperator.Operator.PullRequests;
-using GitOpsOperator.Reconcile.Commands;
 using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Engine;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Reviews;
-using GitOpsOperator.Reconcile.Status;
 
-namespace GitOpsOperator.Cli;
+namespace GitOpsOperator.Cli.Planning;
 
 /// <summary>Computes plans and drift by observing the live clusters directly, instead of using the operator's results.</summary>
 /// <param name="loss">The failure to simulate before planning, or null to plan without a simulated failure.</param>

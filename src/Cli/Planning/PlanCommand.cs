@@ -1,9 +1,7 @@
-using System.CommandLine;
-using GitOpsOperator.Operator;
-using GitOpsOperator.Reconcile.Commands;
+using GitOpsOperator.Cli.Offline;
 using GitOpsOperator.Reconcile.Plans;
 
-namespace GitOpsOperator.Cli;
+namespace GitOpsOperator.Cli.Planning;
 
 internal static class PlanCommand
 {

@@ -1,10 +1,8 @@
 using System.Security.Cryptography.X509Certificates;
-using GitOpsOperator.Operator;
 using GitOpsOperator.Reconcile.Plans;
-using k8s;
-using k8s.Models;
+using GitOpsOperator.Reconcile.Plans.Text;
 
-namespace GitOpsOperator.Cli;
+namespace GitOpsOperator.Cli.Planning;
 
 /// <summary>
 /// Runs the slowest one-time initializations of a plan on another CPU, in the order in which the plan needs them. The command does not wait

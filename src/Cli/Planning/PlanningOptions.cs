@@ -1,13 +1,6 @@
-using System.CommandLine;
-using GitOpsOperator.Cli.Running;
-using GitOpsOperator.Operator;
-using GitOpsOperator.Operator.Configuration;
-using GitOpsOperator.Operator.Hosting;
-using GitOpsOperator.Reconcile.Commands;
-using GitOpsOperator.Reconcile.Engine;
 using GitOpsOperator.Reconcile.Plans;
 
-namespace GitOpsOperator.Cli;
+namespace GitOpsOperator.Cli.Planning;
 
 /// <summary>
 /// Defines the shared flags of <c>plan</c>, <c>diff</c> and <c>explain</c>, and loads the settings for these commands. Settings in a

@@ -1,23 +1,21 @@
+using GitOpsOperator.Cli.Offline;
 using GitOpsOperator.Operator.ChangeControl;
-using GitOpsOperator.Operator.Clusters;
-using GitOpsOperator.Operator.Configuration;
-using GitOpsOperator.Operator.Hosting;
+using GitOpsOperator.Operator.Configuration.Reading;
 using GitOpsOperator.Operator.Planning;
+using GitOpsOperator.Operator.Planning.Charts;
 using GitOpsOperator.Operator.PullRequests;
+using GitOpsOperator.Operator.PullRequests.Changes;
 using GitOpsOperator.Operator.Records;
 using GitOpsOperator.Operator.Repositories;
 using GitOpsOperator.Operator.Rollouts;
 using GitOpsOperator.Operator.State;
-using GitOpsOperator.Reconcile.Commands;
-using GitOpsOperator.Reconcile.Engine;
 using GitOpsOperator.Reconcile.Plans;
-using GitOpsOperator.Reconcile.Status;
 using GitOpsOperator.Sync.Files;
 using GitOpsOperator.Sync.Forges;
 using GitOpsOperator.Sync.Git.Mirror;
 using GitOpsOperator.Sync.Git.Network;
 
-namespace GitOpsOperator.Cli;
+namespace GitOpsOperator.Cli.Planning;
 
 /// <summary>
 /// Implements <c>plan --revision</c>, which shows the effect of merging a branch. The output matches the operator's comment on a pull

@@ -1,8 +1,6 @@
-using GitOpsOperator.Operator.Outputs.Reports;
 using GitOpsOperator.Operator.State;
-using GitOpsOperator.Reconcile.Commands;
 
-namespace GitOpsOperator.Cli;
+namespace GitOpsOperator.Cli.Results;
 
 /// <param name="Cluster">The selected cluster, or null for all clusters in the namespace.</param>
 /// <param name="Namespace">The selected namespace, or null for all namespaces.</param>

@@ -1,7 +1,4 @@
-using GitOpsOperator.Reconcile.Commands;
-using GitOpsOperator.Reconcile.Status;
-
-namespace GitOpsOperator.Cli;
+namespace GitOpsOperator.Cli.Results;
 
 internal static class ColoredText
 {

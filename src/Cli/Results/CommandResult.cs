@@ -2,11 +2,11 @@ using System.Text.Json;
 using GitOpsOperator.Operator.Outputs.Commands;
 using GitOpsOperator.Operator.State;
 using GitOpsOperator.Preview;
-using GitOpsOperator.Reconcile.Commands;
 using GitOpsOperator.Reconcile.Plans;
+using GitOpsOperator.Reconcile.Plans.Text;
 using GitOpsOperator.Reconcile.Reviews;
 
-namespace GitOpsOperator.Cli;
+namespace GitOpsOperator.Cli.Results;
 
 /// <summary>The verdict on one cluster, with its plan or drift in each output format.</summary>
 /// <param name="HasNoSteps">True if the text reports that no changes are needed. The cluster may still skip a selected resource.</param>

@@ -1,10 +1,9 @@
-using System.Text.Json.Nodes;
 using GitOpsOperator.Monitoring.Preview;
 using GitOpsOperator.Preview;
-using GitOpsOperator.Reconcile.Commands;
+using GitOpsOperator.Preview.Checkouts;
 using GitOpsOperator.Specs.Charts;
 
-namespace GitOpsOperator.Cli;
+namespace GitOpsOperator.Cli.Results;
 
 /// <summary>Prints the result of <c>preview</c>.</summary>
 /// <param name="fileUrl">The URL that precedes a path in a link, or null for no links.</param>

@@ -1,8 +1,8 @@
 using GitOpsOperator.Monitoring.Preview;
 using GitOpsOperator.Preview;
-using GitOpsOperator.Reconcile.Commands;
+using GitOpsOperator.Preview.Checkouts;
 
-namespace GitOpsOperator.Cli;
+namespace GitOpsOperator.Cli.Results;
 
 /// <summary>The conditions under which a team wants a valid change to fail.</summary>
 internal sealed record PreviewPolicy(bool FailsOnWarnings, int? MaxFirings);

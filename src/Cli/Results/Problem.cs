@@ -1,10 +1,7 @@
-using GitOpsOperator.Operator.Outputs.Reports;
-using GitOpsOperator.Reconcile.Commands;
 using GitOpsOperator.Reconcile.Decisions;
 using GitOpsOperator.Reconcile.Plans;
-using GitOpsOperator.Reconcile.Status;
 
-namespace GitOpsOperator.Cli;
+namespace GitOpsOperator.Cli.Results;
 
 /// <summary>A line of output that explains a verdict, such as the reason why a command cannot report success.</summary>
 internal sealed record Problem(Verdict Verdict, string Text)

@@ -1,8 +1,7 @@
-using System.Text.Json.Nodes;
 using GitOpsOperator.Monitoring.Preview;
 using GitOpsOperator.Specs.Charts;
 
-namespace GitOpsOperator.Cli;
+namespace GitOpsOperator.Cli.Results;
 
 /// <summary>Describes a changed release in the result of <c>preview</c>.</summary>
 internal static class ReleaseText

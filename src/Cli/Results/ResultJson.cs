@@ -1,8 +1,7 @@
 using System.Text.Encodings.Web;
 using System.Text.Json;
-using System.Text.Json.Nodes;
 
-namespace GitOpsOperator.Cli;
+namespace GitOpsOperator.Cli.Results;
 
 /// <summary>
 /// Writes a command's JSON output, which is an object with <c>version</c>, <c>findings</c> and command-specific fields. Adding a field does

@@ -1,10 +1,9 @@
-using System.Text.Json.Nodes;
 using GitOpsOperator.Operator.PullRequests;
 using GitOpsOperator.Preview;
-using GitOpsOperator.Reconcile.Commands;
 using GitOpsOperator.Reconcile.Reviews;
+using GitOpsOperator.Reconcile.Reviews.Text;
 
-namespace GitOpsOperator.Cli;
+namespace GitOpsOperator.Cli.Results;
 
 /// <summary>Prints the result of <c>plan</c> or <c>diff</c> to standard output, and each problem to standard error.</summary>
 internal static class ResultPrinter

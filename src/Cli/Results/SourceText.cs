@@ -1,6 +1,4 @@
-using GitOpsOperator.Operator.Outputs.Reports;
-
-namespace GitOpsOperator.Cli;
+namespace GitOpsOperator.Cli.Results;
 
 /// <summary>The operator reports the applied objects like a repository, although they have neither a URL nor commits.</summary>
 internal static class SourceText

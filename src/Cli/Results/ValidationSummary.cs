@@ -1,7 +1,6 @@
-using System.Text.Json.Nodes;
 using GitOpsOperator.Sync.Rendering.Inputs;
 
-namespace GitOpsOperator.Cli;
+namespace GitOpsOperator.Cli.Results;
 
 /// <summary>
 /// Counts the manifests, files, errors and warnings of a <c>validate</c> run. Related kinds are counted together under one noun, such as

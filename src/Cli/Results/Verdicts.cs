@@ -1,9 +1,7 @@
 using GitOpsOperator.Operator.ChangeControl;
-using GitOpsOperator.Reconcile.Commands;
 using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Status;
 
-namespace GitOpsOperator.Cli;
+namespace GitOpsOperator.Cli.Results;
 
 internal static class Verdicts
 {

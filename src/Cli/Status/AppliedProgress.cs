@@ -1,12 +1,7 @@
-using System.Net;
-using System.Text.Json.Nodes;
-using GitOpsOperator.Operator;
-using GitOpsOperator.Operator.Applied;
-using GitOpsOperator.Operator.Outputs.Reports;
-using GitOpsOperator.Reconcile.Commands;
-using GitOpsOperator.Reconcile.Objects;
+using GitOpsOperator.Operator.Applied.Plans;
+using GitOpsOperator.Reconcile.Objects.Writing;
 
-namespace GitOpsOperator.Cli.Running;
+namespace GitOpsOperator.Cli.Status;
 
 /// <summary>Explains why the operator's status does not describe the newest version of an applied object.</summary>
 internal static class AppliedProgress

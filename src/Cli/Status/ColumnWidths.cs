@@ -1,4 +1,4 @@
-namespace GitOpsOperator.Cli.Running;
+namespace GitOpsOperator.Cli.Status;
 
 internal static class ColumnWidths
 {

@@ -1,11 +1,8 @@
-using System.CommandLine;
 using System.Text.Json;
 using GitOpsOperator.Drift.Comparison;
-using GitOpsOperator.Operator.Outputs.Reports;
-using GitOpsOperator.Reconcile.Commands;
-using GitOpsOperator.Reconcile.Status;
+using GitOpsOperator.Reconcile.Status.Text;
 
-namespace GitOpsOperator.Cli.Running;
+namespace GitOpsOperator.Cli.Status;
 
 internal static class EventsCommand
 {

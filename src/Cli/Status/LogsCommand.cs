@@ -1,11 +1,7 @@
-using System.CommandLine;
 using GitOpsOperator.Drift.Owners;
 using GitOpsOperator.Operator.Election;
-using GitOpsOperator.Reconcile.Commands;
-using k8s;
-using k8s.Models;
 
-namespace GitOpsOperator.Cli.Running;
+namespace GitOpsOperator.Cli.Status;
 
 internal static class LogsCommand
 {

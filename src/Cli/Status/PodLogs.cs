@@ -1,9 +1,6 @@
-using GitOpsOperator.Reconcile.Commands;
-using GitOpsOperator.Reconcile.Objects;
-using k8s;
-using k8s.Models;
+using GitOpsOperator.Reconcile.Objects.Pods;
 
-namespace GitOpsOperator.Cli.Running;
+namespace GitOpsOperator.Cli.Status;
 
 /// <summary>Prints container logs line by line. If there are several pods, each line starts with the pod's name.</summary>
 /// <param name="Tail">The number of most recent lines to print for each pod, or null for all lines.</param>

@@ -1,6 +1,6 @@
-using GitOpsOperator.Reconcile.Status;
+using GitOpsOperator.Reconcile.Status.Text;
 
-namespace GitOpsOperator.Cli.Running;
+namespace GitOpsOperator.Cli.Status;
 
 /// <summary>
 /// Displays the progress of a waiting command. On a terminal, a single line is updated in place. Otherwise, each change is printed on a new

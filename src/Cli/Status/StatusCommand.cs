@@ -1,11 +1,8 @@
-using System.CommandLine;
 using System.Text.Json;
 using GitOpsOperator.Operator.Outputs.Commands;
-using GitOpsOperator.Operator.Outputs.Reports;
-using GitOpsOperator.Reconcile.Commands;
-using GitOpsOperator.Reconcile.Status;
+using GitOpsOperator.Reconcile.Status.History;
 
-namespace GitOpsOperator.Cli.Running;
+namespace GitOpsOperator.Cli.Status;
 
 internal sealed class StatusCommand(ClusterSelection selection, Terminal terminal)
 {

@@ -1,7 +1,6 @@
-using GitOpsOperator.Operator.Outputs.Reports;
 using GitOpsOperator.Reconcile.Decisions;
 
-namespace GitOpsOperator.Cli.Running;
+namespace GitOpsOperator.Cli.Status;
 
 internal static class StatusFindings
 {

@@ -1,9 +1,6 @@
-using GitOpsOperator.Operator.Outputs.Reports;
-using GitOpsOperator.Reconcile.Commands;
 using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Status;
 
-namespace GitOpsOperator.Cli.Running;
+namespace GitOpsOperator.Cli.Status;
 
 /// <summary>Lists the errors and blockers that <c>status</c> prints above the table. These lines are never truncated.</summary>
 internal static class StatusProblems

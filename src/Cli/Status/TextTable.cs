@@ -1,6 +1,4 @@
-using GitOpsOperator.Reconcile.Commands;
-
-namespace GitOpsOperator.Cli.Running;
+namespace GitOpsOperator.Cli.Status;
 
 /// <summary>Formats tables in the style of kubectl. Columns are separated by three spaces, and the last column is not padded.</summary>
 internal static class TextTable

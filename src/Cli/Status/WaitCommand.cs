@@ -1,9 +1,6 @@
-using System.CommandLine;
-using GitOpsOperator.Operator.Outputs.Reports;
-using GitOpsOperator.Reconcile.Commands;
-using GitOpsOperator.Reconcile.Status;
+using GitOpsOperator.Reconcile.Status.Text;
 
-namespace GitOpsOperator.Cli.Running;
+namespace GitOpsOperator.Cli.Status;
 
 internal sealed class WaitCommand(OperatorClient client, ClusterKey cluster, string? revision, TimeSpan timeout, Terminal terminal)
 {

@@ -1,9 +1,6 @@
-using GitOpsOperator.Operator.Outputs.Reports;
-using GitOpsOperator.Reconcile.Commands;
-using GitOpsOperator.Reconcile.Status;
 using GitOpsOperator.Sync.Git;
 
-namespace GitOpsOperator.Cli.Running;
+namespace GitOpsOperator.Cli.Status;
 
 /// <summary>Describes how far a cluster has progressed in applying a commit.</summary>
 /// <param name="IsFinal">True if waiting longer cannot change the result.</param>

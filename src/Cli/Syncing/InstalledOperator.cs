@@ -1,19 +1,10 @@
-using System.Net;
-using GitOpsOperator.Cli.Running;
 using GitOpsOperator.Operator.ChangeControl;
-using GitOpsOperator.Operator.Clusters;
-using GitOpsOperator.Operator.Configuration;
-using GitOpsOperator.Operator.Outputs.Reports;
 using GitOpsOperator.Operator.Repositories;
-using GitOpsOperator.Reconcile.Commands;
-using GitOpsOperator.Reconcile.Objects;
-using GitOpsOperator.Reconcile.Status;
+using GitOpsOperator.Reconcile.Objects.Writing;
 using GitOpsOperator.Sync.Git;
-using k8s;
 using k8s.Autorest;
-using k8s.Models;
 
-namespace GitOpsOperator.Cli;
+namespace GitOpsOperator.Cli.Syncing;
 
 /// <summary>
 /// Keeps <c>sync</c> from interfering with an installed operator that has the same operator ID. An operator with another ID needs no such

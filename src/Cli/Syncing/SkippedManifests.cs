@@ -1,9 +1,7 @@
-using GitOpsOperator.Operator.Configuration;
+using GitOpsOperator.Cli.Offline;
 using GitOpsOperator.Operator.Repositories;
-using GitOpsOperator.Reconcile.Commands;
-using GitOpsOperator.Reconcile.Engine;
 
-namespace GitOpsOperator.Cli;
+namespace GitOpsOperator.Cli.Syncing;
 
 /// <summary>
 /// Finds the manifests that <c>sync</c> skips because its configuration omits their workload type. An installed operator can enable a type

@@ -1,14 +1,8 @@
-using System.CommandLine;
-using GitOpsOperator.Operator;
-using GitOpsOperator.Operator.Applied;
-using GitOpsOperator.Operator.Clusters;
-using GitOpsOperator.Operator.Configuration;
+using GitOpsOperator.Operator.Applied.Plans;
 using GitOpsOperator.Operator.Election;
-using GitOpsOperator.Operator.Hosting;
 using GitOpsOperator.Operator.Repositories;
-using GitOpsOperator.Reconcile.Commands;
 
-namespace GitOpsOperator.Cli;
+namespace GitOpsOperator.Cli.Syncing;
 
 internal sealed class SyncCommand(OperatorConfiguration configuration, Terminal terminal)
 {

@@ -1,17 +1,13 @@
-using GitOpsOperator.Cli.Running;
+using GitOpsOperator.Cli.Status;
 using GitOpsOperator.Operator.ChangeControl;
-using GitOpsOperator.Operator.Clusters;
-using GitOpsOperator.Operator.Outputs.Reports;
 using GitOpsOperator.Operator.Outputs.StatusBranch;
 using GitOpsOperator.Operator.Repositories;
 using GitOpsOperator.Operator.Rollouts;
 using GitOpsOperator.Operator.State;
-using GitOpsOperator.Reconcile.Commands;
 using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Status;
 using GitOpsOperator.Sync.Git;
 
-namespace GitOpsOperator.Cli;
+namespace GitOpsOperator.Cli.Syncing;
 
 /// <summary>Reconciles the clusters for <c>sync</c> until no cluster and no rollout can make progress, and prints the result.</summary>
 internal sealed class SyncRun(

@@ -1,9 +1,7 @@
 using GitOpsOperator.Domains.Alertmanager.Cli;
 using GitOpsOperator.Domains.Alertmanager.Preview;
-using GitOpsOperator.Domains.Alertmanager.Spec;
 using GitOpsOperator.Monitoring.Checking;
-using GitOpsOperator.Preview;
-using GitOpsOperator.Reconcile.Engine;
+using GitOpsOperator.Reconcile.Engine.Contract;
 
 namespace GitOpsOperator.Domains.Alertmanager;
 

@@ -1,10 +1,7 @@
 using System.Security.Cryptography;
-using GitOpsOperator.Domains.Etcd.Live;
-using GitOpsOperator.Domains.Etcd.Planning;
-using GitOpsOperator.Domains.Etcd.Rendering;
-using GitOpsOperator.Domains.Etcd.Spec;
+using GitOpsOperator.Domains.Etcd.Planning.Ownership;
 using GitOpsOperator.Drift.Owners;
-using GitOpsOperator.Reconcile.Engine;
+using GitOpsOperator.Reconcile.Engine.Contract;
 
 namespace GitOpsOperator.Domains.Etcd;
 

@@ -1,11 +1,9 @@
 using System.CommandLine;
 using GitOpsOperator.Domains.Etcd.Cli;
-using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Live.Access;
 using GitOpsOperator.Domains.Etcd.Migration;
-using GitOpsOperator.Domains.Etcd.Spec;
-using GitOpsOperator.Reconcile.Backups;
-using GitOpsOperator.Reconcile.Engine;
+using GitOpsOperator.Reconcile.Backups.Catalog;
+using GitOpsOperator.Reconcile.Engine.Contract;
 
 namespace GitOpsOperator.Domains.Etcd;
 

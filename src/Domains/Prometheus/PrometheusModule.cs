@@ -1,9 +1,7 @@
 using GitOpsOperator.Domains.Prometheus.Cli;
-using GitOpsOperator.Domains.Prometheus.Preview;
-using GitOpsOperator.Domains.Prometheus.Spec;
+using GitOpsOperator.Domains.Prometheus.Preview.Checkouts;
 using GitOpsOperator.Monitoring.Checking;
-using GitOpsOperator.Preview;
-using GitOpsOperator.Reconcile.Engine;
+using GitOpsOperator.Reconcile.Engine.Contract;
 
 namespace GitOpsOperator.Domains.Prometheus;
 

@@ -1,19 +1,17 @@
 using System.Collections.Concurrent;
 using GitOpsOperator.Domains.Valkey.Backups;
-using GitOpsOperator.Domains.Valkey.Live;
 using GitOpsOperator.Domains.Valkey.Live.Access;
 using GitOpsOperator.Domains.Valkey.Live.Observing;
 using GitOpsOperator.Domains.Valkey.Planning;
 using GitOpsOperator.Domains.Valkey.Rendering;
-using GitOpsOperator.Domains.Valkey.Spec;
-using GitOpsOperator.Domains.Valkey.Steps;
+using GitOpsOperator.Domains.Valkey.Reporting;
+using GitOpsOperator.Domains.Valkey.Steps.Backups;
 using GitOpsOperator.Domains.Valkey.Steps.Execution;
 using GitOpsOperator.Drift.Comparison;
 using GitOpsOperator.Drift.Ledger;
 using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Engine;
 using GitOpsOperator.Reconcile.Members;
-using GitOpsOperator.Reconcile.Objects;
+using GitOpsOperator.Reconcile.Objects.Drifts;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Status;
 

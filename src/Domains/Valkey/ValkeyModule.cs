@@ -1,9 +1,6 @@
 using System.CommandLine;
 using GitOpsOperator.Domains.Valkey.Backups;
-using GitOpsOperator.Domains.Valkey.Spec;
-using GitOpsOperator.Reconcile.Backups;
-using GitOpsOperator.Reconcile.Engine;
-using GitOpsOperator.Reconcile.Members;
+using GitOpsOperator.Reconcile.Backups.Catalog;
 
 namespace GitOpsOperator.Domains.Valkey;
 

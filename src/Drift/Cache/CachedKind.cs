@@ -1,5 +1,4 @@
-using k8s;
-using k8s.Models;
+using GitOpsOperator.Drift.Cache.Watching;
 
 namespace GitOpsOperator.Drift.Cache;
 

@@ -1,6 +1,4 @@
-using GitOpsOperator.Drift.Owners;
-using k8s;
-using k8s.Models;
+using GitOpsOperator.Drift.Cache.Watching;
 using Microsoft.Extensions.Logging;
 
 namespace GitOpsOperator.Drift.Cache;

@@ -1,7 +1,4 @@
 using System.Collections.Concurrent;
-using GitOpsOperator.Drift.Owners;
-using k8s;
-using k8s.Models;
 
 namespace GitOpsOperator.Drift.Cache;
 

@@ -1,6 +1,3 @@
-using k8s;
-using k8s.Models;
-
 namespace GitOpsOperator.Drift.Cache;
 
 public readonly record struct ObjectKey(string Namespace, string Name)

@@ -1,6 +1,4 @@
-using k8s;
 using k8s.Autorest;
-using k8s.Models;
 
 namespace GitOpsOperator.Drift.Cache;
 

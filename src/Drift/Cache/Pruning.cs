@@ -1,7 +1,3 @@
-using GitOpsOperator.Drift.Owners;
-using k8s;
-using k8s.Models;
-
 namespace GitOpsOperator.Drift.Cache;
 
 /// <summary>

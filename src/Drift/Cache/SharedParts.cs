@@ -1,8 +1,6 @@
 using System.Buffers.Binary;
 using System.Security.Cryptography;
 using System.Text;
-using k8s;
-using k8s.Models;
 
 namespace GitOpsOperator.Drift.Cache;
 

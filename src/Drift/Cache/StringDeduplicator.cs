@@ -1,7 +1,5 @@
-using System.Text.Json;
 using System.Text.Json.Serialization;
 using CommunityToolkit.HighPerformance.Buffers;
-using k8s;
 
 namespace GitOpsOperator.Drift.Cache;
 

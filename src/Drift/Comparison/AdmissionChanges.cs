@@ -1,10 +1,5 @@
 using System.Security.Cryptography;
 using System.Text;
-using System.Text.Json;
-using System.Text.Json.Nodes;
-using GitOpsOperator.Drift.Owners;
-using k8s;
-using k8s.Models;
 
 namespace GitOpsOperator.Drift.Comparison;
 

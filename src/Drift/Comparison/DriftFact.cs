@@ -1,3 +1,5 @@
+using GitOpsOperator.Drift.Comparison.Adoption;
+
 namespace GitOpsOperator.Drift.Comparison;
 
 /// <summary>

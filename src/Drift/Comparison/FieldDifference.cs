@@ -1,5 +1,3 @@
-using System.Text.Json.Nodes;
-
 namespace GitOpsOperator.Drift.Comparison;
 
 /// <summary>A field whose live value differs semantically from its declared value.</summary>

@@ -1,5 +1,3 @@
-using System.Text.Json.Nodes;
-
 namespace GitOpsOperator.Drift.Comparison;
 
 /// <summary>The path of a field. List items are identified by their Kubernetes merge keys rather than by position.</summary>

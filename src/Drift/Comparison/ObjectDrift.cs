@@ -1,8 +1,5 @@
 using System.Collections.Frozen;
-using System.Text.Json.Nodes;
-using GitOpsOperator.Drift.Owners;
-using k8s;
-using k8s.Models;
+using GitOpsOperator.Drift.Comparison.Adoption;
 
 namespace GitOpsOperator.Drift.Comparison;
 

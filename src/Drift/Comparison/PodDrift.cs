@@ -1,5 +1,4 @@
-using System.Text.Json.Nodes;
-using k8s.Models;
+using GitOpsOperator.Drift.Comparison.Adoption;
 
 namespace GitOpsOperator.Drift.Comparison;
 

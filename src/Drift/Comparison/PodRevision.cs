@@ -1,7 +1,3 @@
-using GitOpsOperator.Drift.Owners;
-using k8s;
-using k8s.Models;
-
 namespace GitOpsOperator.Drift.Comparison;
 
 /// <summary>Relates a pod to the revisions of its workload.</summary>

@@ -1,9 +1,6 @@
 using System.Collections;
 using System.Collections.Concurrent;
 using System.Reflection;
-using System.Text.Json;
-using k8s;
-using k8s.Models;
 
 namespace GitOpsOperator.Drift.Comparison;
 

@@ -1,5 +1,3 @@
-using System.Text.Json.Nodes;
-
 namespace GitOpsOperator.Drift.Comparison;
 
 /// <summary>Shortens one side of a difference for a report, and keeps the part that differs from the other side.</summary>

@@ -1,4 +1,5 @@
 using GitOpsOperator.Drift.Comparison;
+using GitOpsOperator.Drift.Comparison.Adoption;
 
 namespace GitOpsOperator.Drift.Ledger;
 

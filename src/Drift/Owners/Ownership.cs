@@ -1,5 +1,3 @@
-using k8s.Models;
-
 namespace GitOpsOperator.Drift.Owners;
 
 /// <summary>

@@ -1,9 +1,9 @@
 using System.Collections.Concurrent;
 using System.ComponentModel;
 using System.Text;
-using System.Text.RegularExpressions;
-using GitOpsOperator.Reconcile.Engine;
-using GitOpsOperator.Reconcile.Objects;
+using GitOpsOperator.Reconcile.Engine.Contract;
+using GitOpsOperator.Reconcile.Objects.Pods;
+using GitOpsOperator.Reconcile.Objects.Writing;
 using GitOpsOperator.Specs.Processes;
 
 namespace GitOpsOperator.Monitoring.Checking;

@@ -1,6 +1,5 @@
 using System.ComponentModel;
-using System.Text.RegularExpressions;
-using GitOpsOperator.Reconcile.Engine;
+using GitOpsOperator.Reconcile.Engine.Contract;
 
 namespace GitOpsOperator.Monitoring.Checking;
 

@@ -1,5 +1,3 @@
-using System.Text.RegularExpressions;
-
 namespace GitOpsOperator.Monitoring.Checking;
 
 /// <summary>The result of validating a file with promtool or amtool.</summary>

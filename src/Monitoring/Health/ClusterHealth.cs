@@ -1,6 +1,5 @@
-using GitOpsOperator.Monitoring.Live;
-using GitOpsOperator.Monitoring.Steps;
 using GitOpsOperator.Reconcile.Status;
+using GitOpsOperator.Reconcile.Status.Health;
 
 namespace GitOpsOperator.Monitoring.Health;
 

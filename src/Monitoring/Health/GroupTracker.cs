@@ -1,5 +1,4 @@
-using GitOpsOperator.Monitoring.Live;
-using GitOpsOperator.Reconcile.Status;
+using GitOpsOperator.Reconcile.Status.Health;
 
 namespace GitOpsOperator.Monitoring.Health;
 

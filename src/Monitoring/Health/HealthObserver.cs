@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
-using GitOpsOperator.Monitoring.Live;
-using GitOpsOperator.Reconcile.Status;
+using GitOpsOperator.Reconcile.Status.Health;
 
 namespace GitOpsOperator.Monitoring.Health;
 

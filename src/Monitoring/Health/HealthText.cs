@@ -1,4 +1,5 @@
-using GitOpsOperator.Reconcile.Status;
+using GitOpsOperator.Reconcile.Status.Health;
+using GitOpsOperator.Specs.Text;
 
 namespace GitOpsOperator.Monitoring.Health;
 

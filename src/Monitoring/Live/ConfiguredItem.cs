@@ -1,4 +1,3 @@
-using System.Text.RegularExpressions;
 using GitOpsOperator.Specs.Configuration;
 
 namespace GitOpsOperator.Monitoring.Live;

@@ -1,5 +1,4 @@
-using GitOpsOperator.Reconcile.Objects;
-using k8s.Models;
+using GitOpsOperator.Reconcile.Objects.Pods;
 
 namespace GitOpsOperator.Monitoring.Live;
 

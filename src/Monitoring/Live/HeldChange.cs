@@ -1,6 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using GitOpsOperator.Reconcile.Reviews;
+using GitOpsOperator.Specs.Values;
 
 namespace GitOpsOperator.Monitoring.Live;
 

@@ -1,5 +1,4 @@
 using System.Text;
-using GitOpsOperator.Drift.Cache;
 
 namespace GitOpsOperator.Monitoring.Live;
 

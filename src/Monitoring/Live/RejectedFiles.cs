@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using GitOpsOperator.Specs.Values;
 
 namespace GitOpsOperator.Monitoring.Live;
 

@@ -1,8 +1,7 @@
 using System.Net;
 using System.Text.Json.Serialization;
-using GitOpsOperator.Monitoring.Live.Access;
-using GitOpsOperator.Reconcile.Objects;
-using GitOpsOperator.Reconcile.Status;
+using GitOpsOperator.Reconcile.Objects.Pods;
+using GitOpsOperator.Reconcile.Status.Health;
 
 namespace GitOpsOperator.Monitoring.Live;
 

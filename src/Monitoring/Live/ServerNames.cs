@@ -1,5 +1,5 @@
 using System.Text.Json.Serialization;
-using GitOpsOperator.Reconcile.Objects;
+using GitOpsOperator.Reconcile.Objects.References;
 
 namespace GitOpsOperator.Monitoring.Live;
 

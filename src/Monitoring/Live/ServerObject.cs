@@ -1,5 +1,3 @@
-using k8s.Models;
-
 namespace GitOpsOperator.Monitoring.Live;
 
 /// <summary>A Kubernetes object that belongs to one cluster, and that a tombstone may delete.</summary>

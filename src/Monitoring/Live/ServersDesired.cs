@@ -1,11 +1,8 @@
 using GitOpsOperator.Drift.Owners;
 using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Members;
-using GitOpsOperator.Reconcile.Objects;
+using GitOpsOperator.Reconcile.Members.Settings;
+using GitOpsOperator.Reconcile.Objects.References;
 using GitOpsOperator.Reconcile.Reviews;
-using GitOpsOperator.Specs.Kubernetes;
-using k8s;
-using k8s.Models;
 
 namespace GitOpsOperator.Monitoring.Live;
 

@@ -1,7 +1,7 @@
 using GitOpsOperator.Drift.Comparison;
 using GitOpsOperator.Monitoring.References;
-using GitOpsOperator.Reconcile.Engine;
-using GitOpsOperator.Reconcile.Objects;
+using GitOpsOperator.Reconcile.Engine.Contract;
+using GitOpsOperator.Reconcile.Objects.References;
 using GitOpsOperator.Reconcile.Plans;
 
 namespace GitOpsOperator.Monitoring.Live;

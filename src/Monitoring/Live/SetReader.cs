@@ -1,8 +1,5 @@
-using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Drift.Owners;
-using GitOpsOperator.Monitoring.Spec;
-using k8s;
-using k8s.Models;
+using GitOpsOperator.Monitoring.Spec.Pods;
 
 namespace GitOpsOperator.Monitoring.Live;
 

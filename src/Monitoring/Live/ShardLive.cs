@@ -1,4 +1,5 @@
-using GitOpsOperator.Monitoring.Spec;
+using GitOpsOperator.Monitoring.Spec.Pods;
+using GitOpsOperator.Specs.Values;
 
 namespace GitOpsOperator.Monitoring.Live;
 

@@ -1,7 +1,5 @@
 using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Objects;
-using k8s;
-using k8s.Models;
+using GitOpsOperator.Reconcile.Objects.References;
 
 namespace GitOpsOperator.Monitoring.Live;
 

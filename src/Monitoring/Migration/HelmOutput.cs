@@ -1,8 +1,6 @@
-using System.Text.RegularExpressions;
 using GitOpsOperator.Reconcile.Commands;
 using GitOpsOperator.Specs.Charts;
-using GitOpsOperator.Specs.Kubernetes;
-using GitOpsOperator.Specs.Yaml;
+using GitOpsOperator.Specs.Findings;
 
 namespace GitOpsOperator.Monitoring.Migration;
 

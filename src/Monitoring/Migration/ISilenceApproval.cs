@@ -1,5 +1,3 @@
-using k8s;
-
 namespace GitOpsOperator.Monitoring.Migration;
 
 /// <summary>Predicts whether a takeover loses silences, so that the converted manifest can include the approval.</summary>

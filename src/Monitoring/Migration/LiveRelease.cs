@@ -3,9 +3,7 @@ using System.Net;
 using System.Text;
 using System.Text.Json;
 using GitOpsOperator.Reconcile.Commands;
-using GitOpsOperator.Reconcile.Objects;
-using GitOpsOperator.Specs.Kubernetes;
-using k8s;
+using GitOpsOperator.Reconcile.Objects.Writing;
 using k8s.Autorest;
 
 namespace GitOpsOperator.Monitoring.Migration;

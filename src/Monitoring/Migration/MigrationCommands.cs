@@ -1,4 +1,3 @@
-using System.Text.RegularExpressions;
 using GitOpsOperator.Reconcile.Commands;
 
 namespace GitOpsOperator.Monitoring.Migration;

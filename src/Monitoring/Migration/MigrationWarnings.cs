@@ -1,5 +1,3 @@
-using GitOpsOperator.Specs.Kubernetes;
-
 namespace GitOpsOperator.Monitoring.Migration;
 
 /// <summary>Finds the parts of a release that the generated files cannot migrate, and explains what the user must do.</summary>

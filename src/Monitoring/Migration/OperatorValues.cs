@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using GitOpsOperator.Specs.Kubernetes;
 
 namespace GitOpsOperator.Monitoring.Migration;
 

@@ -1,5 +1,3 @@
-using System.Text.RegularExpressions;
-
 namespace GitOpsOperator.Monitoring.Migration;
 
 internal sealed partial record ReleaseName(string Namespace, string Name)

@@ -1,5 +1,3 @@
-using GitOpsOperator.Specs.Kubernetes;
-
 namespace GitOpsOperator.Monitoring.Migration;
 
 /// <summary>A Kubernetes object from Helm's output or from the API server.</summary>

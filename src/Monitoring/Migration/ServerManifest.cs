@@ -1,6 +1,4 @@
 using System.Text.Json.Nodes;
-using GitOpsOperator.Monitoring.Steps;
-using GitOpsOperator.Specs.Kubernetes;
 
 namespace GitOpsOperator.Monitoring.Migration;
 

@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Text;
 using GitOpsOperator.Monitoring.Upstream;
 using GitOpsOperator.Reconcile.Commands;
+using GitOpsOperator.Specs.Findings;
 
 namespace GitOpsOperator.Monitoring.Migration;
 

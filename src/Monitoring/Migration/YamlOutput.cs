@@ -1,6 +1,5 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using GitOpsOperator.Specs.Yaml;
 using YamlDotNet.Core;
 using YamlDotNet.Core.Events;
 

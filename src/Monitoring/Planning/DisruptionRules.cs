@@ -1,4 +1,3 @@
-using GitOpsOperator.Monitoring.Live;
 using GitOpsOperator.Monitoring.Steps;
 using static GitOpsOperator.Reconcile.Decisions.Decision<GitOpsOperator.Monitoring.Steps.ServerStep>;
 

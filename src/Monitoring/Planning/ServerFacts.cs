@@ -1,7 +1,6 @@
-using GitOpsOperator.Monitoring.Live;
 using GitOpsOperator.Monitoring.Steps;
 using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Engine;
+using GitOpsOperator.Reconcile.Engine.Loop.Recording;
 
 namespace GitOpsOperator.Monitoring.Planning;
 

@@ -1,5 +1,3 @@
-using GitOpsOperator.Monitoring.Live;
-using GitOpsOperator.Monitoring.Live.Access;
 using GitOpsOperator.Monitoring.Steps;
 using GitOpsOperator.Reconcile.Decisions;
 using static GitOpsOperator.Reconcile.Decisions.Decision<GitOpsOperator.Monitoring.Steps.ServerStep>;

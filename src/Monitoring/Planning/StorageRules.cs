@@ -1,7 +1,7 @@
-using GitOpsOperator.Monitoring.Live;
-using GitOpsOperator.Monitoring.Spec;
+using GitOpsOperator.Monitoring.Spec.Pods;
 using GitOpsOperator.Monitoring.Steps;
 using GitOpsOperator.Reconcile.Decisions;
+using GitOpsOperator.Specs.Values;
 using static GitOpsOperator.Reconcile.Decisions.Decision<GitOpsOperator.Monitoring.Steps.ServerStep>;
 
 namespace GitOpsOperator.Monitoring.Planning;

@@ -1,6 +1,4 @@
 using System.Net;
-using GitOpsOperator.Monitoring.Live;
-using GitOpsOperator.Monitoring.Live.Access;
 using GitOpsOperator.Reconcile.Decisions;
 
 namespace GitOpsOperator.Monitoring.Planning;

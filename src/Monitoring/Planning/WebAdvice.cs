@@ -1,7 +1,4 @@
-using GitOpsOperator.Monitoring.Live.Access;
-using GitOpsOperator.Monitoring.Rendering;
-using GitOpsOperator.Monitoring.Steps;
-using GitOpsOperator.Specs.Yaml;
+using GitOpsOperator.Monitoring.Rendering.Containers;
 
 namespace GitOpsOperator.Monitoring.Planning;
 

@@ -1,6 +1,5 @@
-using System.Text.RegularExpressions;
-using GitOpsOperator.Preview;
-using GitOpsOperator.Specs.Yaml;
+using GitOpsOperator.Preview.Checkouts;
+using GitOpsOperator.Specs.Text;
 
 namespace GitOpsOperator.Monitoring.Preview;
 

@@ -1,14 +1,13 @@
 using System.Text.Json.Nodes;
-using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Monitoring.References;
 using GitOpsOperator.Monitoring.Selection;
 using GitOpsOperator.Monitoring.Upstream;
-using GitOpsOperator.Reconcile.Engine;
-using GitOpsOperator.Reconcile.Objects;
+using GitOpsOperator.Reconcile.Engine.Contract;
+using GitOpsOperator.Reconcile.Objects.References;
 using GitOpsOperator.Reconcile.Reviews;
 using GitOpsOperator.Specs.Charts;
-using GitOpsOperator.Specs.Kubernetes;
-using GitOpsOperator.Specs.Yaml;
+using GitOpsOperator.Specs.Findings;
+using GitOpsOperator.Specs.Text;
 
 namespace GitOpsOperator.Monitoring.Preview;
 

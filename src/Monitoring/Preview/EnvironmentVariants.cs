@@ -1,4 +1,6 @@
 using GitOpsOperator.Preview;
+using GitOpsOperator.Preview.Checkouts;
+using GitOpsOperator.Specs.Findings;
 
 namespace GitOpsOperator.Monitoring.Preview;
 

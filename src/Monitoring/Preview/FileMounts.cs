@@ -1,5 +1,4 @@
-using GitOpsOperator.Preview;
-using GitOpsOperator.Specs.Yaml;
+using GitOpsOperator.Preview.Checkouts;
 
 namespace GitOpsOperator.Monitoring.Preview;
 

@@ -1,6 +1,4 @@
-using System.Text.RegularExpressions;
-using GitOpsOperator.Preview;
-using GitOpsOperator.Specs.Yaml;
+using GitOpsOperator.Preview.Checkouts;
 
 namespace GitOpsOperator.Monitoring.Preview;
 

@@ -1,5 +1,4 @@
-using System.Text.RegularExpressions;
-using GitOpsOperator.Preview;
+using GitOpsOperator.Preview.Checkouts;
 using GitOpsOperator.Specs.Reading;
 
 namespace GitOpsOperator.Monitoring.Preview;

@@ -1,5 +1,6 @@
 using System.Text;
-using GitOpsOperator.Preview;
+using GitOpsOperator.Preview.Checkouts;
+using GitOpsOperator.Specs.Findings;
 
 namespace GitOpsOperator.Monitoring.Preview;
 

@@ -1,6 +1,3 @@
-using System.Text.RegularExpressions;
-using GitOpsOperator.Specs.Kubernetes;
-
 namespace GitOpsOperator.Monitoring.Preview;
 
 /// <summary>Finds the changes of an exporter that can remove series, which the stored samples still contain.</summary>

@@ -1,5 +1,3 @@
-using System.Text.RegularExpressions;
-
 namespace GitOpsOperator.Monitoring.Preview;
 
 /// <summary>Decides whether a path or a text that cannot be evaluated plausibly concerns monitoring.</summary>

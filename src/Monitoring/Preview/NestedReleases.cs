@@ -1,4 +1,4 @@
-using GitOpsOperator.Preview;
+using GitOpsOperator.Preview.Checkouts;
 using GitOpsOperator.Specs.Charts;
 
 namespace GitOpsOperator.Monitoring.Preview;

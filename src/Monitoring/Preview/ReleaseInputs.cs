@@ -1,7 +1,6 @@
 using System.Text;
-using GitOpsOperator.Preview;
+using GitOpsOperator.Preview.Checkouts;
 using GitOpsOperator.Specs.Charts;
-using GitOpsOperator.Specs.Yaml;
 
 namespace GitOpsOperator.Monitoring.Preview;
 

@@ -1,10 +1,8 @@
 using System.Text.Json.Nodes;
-using System.Text.RegularExpressions;
-using GitOpsOperator.Drift.Cache;
-using GitOpsOperator.Preview;
+using GitOpsOperator.Preview.Checkouts;
 using GitOpsOperator.Reconcile.Applied;
 using GitOpsOperator.Specs.Charts;
-using GitOpsOperator.Specs.Yaml;
+using GitOpsOperator.Specs.Findings;
 
 namespace GitOpsOperator.Monitoring.Preview;
 

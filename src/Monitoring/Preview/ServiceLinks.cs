@@ -1,6 +1,4 @@
 using GitOpsOperator.Specs.Charts;
-using GitOpsOperator.Specs.Kubernetes;
-using GitOpsOperator.Specs.Yaml;
 
 namespace GitOpsOperator.Monitoring.Preview;
 

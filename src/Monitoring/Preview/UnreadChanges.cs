@@ -1,6 +1,5 @@
-using GitOpsOperator.Preview;
+using GitOpsOperator.Preview.Checkouts;
 using GitOpsOperator.Specs.Charts;
-using GitOpsOperator.Specs.Yaml;
 
 namespace GitOpsOperator.Monitoring.Preview;
 

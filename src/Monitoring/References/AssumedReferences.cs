@@ -1,5 +1,5 @@
 using System.Collections.Concurrent;
-using GitOpsOperator.Reconcile.Objects;
+using GitOpsOperator.Reconcile.Objects.References;
 
 namespace GitOpsOperator.Monitoring.References;
 

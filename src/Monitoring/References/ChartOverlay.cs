@@ -1,4 +1,4 @@
-using GitOpsOperator.Reconcile.Objects;
+using GitOpsOperator.Reconcile.Objects.References;
 
 namespace GitOpsOperator.Monitoring.References;
 

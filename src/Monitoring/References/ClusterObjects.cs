@@ -1,13 +1,11 @@
 using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
 using System.Text;
-using GitOpsOperator.Drift.Cache;
+using GitOpsOperator.Drift.Cache.Api;
 using GitOpsOperator.Reconcile.Applied;
-using GitOpsOperator.Reconcile.Objects;
+using GitOpsOperator.Reconcile.Objects.References;
 using GitOpsOperator.Specs.Charts;
-using GitOpsOperator.Specs.Kubernetes;
-using GitOpsOperator.Specs.Yaml;
-using k8s.Models;
+using GitOpsOperator.Specs.Findings;
 
 namespace GitOpsOperator.Monitoring.References;
 

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
-using GitOpsOperator.Reconcile.Objects;
+using GitOpsOperator.Reconcile.Objects.References;
+using GitOpsOperator.Reconcile.Objects.Writing;
 
 namespace GitOpsOperator.Monitoring.References;
 

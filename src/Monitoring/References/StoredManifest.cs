@@ -1,8 +1,8 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using GitOpsOperator.Drift.Owners;
-using GitOpsOperator.Specs.Kubernetes;
-using k8s.Models;
+using GitOpsOperator.Specs.Findings;
+using GitOpsOperator.Specs.Values;
 
 namespace GitOpsOperator.Monitoring.References;
 

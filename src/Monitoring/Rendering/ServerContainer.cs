@@ -1,8 +1,6 @@
-using GitOpsOperator.Monitoring.Live;
-using GitOpsOperator.Monitoring.Spec;
-using GitOpsOperator.Specs.Kubernetes;
-using k8s.Models;
-using static GitOpsOperator.Monitoring.Spec.KubernetesFields;
+using GitOpsOperator.Monitoring.Rendering.Containers;
+using GitOpsOperator.Monitoring.Spec.Pods;
+using static GitOpsOperator.Monitoring.Spec.Pods.KubernetesFields;
 
 namespace GitOpsOperator.Monitoring.Rendering;
 

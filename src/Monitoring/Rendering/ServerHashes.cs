@@ -1,7 +1,5 @@
 using GitOpsOperator.Drift.Owners;
-using GitOpsOperator.Monitoring.Live;
-using GitOpsOperator.Reconcile.Objects;
-using k8s.Models;
+using GitOpsOperator.Reconcile.Objects.Caching;
 
 namespace GitOpsOperator.Monitoring.Rendering;
 

@@ -1,10 +1,7 @@
 using System.Text.Json;
 using GitOpsOperator.Drift.Owners;
-using GitOpsOperator.Monitoring.Live;
-using GitOpsOperator.Monitoring.Spec;
-using GitOpsOperator.Reconcile.Objects;
-using GitOpsOperator.Specs.Kubernetes;
-using k8s.Models;
+using GitOpsOperator.Monitoring.Spec.Pods;
+using GitOpsOperator.Reconcile.Objects.Writing;
 
 namespace GitOpsOperator.Monitoring.Rendering;
 

@@ -1,10 +1,8 @@
 using GitOpsOperator.Drift.Owners;
-using GitOpsOperator.Monitoring.Live;
-using GitOpsOperator.Monitoring.Spec;
-using GitOpsOperator.Reconcile.Objects;
-using k8s;
-using k8s.Models;
-using static GitOpsOperator.Monitoring.Spec.KubernetesFields;
+using GitOpsOperator.Monitoring.Rendering.Containers;
+using GitOpsOperator.Monitoring.Spec.Pods;
+using GitOpsOperator.Reconcile.Objects.Writing;
+using static GitOpsOperator.Monitoring.Spec.Pods.KubernetesFields;
 
 namespace GitOpsOperator.Monitoring.Rendering;
 

@@ -1,5 +1,6 @@
 using GitOpsOperator.Monitoring.Checking;
-using GitOpsOperator.Monitoring.Live;
+using GitOpsOperator.Specs.Findings;
+using GitOpsOperator.Specs.Text;
 
 namespace GitOpsOperator.Monitoring.Reporting;
 

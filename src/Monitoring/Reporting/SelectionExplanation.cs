@@ -1,5 +1,3 @@
-using GitOpsOperator.Monitoring.Live;
-
 namespace GitOpsOperator.Monitoring.Reporting;
 
 /// <summary>Formats one line for each selectable resource. The line shows the resource's origin, whether it is selected, and why.</summary>

@@ -1,6 +1,5 @@
 using System.Text.Json.Nodes;
 using GitOpsOperator.Monitoring.Health;
-using GitOpsOperator.Monitoring.Live;
 using GitOpsOperator.Monitoring.Steps;
 using GitOpsOperator.Reconcile.Decisions;
 using GitOpsOperator.Reconcile.Status;

@@ -1,5 +1,5 @@
 using GitOpsOperator.Monitoring.References;
-using GitOpsOperator.Specs.Kubernetes;
+using GitOpsOperator.Specs.Findings;
 
 namespace GitOpsOperator.Monitoring.Selection;
 

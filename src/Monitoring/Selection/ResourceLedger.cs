@@ -1,4 +1,3 @@
-using GitOpsOperator.Monitoring.Live;
 using GitOpsOperator.Monitoring.References;
 
 namespace GitOpsOperator.Monitoring.Selection;

@@ -1,5 +1,3 @@
-using GitOpsOperator.Specs.Kubernetes;
-
 namespace GitOpsOperator.Monitoring.Selection;
 
 /// <param name="Reason">A message for users. The message names the matching selector or the failed condition.</param>

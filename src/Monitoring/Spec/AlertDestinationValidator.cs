@@ -1,5 +1,4 @@
-using GitOpsOperator.Specs.Kubernetes;
-using GitOpsOperator.Specs.Yaml;
+using GitOpsOperator.Specs.Findings;
 
 namespace GitOpsOperator.Monitoring.Spec;
 

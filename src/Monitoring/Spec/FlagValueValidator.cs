@@ -1,7 +1,5 @@
-using System.Text.RegularExpressions;
-using GitOpsOperator.Specs.Kubernetes;
+using GitOpsOperator.Specs.Findings;
 using GitOpsOperator.Specs.Reading;
-using GitOpsOperator.Specs.Yaml;
 
 namespace GitOpsOperator.Monitoring.Spec;
 

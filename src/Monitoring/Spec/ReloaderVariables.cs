@@ -1,6 +1,5 @@
-using System.Text.RegularExpressions;
-using GitOpsOperator.Specs.Kubernetes;
-using GitOpsOperator.Specs.Yaml;
+using GitOpsOperator.Specs.Findings;
+using GitOpsOperator.Specs.Values;
 
 namespace GitOpsOperator.Monitoring.Spec;
 

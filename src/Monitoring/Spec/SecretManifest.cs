@@ -1,5 +1,4 @@
 using System.Text;
-using GitOpsOperator.Specs.Yaml;
 
 namespace GitOpsOperator.Monitoring.Spec;
 

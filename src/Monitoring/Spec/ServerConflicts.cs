@@ -1,6 +1,5 @@
-using GitOpsOperator.Specs.Kubernetes;
+using GitOpsOperator.Monitoring.Spec.Pods;
 using GitOpsOperator.Specs.Reading;
-using GitOpsOperator.Specs.Yaml;
 
 namespace GitOpsOperator.Monitoring.Spec;
 

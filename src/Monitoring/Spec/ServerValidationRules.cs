@@ -1,3 +1,5 @@
+using GitOpsOperator.Specs.Findings;
+
 namespace GitOpsOperator.Monitoring.Spec;
 
 /// <summary>The validation rules that Prometheus and Alertmanager share.</summary>

@@ -1,5 +1,4 @@
-using GitOpsOperator.Monitoring.Live;
-using GitOpsOperator.Reconcile.Decisions;
+using GitOpsOperator.Specs.Text;
 
 namespace GitOpsOperator.Monitoring.Steps;
 

@@ -1,8 +1,4 @@
-using GitOpsOperator.Monitoring.Live;
-using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Objects;
-using k8s;
-using k8s.Models;
+using GitOpsOperator.Reconcile.Objects.Writing;
 
 namespace GitOpsOperator.Monitoring.Steps;
 

@@ -1,5 +1,4 @@
-using GitOpsOperator.Monitoring.Live;
-using GitOpsOperator.Reconcile.Decisions;
+using GitOpsOperator.Specs.Values;
 
 namespace GitOpsOperator.Monitoring.Steps;
 

@@ -1,6 +1,4 @@
-using GitOpsOperator.Drift.Comparison;
-using GitOpsOperator.Monitoring.Live;
-using GitOpsOperator.Reconcile.Decisions;
+using GitOpsOperator.Drift.Comparison.Adoption;
 
 namespace GitOpsOperator.Monitoring.Steps;
 

@@ -1,7 +1,4 @@
-using GitOpsOperator.Monitoring.Live;
-using GitOpsOperator.Monitoring.Live.Access;
-using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Objects;
+using GitOpsOperator.Reconcile.Objects.Writing;
 
 namespace GitOpsOperator.Monitoring.Steps;
 

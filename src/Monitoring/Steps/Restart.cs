@@ -1,7 +1,3 @@
-using GitOpsOperator.Monitoring.Live;
-using GitOpsOperator.Monitoring.Live.Access;
-using GitOpsOperator.Reconcile.Decisions;
-
 namespace GitOpsOperator.Monitoring.Steps;
 
 public abstract partial record ServerStep

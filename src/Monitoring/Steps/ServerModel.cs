@@ -1,5 +1,3 @@
-using GitOpsOperator.Monitoring.Live;
-
 namespace GitOpsOperator.Monitoring.Steps;
 
 /// <summary>

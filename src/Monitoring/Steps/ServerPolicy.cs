@@ -1,3 +1,5 @@
+using GitOpsOperator.Specs.Findings;
+
 namespace GitOpsOperator.Monitoring.Steps;
 
 /// <summary>

@@ -1,9 +1,5 @@
-using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Drift.Owners;
-using GitOpsOperator.Monitoring.Live;
-using GitOpsOperator.Monitoring.Live.Access;
-using GitOpsOperator.Reconcile.Preflight;
-using k8s.Models;
+using GitOpsOperator.Reconcile.Preflight.Restarts;
 
 namespace GitOpsOperator.Monitoring.Steps;
 

@@ -1,6 +1,3 @@
-using GitOpsOperator.Monitoring.Live;
-using GitOpsOperator.Reconcile.Decisions;
-
 namespace GitOpsOperator.Monitoring.Steps;
 
 /// <summary>

@@ -1,5 +1,4 @@
-using GitOpsOperator.Monitoring.Live;
-using GitOpsOperator.Reconcile.Engine;
+using GitOpsOperator.Reconcile.Engine.Loop;
 
 namespace GitOpsOperator.Monitoring.Steps;
 

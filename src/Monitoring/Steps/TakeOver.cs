@@ -1,6 +1,4 @@
 using GitOpsOperator.Drift.Owners;
-using GitOpsOperator.Monitoring.Live;
-using GitOpsOperator.Reconcile.Decisions;
 
 namespace GitOpsOperator.Monitoring.Steps;
 

@@ -1,4 +1,3 @@
-using GitOpsOperator.Monitoring.Live;
 using GitOpsOperator.Monitoring.References;
 using GitOpsOperator.Reconcile.Decisions;
 

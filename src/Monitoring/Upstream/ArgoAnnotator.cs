@@ -1,12 +1,9 @@
 using System.Collections.Concurrent;
 using System.Net;
-using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Drift.Owners;
-using GitOpsOperator.Reconcile.Engine;
-using GitOpsOperator.Reconcile.Objects;
-using k8s;
+using GitOpsOperator.Reconcile.Engine.Contract;
+using GitOpsOperator.Reconcile.Objects.Writing;
 using k8s.Autorest;
-using k8s.Models;
 using Microsoft.Extensions.Logging;
 
 namespace GitOpsOperator.Monitoring.Upstream;

@@ -1,9 +1,8 @@
 using System.Text.Json.Nodes;
-using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Monitoring.Spec;
 using GitOpsOperator.Reconcile.Applied;
-using GitOpsOperator.Reconcile.Members;
-using GitOpsOperator.Specs.Kubernetes;
+using GitOpsOperator.Reconcile.Members.Settings;
+using GitOpsOperator.Specs.Findings;
 
 namespace GitOpsOperator.Monitoring.Upstream;
 

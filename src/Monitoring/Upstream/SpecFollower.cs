@@ -1,13 +1,10 @@
 using System.Net;
 using System.Runtime.CompilerServices;
-using GitOpsOperator.Drift.Cache;
-using GitOpsOperator.Monitoring.Live;
 using GitOpsOperator.Monitoring.References;
 using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Objects;
-using k8s;
+using GitOpsOperator.Reconcile.Objects.Writing;
+using GitOpsOperator.Specs.Findings;
 using k8s.Autorest;
-using k8s.Models;
 
 namespace GitOpsOperator.Monitoring.Upstream;
 

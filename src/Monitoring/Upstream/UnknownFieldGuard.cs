@@ -1,9 +1,8 @@
 using System.Runtime.CompilerServices;
-using GitOpsOperator.Monitoring.Live;
 using GitOpsOperator.Monitoring.References;
 using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Specs.Kubernetes;
-using GitOpsOperator.Specs.Yaml;
+using GitOpsOperator.Reconcile.Decisions.Approvals;
+using GitOpsOperator.Specs.Text;
 
 namespace GitOpsOperator.Monitoring.Upstream;
 

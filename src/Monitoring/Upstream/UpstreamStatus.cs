@@ -1,9 +1,5 @@
 using System.Text.Json.Nodes;
-using GitOpsOperator.Drift.Cache;
-using GitOpsOperator.Monitoring.Live;
-using GitOpsOperator.Monitoring.Steps;
 using GitOpsOperator.Reconcile.Status;
-using k8s.Models;
 
 namespace GitOpsOperator.Monitoring.Upstream;
 

@@ -1,10 +1,6 @@
-using GitOpsOperator.Drift.Cache;
-using GitOpsOperator.Operator.Clusters;
 using GitOpsOperator.Reconcile.Applied;
 using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Engine;
-using GitOpsOperator.Reconcile.Status;
-using k8s.Models;
+using GitOpsOperator.Reconcile.Status.History;
 
 namespace GitOpsOperator.Operator.Applied;
 

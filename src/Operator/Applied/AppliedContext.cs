@@ -1,9 +1,6 @@
 using GitOpsOperator.Operator.ChangeControl;
-using GitOpsOperator.Operator.Clusters;
-using GitOpsOperator.Operator.State;
 using GitOpsOperator.Operator.Webhooks;
-using GitOpsOperator.Reconcile.Engine;
-using GitOpsOperator.Reconcile.Status;
+using GitOpsOperator.Reconcile.Status.History;
 
 namespace GitOpsOperator.Operator.Applied;
 

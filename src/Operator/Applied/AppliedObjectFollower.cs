@@ -1,11 +1,10 @@
 using System.Net;
-using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Operator.Records;
 using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Objects;
+using GitOpsOperator.Reconcile.Objects.Writing;
+using GitOpsOperator.Specs.Values;
 using k8s;
 using k8s.Autorest;
-using k8s.Models;
 
 namespace GitOpsOperator.Operator.Applied;
 

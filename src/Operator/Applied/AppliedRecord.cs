@@ -1,9 +1,7 @@
 using System.Text.Json.Serialization;
-using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Operator.Outputs.CustomResources;
 using GitOpsOperator.Reconcile.Applied;
-using GitOpsOperator.Reconcile.Members;
-using k8s.Models;
+using GitOpsOperator.Reconcile.Members.Settings;
 
 namespace GitOpsOperator.Operator.Applied;
 

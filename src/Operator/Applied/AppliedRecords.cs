@@ -1,9 +1,8 @@
 using System.Runtime.CompilerServices;
-using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Drift.Owners;
-using GitOpsOperator.Reconcile.Objects;
+using GitOpsOperator.Reconcile.Objects.Writing;
+using GitOpsOperator.Specs.Values;
 using k8s;
-using k8s.Models;
 
 namespace GitOpsOperator.Operator.Applied;
 

@@ -1,10 +1,7 @@
 using System.Text.Json.Nodes;
-using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Operator.Outputs.CustomResources;
 using GitOpsOperator.Reconcile.Applied;
 using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Status;
-using k8s.Models;
 
 namespace GitOpsOperator.Operator.Applied;
 

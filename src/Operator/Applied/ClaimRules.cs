@@ -1,10 +1,6 @@
 using System.Text.Json.Nodes;
-using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Operator.Outputs.CustomResources;
-using GitOpsOperator.Operator.State;
 using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Status;
-using k8s.Models;
 
 namespace GitOpsOperator.Operator.Applied;
 

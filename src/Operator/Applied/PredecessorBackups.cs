@@ -1,5 +1,3 @@
-using GitOpsOperator.Reconcile.Status;
-
 namespace GitOpsOperator.Operator.Applied;
 
 /// <summary>Remembers where a cluster uploads its backups. After its namespace is deleted, only those backups have its data.</summary>

@@ -1,4 +1,4 @@
-using GitOpsOperator.Drift.Cache;
+using GitOpsOperator.Specs.Text;
 
 namespace GitOpsOperator.Operator.ChangeControl;
 

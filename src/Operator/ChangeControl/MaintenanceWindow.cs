@@ -1,3 +1,5 @@
+using GitOpsOperator.Specs.Values;
+
 namespace GitOpsOperator.Operator.ChangeControl;
 
 /// <summary>A recurring period in which clusters may be disrupted.</summary>

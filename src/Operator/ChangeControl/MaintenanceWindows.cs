@@ -1,4 +1,4 @@
-using GitOpsOperator.Reconcile.Engine;
+using GitOpsOperator.Reconcile.Engine.Loop;
 
 namespace GitOpsOperator.Operator.ChangeControl;
 

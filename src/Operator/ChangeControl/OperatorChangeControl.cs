@@ -1,5 +1,4 @@
-using GitOpsOperator.Drift.Cache;
-using GitOpsOperator.Reconcile.Engine;
+using GitOpsOperator.Reconcile.Engine.Loop;
 
 namespace GitOpsOperator.Operator.ChangeControl;
 

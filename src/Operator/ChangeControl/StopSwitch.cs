@@ -1,7 +1,5 @@
-using GitOpsOperator.Drift.Cache;
-using GitOpsOperator.Operator.State;
-using GitOpsOperator.Reconcile.Engine;
-using k8s.Models;
+using GitOpsOperator.Drift.Cache.Watching;
+using GitOpsOperator.Reconcile.Engine.Loop;
 
 namespace GitOpsOperator.Operator.ChangeControl;
 

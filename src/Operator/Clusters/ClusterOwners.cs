@@ -1,6 +1,3 @@
-using GitOpsOperator.Operator.State;
-using GitOpsOperator.Reconcile.Engine;
-
 namespace GitOpsOperator.Operator.Clusters;
 
 /// <summary>

@@ -1,7 +1,6 @@
-using GitOpsOperator.Operator.State;
 using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Engine;
-using GitOpsOperator.Reconcile.Status;
+using GitOpsOperator.Reconcile.Status.History;
+using GitOpsOperator.Specs.Values;
 
 namespace GitOpsOperator.Operator.Clusters;
 

@@ -1,6 +1,4 @@
-using GitOpsOperator.Operator.State;
-using GitOpsOperator.Reconcile.Engine;
-using GitOpsOperator.Reconcile.Objects;
+using GitOpsOperator.Reconcile.Objects.Writing;
 
 namespace GitOpsOperator.Operator.Clusters;
 

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using GitOpsOperator.Reconcile.Engine;
 using GitOpsOperator.Sync.Git;
 
 namespace GitOpsOperator.Operator.Clusters;

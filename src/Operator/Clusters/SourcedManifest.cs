@@ -1,5 +1,3 @@
-using GitOpsOperator.Reconcile.Engine;
-
 namespace GitOpsOperator.Operator.Clusters;
 
 /// <summary>A cluster's manifest at a specific revision.</summary>

@@ -1,7 +1,5 @@
 using System.Collections.Frozen;
-using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Reconcile.Commands;
-using GitOpsOperator.Reconcile.Engine;
 using GitOpsOperator.Reconcile.Plans;
 
 namespace GitOpsOperator.Operator.Clusters;

@@ -1,4 +1,5 @@
 using System.Collections.ObjectModel;
+using GitOpsOperator.Operator.Configuration.Reading;
 using GitOpsOperator.Specs.Kubernetes;
 
 namespace GitOpsOperator.Operator.Configuration;

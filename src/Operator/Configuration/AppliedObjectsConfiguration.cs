@@ -1,6 +1,5 @@
 using GitOpsOperator.Operator.ChangeControl;
-using GitOpsOperator.Operator.Clusters;
-using GitOpsOperator.Reconcile.Engine;
+using GitOpsOperator.Operator.Configuration.Reading;
 
 namespace GitOpsOperator.Operator.Configuration;
 

@@ -1,5 +1,5 @@
 using System.Security.Cryptography;
-using GitOpsOperator.Operator.Clusters;
+using GitOpsOperator.Operator.Configuration.Reading;
 using GitOpsOperator.Operator.Election;
 using k8s;
 

@@ -1,4 +1,5 @@
 using GitOpsOperator.Operator.ChangeControl;
+using GitOpsOperator.Operator.Configuration.Reading;
 
 namespace GitOpsOperator.Operator.Configuration;
 

@@ -1,5 +1,4 @@
-using GitOpsOperator.Operator.Clusters;
-using GitOpsOperator.Reconcile.Engine;
+using GitOpsOperator.Operator.Configuration.Reading;
 using GitOpsOperator.Specs.Yaml;
 using GitOpsOperator.Sync.Git;
 using GitOpsOperator.Sync.Git.Mirror;

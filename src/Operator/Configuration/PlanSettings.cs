@@ -1,6 +1,8 @@
 using System.Collections;
 using System.IO.Enumeration;
+using GitOpsOperator.Operator.Configuration.Reading;
 using GitOpsOperator.Specs.Configuration;
+using GitOpsOperator.Specs.Values;
 
 namespace GitOpsOperator.Operator.Configuration;
 

@@ -1,6 +1,7 @@
 using GitOpsOperator.Operator.ChangeControl;
-using GitOpsOperator.Operator.Clusters;
+using GitOpsOperator.Operator.Configuration.Reading;
 using GitOpsOperator.Operator.Planning;
+using GitOpsOperator.Operator.Planning.Charts;
 using GitOpsOperator.Operator.Rollouts;
 using GitOpsOperator.Sync.Budgets;
 using GitOpsOperator.Sync.Charts;

@@ -1,5 +1,3 @@
-using GitOpsOperator.Operator.Clusters;
-
 namespace GitOpsOperator.Operator.Configuration;
 
 /// <summary>Configures sharding, which divides the clusters among several operators.</summary>

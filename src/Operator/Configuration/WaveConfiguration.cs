@@ -1,4 +1,5 @@
 using System.Text.Json;
+using GitOpsOperator.Operator.Configuration.Reading;
 using GitOpsOperator.Operator.Rollouts;
 using GitOpsOperator.Specs.Kubernetes;
 

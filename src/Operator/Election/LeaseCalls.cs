@@ -1,7 +1,7 @@
 using System.Net;
+using GitOpsOperator.Specs.Values;
 using k8s;
 using k8s.Autorest;
-using k8s.Models;
 
 namespace GitOpsOperator.Operator.Election;
 

@@ -1,6 +1,4 @@
-using GitOpsOperator.Operator.State;
 using k8s;
-using k8s.Models;
 
 namespace GitOpsOperator.Operator.Election;
 

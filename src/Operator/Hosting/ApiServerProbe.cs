@@ -1,5 +1,6 @@
 using GitOpsOperator.Operator.Configuration;
 using GitOpsOperator.Reconcile.Commands;
+using GitOpsOperator.Specs.Values;
 using k8s;
 using k8s.Autorest;
 

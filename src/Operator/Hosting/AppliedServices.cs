@@ -1,12 +1,9 @@
-using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Operator.Applied;
 using GitOpsOperator.Operator.ChangeControl;
 using GitOpsOperator.Operator.Configuration;
 using GitOpsOperator.Operator.Outputs.Events;
-using GitOpsOperator.Operator.State;
-using GitOpsOperator.Reconcile.Engine;
-using GitOpsOperator.Reconcile.Objects;
-using GitOpsOperator.Reconcile.Status;
+using GitOpsOperator.Reconcile.Objects.Writing;
+using GitOpsOperator.Reconcile.Status.History;
 using k8s;
 
 namespace GitOpsOperator.Operator.Hosting;

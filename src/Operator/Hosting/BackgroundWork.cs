@@ -1,10 +1,8 @@
-using GitOpsOperator.Drift.Cache;
+using GitOpsOperator.Drift.Cache.Api;
 using GitOpsOperator.Operator.ChangeControl;
 using GitOpsOperator.Operator.Outputs.CustomResources;
 using GitOpsOperator.Operator.Outputs.Events;
 using GitOpsOperator.Operator.Outputs.StatusBranch;
-using GitOpsOperator.Operator.State;
-using GitOpsOperator.Reconcile.Engine;
 
 namespace GitOpsOperator.Operator.Hosting;
 

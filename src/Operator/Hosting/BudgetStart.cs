@@ -1,10 +1,10 @@
-using GitOpsOperator.Drift.Cache;
+using GitOpsOperator.Drift.Cache.Api;
 using GitOpsOperator.Monitoring.Checking;
 using GitOpsOperator.Operator.Configuration;
 using GitOpsOperator.Operator.Repositories;
+using GitOpsOperator.Specs.Values;
 using k8s;
 using k8s.Autorest;
-using k8s.Models;
 
 namespace GitOpsOperator.Operator.Hosting;
 

@@ -1,15 +1,14 @@
-using GitOpsOperator.Drift.Cache;
+using GitOpsOperator.Drift.Cache.Api;
 using GitOpsOperator.Operator.ChangeControl;
-using GitOpsOperator.Operator.Clusters;
 using GitOpsOperator.Operator.Configuration;
 using GitOpsOperator.Operator.Outputs.Events;
 using GitOpsOperator.Operator.PullRequests;
-using GitOpsOperator.Operator.State;
 using GitOpsOperator.Reconcile.Connecting;
-using GitOpsOperator.Reconcile.Engine;
-using GitOpsOperator.Reconcile.Status;
+using GitOpsOperator.Reconcile.Engine.Loop;
+using GitOpsOperator.Reconcile.Engine.Loop.Recording;
+using GitOpsOperator.Reconcile.Engine.Loop.Timing;
+using GitOpsOperator.Reconcile.Status.History;
 using GitOpsOperator.Sync.Forges;
-using k8s.Models;
 
 namespace GitOpsOperator.Operator.Hosting;
 

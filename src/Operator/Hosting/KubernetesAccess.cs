@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using GitOpsOperator.Operator.Configuration;
+using GitOpsOperator.Operator.Configuration.Reading;
 using GitOpsOperator.Reconcile.Commands;
 using GitOpsOperator.Reconcile.Connecting;
 using k8s;

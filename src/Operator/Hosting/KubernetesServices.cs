@@ -1,10 +1,9 @@
-using GitOpsOperator.Drift.Cache;
+using GitOpsOperator.Drift.Cache.Api;
 using GitOpsOperator.Operator.Configuration;
 using GitOpsOperator.Operator.Election;
 using GitOpsOperator.Operator.Outputs.Metrics;
-using GitOpsOperator.Operator.State;
 using GitOpsOperator.Reconcile.Connecting;
-using GitOpsOperator.Reconcile.Objects;
+using GitOpsOperator.Reconcile.Objects.Writing;
 using k8s;
 
 namespace GitOpsOperator.Operator.Hosting;

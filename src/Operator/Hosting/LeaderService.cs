@@ -1,5 +1,4 @@
 using GitOpsOperator.Operator.Applied;
-using GitOpsOperator.Operator.Clusters;
 using GitOpsOperator.Operator.Election;
 using GitOpsOperator.Operator.Outputs.Http;
 using GitOpsOperator.Operator.Requests;

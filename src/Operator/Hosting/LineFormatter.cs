@@ -1,3 +1,4 @@
+using GitOpsOperator.Specs.Text;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Logging.Console;
 

@@ -1,4 +1,4 @@
-using GitOpsOperator.Drift.Cache;
+using GitOpsOperator.Drift.Cache.Api;
 using GitOpsOperator.Drift.Ledger;
 using GitOpsOperator.Operator.ChangeControl;
 using GitOpsOperator.Operator.Configuration;
@@ -10,11 +10,9 @@ using GitOpsOperator.Operator.Outputs.StatusBranch;
 using GitOpsOperator.Operator.Outputs.Viewers;
 using GitOpsOperator.Operator.Repositories;
 using GitOpsOperator.Operator.Requests;
-using GitOpsOperator.Operator.State;
 using GitOpsOperator.Operator.Webhooks;
 using GitOpsOperator.Sync.Git.Network;
 using GitOpsOperator.Sync.Git.Status;
-using k8s.Models;
 
 namespace GitOpsOperator.Operator.Hosting;
 

@@ -1,4 +1,5 @@
 using System.Net;
+using GitOpsOperator.Specs.Values;
 using Microsoft.AspNetCore.Http;
 
 namespace GitOpsOperator.Operator.Outputs;

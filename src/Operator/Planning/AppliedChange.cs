@@ -1,6 +1,4 @@
-using GitOpsOperator.Operator.Clusters;
-using GitOpsOperator.Operator.State;
-using GitOpsOperator.Reconcile.Objects;
+using GitOpsOperator.Reconcile.Objects.References;
 using GitOpsOperator.Specs.Charts;
 
 namespace GitOpsOperator.Operator.Planning;

@@ -1,8 +1,6 @@
-using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Preview;
 using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Engine;
-using GitOpsOperator.Reconcile.Objects;
+using GitOpsOperator.Reconcile.Objects.Writing;
 
 namespace GitOpsOperator.Operator.PullRequests;
 

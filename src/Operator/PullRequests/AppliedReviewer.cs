@@ -1,6 +1,7 @@
-using GitOpsOperator.Operator.Clusters;
 using GitOpsOperator.Operator.Planning;
-using GitOpsOperator.Reconcile.Objects;
+using GitOpsOperator.Operator.Planning.Charts;
+using GitOpsOperator.Operator.PullRequests.Changes;
+using GitOpsOperator.Reconcile.Objects.References;
 using GitOpsOperator.Reconcile.Reviews;
 using GitOpsOperator.Specs.Charts;
 using GitOpsOperator.Specs.Kubernetes;

@@ -1,7 +1,7 @@
 using System.Runtime.CompilerServices;
-using GitOpsOperator.Operator.Planning;
+using GitOpsOperator.Operator.Planning.Charts;
+using GitOpsOperator.Operator.PullRequests.Changes;
 using GitOpsOperator.Operator.Repositories;
-using GitOpsOperator.Reconcile.Engine;
 
 namespace GitOpsOperator.Operator.PullRequests;
 

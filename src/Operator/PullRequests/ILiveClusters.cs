@@ -1,8 +1,5 @@
 using GitOpsOperator.Operator.Planning;
-using GitOpsOperator.Operator.State;
-using GitOpsOperator.Reconcile.Engine;
 using GitOpsOperator.Reconcile.Plans;
-using GitOpsOperator.Reconcile.Status;
 using GitOpsOperator.Specs.Charts;
 
 namespace GitOpsOperator.Operator.PullRequests;

@@ -1,13 +1,9 @@
 using GitOpsOperator.Operator.ChangeControl;
-using GitOpsOperator.Operator.Clusters;
 using GitOpsOperator.Operator.Planning;
 using GitOpsOperator.Operator.Records;
 using GitOpsOperator.Operator.Repositories;
-using GitOpsOperator.Operator.State;
-using GitOpsOperator.Reconcile.Engine;
-using GitOpsOperator.Reconcile.Objects;
+using GitOpsOperator.Reconcile.Objects.Writing;
 using GitOpsOperator.Reconcile.Plans;
-using GitOpsOperator.Reconcile.Status;
 using GitOpsOperator.Specs.Charts;
 using GitOpsOperator.Sync.Git;
 

@@ -1,5 +1,6 @@
-using GitOpsOperator.Operator.State;
+using GitOpsOperator.Operator.PullRequests.Changes;
 using GitOpsOperator.Reconcile.Reviews;
+using GitOpsOperator.Reconcile.Reviews.Text;
 using GitOpsOperator.Sync.Forges;
 using GitOpsOperator.Sync.Git.Mirror;
 

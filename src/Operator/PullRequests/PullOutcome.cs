@@ -1,6 +1,8 @@
+using GitOpsOperator.Operator.PullRequests.Changes;
 using GitOpsOperator.Reconcile.Decisions;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Reviews;
+using GitOpsOperator.Reconcile.Reviews.Text;
 using GitOpsOperator.Sync.Forges;
 
 namespace GitOpsOperator.Operator.PullRequests;

@@ -1,3 +1,5 @@
+using GitOpsOperator.Specs.Values;
+
 namespace GitOpsOperator.Operator.PullRequests;
 
 /// <summary>The backoff for one pull request after a failed review. Other pull requests are not affected.</summary>

@@ -1,3 +1,5 @@
+using GitOpsOperator.Operator.PullRequests.Changes;
+using GitOpsOperator.Operator.PullRequests.Merges;
 using GitOpsOperator.Reconcile.Reviews;
 using GitOpsOperator.Sync.Forges;
 

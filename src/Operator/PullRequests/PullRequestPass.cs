@@ -1,4 +1,5 @@
-using GitOpsOperator.Operator.State;
+using GitOpsOperator.Operator.PullRequests.Changes;
+using GitOpsOperator.Operator.PullRequests.Merges;
 using GitOpsOperator.Sync.Forges;
 using GitOpsOperator.Sync.Git;
 using GitOpsOperator.Sync.Git.Mirror;

@@ -1,3 +1,4 @@
+using GitOpsOperator.Operator.PullRequests.Changes;
 using GitOpsOperator.Sync.Forges;
 using GitOpsOperator.Sync.Git.Mirror;
 

@@ -1,6 +1,8 @@
 using GitOpsOperator.Operator.Planning;
+using GitOpsOperator.Operator.PullRequests.Changes;
 using GitOpsOperator.Preview;
-using GitOpsOperator.Reconcile.Objects;
+using GitOpsOperator.Reconcile.Objects.References;
+using GitOpsOperator.Reconcile.Objects.Writing;
 using GitOpsOperator.Reconcile.Reviews;
 using GitOpsOperator.Sync.Charts;
 

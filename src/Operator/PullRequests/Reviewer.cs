@@ -1,13 +1,15 @@
-using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Operator.ChangeControl;
 using GitOpsOperator.Operator.Planning;
-using GitOpsOperator.Operator.Repositories;
+using GitOpsOperator.Operator.Planning.Charts;
+using GitOpsOperator.Operator.PullRequests.Changes;
+using GitOpsOperator.Operator.Repositories.Evaluation;
 using GitOpsOperator.Reconcile.Commands;
 using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Engine;
-using GitOpsOperator.Reconcile.Objects;
+using GitOpsOperator.Reconcile.Objects.References;
+using GitOpsOperator.Reconcile.Objects.Writing;
 using GitOpsOperator.Reconcile.Reviews;
 using GitOpsOperator.Specs.Charts;
+using GitOpsOperator.Specs.Text;
 
 namespace GitOpsOperator.Operator.PullRequests;
 

@@ -1,4 +1,4 @@
-using GitOpsOperator.Operator.Clusters;
+using GitOpsOperator.Operator.PullRequests.Changes;
 using GitOpsOperator.Operator.Rollouts;
 using GitOpsOperator.Reconcile.Reviews;
 

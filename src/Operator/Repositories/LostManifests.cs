@@ -1,4 +1,3 @@
-using GitOpsOperator.Operator.Clusters;
 using GitOpsOperator.Sync.Files;
 
 namespace GitOpsOperator.Operator.Repositories;

@@ -1,4 +1,3 @@
-using GitOpsOperator.Operator.Clusters;
 using GitOpsOperator.Sync.Files;
 using GitOpsOperator.Sync.Git.Mirror;
 

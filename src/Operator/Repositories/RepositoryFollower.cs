@@ -1,6 +1,5 @@
 using GitOpsOperator.Operator.ChangeControl;
-using GitOpsOperator.Operator.Clusters;
-using GitOpsOperator.Operator.State;
+using GitOpsOperator.Operator.Repositories.Evaluation;
 using GitOpsOperator.Sync.Files;
 using GitOpsOperator.Sync.Git;
 using GitOpsOperator.Sync.Git.Mirror;

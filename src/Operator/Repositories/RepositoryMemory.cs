@@ -1,5 +1,5 @@
-using GitOpsOperator.Operator.Clusters;
 using GitOpsOperator.Operator.Records;
+using GitOpsOperator.Specs.Values;
 using GitOpsOperator.Sync.Budgets;
 
 namespace GitOpsOperator.Operator.Repositories;

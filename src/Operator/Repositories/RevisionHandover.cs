@@ -1,10 +1,8 @@
 using GitOpsOperator.Operator.ChangeControl;
-using GitOpsOperator.Operator.Clusters;
 using GitOpsOperator.Operator.Records;
+using GitOpsOperator.Operator.Repositories.Evaluation;
 using GitOpsOperator.Operator.Rollouts;
-using GitOpsOperator.Operator.State;
 using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Engine;
 using GitOpsOperator.Sync.Files;
 using GitOpsOperator.Sync.Git.Mirror;
 

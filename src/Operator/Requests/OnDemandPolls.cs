@@ -1,5 +1,3 @@
-using GitOpsOperator.Drift.Cache;
-using GitOpsOperator.Operator.State;
 using GitOpsOperator.Operator.Webhooks;
 
 namespace GitOpsOperator.Operator.Requests;

@@ -1,6 +1,6 @@
 using GitOpsOperator.Operator.Outputs.Http;
 using GitOpsOperator.Operator.Outputs.Viewers;
-using GitOpsOperator.Operator.State;
+using GitOpsOperator.Specs.Values;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;

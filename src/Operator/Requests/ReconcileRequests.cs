@@ -1,7 +1,5 @@
-using GitOpsOperator.Drift.Cache;
-using GitOpsOperator.Operator.Clusters;
-using GitOpsOperator.Operator.State;
-using k8s.Models;
+using GitOpsOperator.Drift.Cache.Watching;
+using GitOpsOperator.Specs.Values;
 
 namespace GitOpsOperator.Operator.Requests;
 

@@ -1,6 +1,4 @@
-using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Operator.Rollouts;
-using GitOpsOperator.Operator.State;
 using GitOpsOperator.Operator.Webhooks;
 
 namespace GitOpsOperator.Operator.Requests;

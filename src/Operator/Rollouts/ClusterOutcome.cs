@@ -1,6 +1,5 @@
 using GitOpsOperator.Operator.ChangeControl;
 using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Status;
 
 namespace GitOpsOperator.Operator.Rollouts;
 

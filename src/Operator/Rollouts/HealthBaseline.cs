@@ -1,5 +1,5 @@
-using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Status;
+using GitOpsOperator.Reconcile.Decisions.Approvals;
+using GitOpsOperator.Reconcile.Status.Health;
 
 namespace GitOpsOperator.Operator.Rollouts;
 

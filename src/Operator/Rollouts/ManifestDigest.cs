@@ -1,5 +1,5 @@
 using System.Runtime.CompilerServices;
-using GitOpsOperator.Reconcile.Decisions;
+using GitOpsOperator.Reconcile.Decisions.Approvals;
 
 namespace GitOpsOperator.Operator.Rollouts;
 

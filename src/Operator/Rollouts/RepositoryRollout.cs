@@ -1,8 +1,5 @@
-using GitOpsOperator.Operator.Clusters;
 using GitOpsOperator.Operator.Records;
-using GitOpsOperator.Operator.State;
 using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Status;
 
 namespace GitOpsOperator.Operator.Rollouts;
 

@@ -1,4 +1,4 @@
-using GitOpsOperator.Reconcile.Status;
+using GitOpsOperator.Reconcile.Status.Text;
 
 namespace GitOpsOperator.Operator.Rollouts;
 

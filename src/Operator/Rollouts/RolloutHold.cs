@@ -1,7 +1,9 @@
 using GitOpsOperator.Operator.ChangeControl;
 using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Plans;
-using GitOpsOperator.Reconcile.Status;
+using GitOpsOperator.Reconcile.Decisions.Approvals;
+using GitOpsOperator.Reconcile.Plans.Text;
+using GitOpsOperator.Reconcile.Status.Text;
+using GitOpsOperator.Specs.Text;
 
 namespace GitOpsOperator.Operator.Rollouts;
 

@@ -1,6 +1,4 @@
-using GitOpsOperator.Operator.Clusters;
-using GitOpsOperator.Reconcile.Plans;
-using GitOpsOperator.Reconcile.Status;
+using GitOpsOperator.Reconcile.Plans.Text;
 
 namespace GitOpsOperator.Operator.Rollouts;
 

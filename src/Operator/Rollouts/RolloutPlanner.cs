@@ -1,5 +1,4 @@
 using GitOpsOperator.Operator.ChangeControl;
-using GitOpsOperator.Operator.State;
 
 namespace GitOpsOperator.Operator.Rollouts;
 

@@ -1,5 +1,3 @@
-using GitOpsOperator.Operator.Clusters;
-
 namespace GitOpsOperator.Operator.Rollouts;
 
 /// <summary>Returns a repository's manifests at a revision, keyed by cluster. The result is empty if the revision is missing.</summary>

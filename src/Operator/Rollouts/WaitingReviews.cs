@@ -1,9 +1,9 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
-using GitOpsOperator.Operator.Clusters;
 using GitOpsOperator.Operator.Records;
-using GitOpsOperator.Reconcile.Decisions;
+using GitOpsOperator.Reconcile.Decisions.Approvals;
 using GitOpsOperator.Reconcile.Reviews;
+using GitOpsOperator.Specs.Values;
 
 namespace GitOpsOperator.Operator.Rollouts;
 

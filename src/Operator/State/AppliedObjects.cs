@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
-using GitOpsOperator.Drift.Cache;
-using k8s.Models;
+using GitOpsOperator.Drift.Cache.Api;
 
 namespace GitOpsOperator.Operator.State;
 

@@ -1,3 +1,5 @@
+using GitOpsOperator.Specs.Text;
+
 namespace GitOpsOperator.Operator.State;
 
 /// <summary>Helps a user who has named an unknown cluster, usually because <c>KIND/NAME</c> means another namespace.</summary>

@@ -1,5 +1,4 @@
 using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Status;
 
 namespace GitOpsOperator.Operator.State;
 

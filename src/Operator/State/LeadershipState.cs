@@ -1,5 +1,5 @@
 using System.Security.Cryptography;
-using GitOpsOperator.Reconcile.Objects;
+using GitOpsOperator.Reconcile.Objects.Writing;
 
 namespace GitOpsOperator.Operator.State;
 

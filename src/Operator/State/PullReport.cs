@@ -1,4 +1,5 @@
 using GitOpsOperator.Reconcile.Reviews;
+using GitOpsOperator.Reconcile.Reviews.Text;
 using GitOpsOperator.Sync.Forges;
 
 namespace GitOpsOperator.Operator.State;

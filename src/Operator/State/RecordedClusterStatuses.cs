@@ -1,6 +1,3 @@
-using GitOpsOperator.Reconcile.Engine;
-using GitOpsOperator.Reconcile.Status;
-
 namespace GitOpsOperator.Operator.State;
 
 /// <summary>The cluster statuses that were read back from the status branch.</summary>

@@ -1,4 +1,3 @@
-using GitOpsOperator.Reconcile.Status;
 using GitOpsOperator.Sync.Forges;
 
 namespace GitOpsOperator.Operator.State;

@@ -1,7 +1,6 @@
 using System.Net;
 using System.Text;
 using GitOpsOperator.Operator.Outputs;
-using GitOpsOperator.Operator.State;
 using Microsoft.AspNetCore.Http;
 
 namespace GitOpsOperator.Operator.Webhooks;

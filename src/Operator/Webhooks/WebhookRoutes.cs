@@ -3,7 +3,6 @@ using System.Net;
 using System.Threading.RateLimiting;
 using GitOpsOperator.Operator.Outputs;
 using GitOpsOperator.Operator.Outputs.Http;
-using GitOpsOperator.Operator.State;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;

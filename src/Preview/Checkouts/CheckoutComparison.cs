@@ -1,6 +1,6 @@
 using GitOpsOperator.Specs.Charts;
 
-namespace GitOpsOperator.Preview;
+namespace GitOpsOperator.Preview.Checkouts;
 
 /// <summary>A path at the base commit and in the working copy. Each reader returns a <see cref="CheckoutReport"/> about it.</summary>
 /// <param name="GitChanges">The paths that Git reports as changed, in the whole repository.</param>

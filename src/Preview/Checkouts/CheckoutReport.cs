@@ -1,6 +1,6 @@
 using GitOpsOperator.Specs.Yaml;
 
-namespace GitOpsOperator.Preview;
+namespace GitOpsOperator.Preview.Checkouts;
 
 /// <summary>What a reader has found and compared in a checkout. Only the reader that creates a report modifies it.</summary>
 public sealed class CheckoutReport

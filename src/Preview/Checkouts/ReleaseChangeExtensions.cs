@@ -1,6 +1,6 @@
 using GitOpsOperator.Specs.Charts;
 
-namespace GitOpsOperator.Preview;
+namespace GitOpsOperator.Preview.Checkouts;
 
 public static class ReleaseChangeExtensions
 {

@@ -1,4 +1,4 @@
-namespace GitOpsOperator.Preview;
+namespace GitOpsOperator.Preview.Impact;
 
 /// <summary>The harm that a change does to one existing alert. The texts contain no label value from the server.</summary>
 /// <param name="Harm">A phrase that follows the names of one or more alerts, such as "can no longer fire".</param>

@@ -1,4 +1,4 @@
-namespace GitOpsOperator.Preview;
+namespace GitOpsOperator.Preview.Impact;
 
 /// <summary>The relabeling rules and routes that the alerts of one server pass, either before or after a change.</summary>
 internal sealed class AlertPath(IReadOnlyList<AlertPath.Hop> hops, ImmutableArray<string> caveats)

@@ -1,4 +1,4 @@
-namespace GitOpsOperator.Preview;
+namespace GitOpsOperator.Preview.Impact;
 
 /// <summary>Compares where the alerts of one server go before and after a change.</summary>
 internal sealed class DeliveryCheck

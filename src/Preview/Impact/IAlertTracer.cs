@@ -1,4 +1,4 @@
-namespace GitOpsOperator.Preview;
+namespace GitOpsOperator.Preview.Impact;
 
 /// <summary>Follows the current series of one server through a change, from their targets to the alerts that they can fire.</summary>
 public interface IAlertTracer

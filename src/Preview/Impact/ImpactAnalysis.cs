@@ -1,4 +1,4 @@
-namespace GitOpsOperator.Preview;
+namespace GitOpsOperator.Preview.Impact;
 
 /// <summary>Checks that each existing alert is still loaded, keeps its data, and still reaches its receivers.</summary>
 internal sealed class ImpactAnalysis(

@@ -1,4 +1,4 @@
-namespace GitOpsOperator.Preview;
+namespace GitOpsOperator.Preview.Impact;
 
 /// <summary>Finds the alerts that other alerts inhibit after a change, but not before it.</summary>
 /// <param name="firing">The alerts that fire now, on any server.</param>

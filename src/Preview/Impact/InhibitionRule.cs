@@ -1,4 +1,4 @@
-namespace GitOpsOperator.Preview;
+namespace GitOpsOperator.Preview.Impact;
 
 /// <summary>Suppresses the target alerts while a source alert fires. The methods follow inhibit/inhibit.go in Alertmanager.</summary>
 /// <param name="Equal">The labels on which both alerts must agree.</param>

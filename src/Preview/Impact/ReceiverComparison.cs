@@ -1,4 +1,4 @@
-namespace GitOpsOperator.Preview;
+namespace GitOpsOperator.Preview.Impact;
 
 /// <summary>Finds the notifications that an alert loses. It compares integrations, so a renamed receiver is the same receiver.</summary>
 internal static class ReceiverComparison

@@ -1,11 +1,10 @@
 using System.Text;
 using System.Text.Json.Nodes;
-using GitOpsOperator.Drift.Cache;
-using GitOpsOperator.Drift.Owners;
 using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Members;
+using GitOpsOperator.Reconcile.Decisions.Approvals;
+using GitOpsOperator.Reconcile.Members.Settings;
+using GitOpsOperator.Specs.Findings;
 using GitOpsOperator.Specs.Yaml;
-using k8s.Models;
 
 namespace GitOpsOperator.Reconcile.Applied;
 

@@ -1,8 +1,6 @@
 using System.Net;
-using GitOpsOperator.Reconcile.Objects;
-using k8s;
+using GitOpsOperator.Reconcile.Objects.Pods;
 using k8s.Autorest;
-using k8s.Models;
 
 namespace GitOpsOperator.Reconcile.Backups;
 

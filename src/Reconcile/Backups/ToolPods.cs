@@ -1,7 +1,7 @@
 using System.Text.Json;
-using GitOpsOperator.Drift.Cache;
-using GitOpsOperator.Reconcile.Objects;
-using k8s.Models;
+using GitOpsOperator.Reconcile.Backups.Settings;
+using GitOpsOperator.Reconcile.Objects.Writing;
+using GitOpsOperator.Specs.Values;
 
 namespace GitOpsOperator.Reconcile.Backups;
 

@@ -1,5 +1,5 @@
 using System.CommandLine;
-using GitOpsOperator.Drift.Cache;
+using GitOpsOperator.Drift.Cache.Api;
 
 namespace GitOpsOperator.Reconcile.Commands;
 

@@ -1,6 +1,6 @@
 using System.CommandLine;
 using System.Diagnostics;
-using GitOpsOperator.Reconcile.Objects;
+using GitOpsOperator.Reconcile.Objects.Writing;
 using k8s.Autorest;
 using k8s.Exceptions;
 

@@ -1,4 +1,4 @@
-using GitOpsOperator.Drift.Cache;
+using GitOpsOperator.Drift.Cache.Api;
 using Microsoft.Extensions.Logging;
 
 namespace GitOpsOperator.Reconcile.Commands;

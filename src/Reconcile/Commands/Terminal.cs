@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Text.RegularExpressions;
+using GitOpsOperator.Specs.Text;
 
 namespace GitOpsOperator.Reconcile.Commands;
 

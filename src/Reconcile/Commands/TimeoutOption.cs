@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Text.RegularExpressions;
+using GitOpsOperator.Specs.Values;
 
 namespace GitOpsOperator.Reconcile.Commands;
 

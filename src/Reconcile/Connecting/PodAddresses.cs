@@ -1,9 +1,6 @@
 using System.Collections.Concurrent;
 using System.Net;
-using GitOpsOperator.Drift.Cache;
-using k8s;
 using k8s.Autorest;
-using k8s.Models;
 
 namespace GitOpsOperator.Reconcile.Connecting;
 

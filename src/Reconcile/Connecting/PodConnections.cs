@@ -1,9 +1,9 @@
 using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Sockets;
-using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Reconcile.Commands;
-using k8s;
+using GitOpsOperator.Specs.Text;
+using GitOpsOperator.Specs.Values;
 
 namespace GitOpsOperator.Reconcile.Connecting;
 

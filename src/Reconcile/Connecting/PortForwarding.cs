@@ -1,7 +1,5 @@
 using System.Net;
 using System.Net.WebSockets;
-using GitOpsOperator.Drift.Cache;
-using k8s;
 
 namespace GitOpsOperator.Reconcile.Connecting;
 

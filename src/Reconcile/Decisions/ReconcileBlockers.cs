@@ -1,3 +1,5 @@
+using GitOpsOperator.Specs.Findings;
+
 namespace GitOpsOperator.Reconcile.Decisions;
 
 /// <summary>Rules that block changes to any kind of cluster.</summary>

@@ -1,7 +1,4 @@
-using GitOpsOperator.Drift.Owners;
 using GitOpsOperator.Specs.Kubernetes;
-using k8s;
-using k8s.Models;
 
 namespace GitOpsOperator.Reconcile.Members;
 

@@ -1,7 +1,6 @@
-using GitOpsOperator.Drift.Cache;
+using GitOpsOperator.Reconcile.Members.Settings;
 using GitOpsOperator.Specs.Kubernetes;
-using k8s;
-using k8s.Models;
+using GitOpsOperator.Specs.Values;
 
 namespace GitOpsOperator.Reconcile.Members;
 

@@ -1,9 +1,6 @@
 using System.Net;
-using GitOpsOperator.Drift.Owners;
-using GitOpsOperator.Reconcile.Objects;
-using k8s;
+using GitOpsOperator.Reconcile.Objects.Writing;
 using k8s.Autorest;
-using k8s.Models;
 
 namespace GitOpsOperator.Reconcile.Members;
 

@@ -1,6 +1,8 @@
 using System.Text.Json.Serialization;
 using GitOpsOperator.Drift.Comparison;
-using GitOpsOperator.Reconcile.Preflight;
+using GitOpsOperator.Drift.Comparison.Adoption;
+using GitOpsOperator.Reconcile.Preflight.Restarts;
+using GitOpsOperator.Specs.Findings;
 
 namespace GitOpsOperator.Reconcile.Plans;
 

@@ -1,6 +1,6 @@
 using GitOpsOperator.Drift.Ledger;
 using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Preflight;
+using GitOpsOperator.Reconcile.Preflight.Quotas;
 
 namespace GitOpsOperator.Reconcile.Plans;
 

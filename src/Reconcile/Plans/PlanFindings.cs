@@ -1,5 +1,5 @@
 using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Preflight;
+using GitOpsOperator.Reconcile.Preflight.Quotas;
 
 namespace GitOpsOperator.Reconcile.Plans;
 

@@ -1,5 +1,7 @@
 using System.Text.Json.Serialization;
 using GitOpsOperator.Reconcile.Decisions;
+using GitOpsOperator.Reconcile.Plans.Text;
+using GitOpsOperator.Specs.Text;
 
 namespace GitOpsOperator.Reconcile.Plans;
 

@@ -1,4 +1,4 @@
-using GitOpsOperator.Reconcile.Decisions;
+using GitOpsOperator.Reconcile.Decisions.Steps;
 
 namespace GitOpsOperator.Reconcile.Plans;
 

@@ -1,5 +1,8 @@
 using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Preflight;
+using GitOpsOperator.Reconcile.Decisions.Steps;
+using GitOpsOperator.Reconcile.Preflight.Admission;
+using GitOpsOperator.Reconcile.Preflight.Restarts;
+using GitOpsOperator.Specs.Findings;
 
 namespace GitOpsOperator.Reconcile.Plans;
 

@@ -1,5 +1,6 @@
 using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Preflight;
+using GitOpsOperator.Reconcile.Decisions.Steps;
+using GitOpsOperator.Reconcile.Preflight.Admission;
 
 namespace GitOpsOperator.Reconcile.Plans;
 

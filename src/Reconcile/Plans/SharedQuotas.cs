@@ -1,5 +1,5 @@
-using GitOpsOperator.Reconcile.Objects;
-using GitOpsOperator.Reconcile.Preflight;
+using GitOpsOperator.Reconcile.Objects.References;
+using GitOpsOperator.Reconcile.Preflight.Quotas;
 
 namespace GitOpsOperator.Reconcile.Plans;
 

@@ -1,5 +1,6 @@
 using GitOpsOperator.Preview;
-using GitOpsOperator.Reconcile.Plans;
+using GitOpsOperator.Preview.Impact;
+using GitOpsOperator.Reconcile.Reviews.Text;
 
 namespace GitOpsOperator.Reconcile.Reviews;
 

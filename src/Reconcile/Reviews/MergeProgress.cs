@@ -1,4 +1,5 @@
 using GitOpsOperator.Reconcile.Decisions;
+using GitOpsOperator.Specs.Findings;
 
 namespace GitOpsOperator.Reconcile.Reviews;
 

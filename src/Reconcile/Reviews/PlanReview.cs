@@ -1,4 +1,4 @@
-using GitOpsOperator.Reconcile.Plans;
+using GitOpsOperator.Specs.Text;
 
 namespace GitOpsOperator.Reconcile.Reviews;
 

@@ -1,5 +1,7 @@
 using System.Text;
-using static GitOpsOperator.Specs.MarkdownText;
+using GitOpsOperator.Reconcile.Reviews.Text;
+using GitOpsOperator.Specs.Findings;
+using static GitOpsOperator.Specs.Text.MarkdownText;
 
 namespace GitOpsOperator.Reconcile.Reviews;
 

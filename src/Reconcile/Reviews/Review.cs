@@ -2,7 +2,7 @@ using GitOpsOperator.Drift.Comparison;
 using GitOpsOperator.Preview;
 using GitOpsOperator.Reconcile.Commands;
 using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Plans;
+using GitOpsOperator.Specs.Findings;
 
 namespace GitOpsOperator.Reconcile.Reviews;
 

@@ -1,5 +1,3 @@
-using GitOpsOperator.Reconcile.Plans;
-
 namespace GitOpsOperator.Reconcile.Reviews;
 
 /// <summary>Determines which monitors, rules and AlertmanagerConfigs the operator skips as a result of a change.</summary>

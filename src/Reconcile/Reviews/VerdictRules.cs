@@ -1,5 +1,3 @@
-using GitOpsOperator.Reconcile.Plans;
-
 namespace GitOpsOperator.Reconcile.Reviews;
 
 /// <summary>Decides the verdict on one cluster: first by how its plan ends, then by its effects, and then by its evidence.</summary>

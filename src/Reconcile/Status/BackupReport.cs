@@ -1,3 +1,5 @@
+using GitOpsOperator.Reconcile.Status.Text;
+
 namespace GitOpsOperator.Reconcile.Status;
 
 /// <param name="LastBackupAt">The start time of the newest verified backup, or null if no verified backup exists.</param>

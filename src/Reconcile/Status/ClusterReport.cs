@@ -1,7 +1,10 @@
 using GitOpsOperator.Drift.Comparison;
 using GitOpsOperator.Drift.Ledger;
 using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Plans;
+using GitOpsOperator.Reconcile.Status.Health;
+using GitOpsOperator.Reconcile.Status.History;
+using GitOpsOperator.Specs.Findings;
+using GitOpsOperator.Specs.Text;
 
 namespace GitOpsOperator.Reconcile.Status;
 

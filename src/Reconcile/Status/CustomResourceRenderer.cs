@@ -1,8 +1,8 @@
 using System.Text.Json.Nodes;
-using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Drift.Comparison;
-using GitOpsOperator.Drift.Owners;
 using GitOpsOperator.Reconcile.Decisions;
+using GitOpsOperator.Reconcile.Status.History;
+using GitOpsOperator.Specs.Text;
 
 namespace GitOpsOperator.Reconcile.Status;
 

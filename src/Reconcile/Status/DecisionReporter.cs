@@ -1,4 +1,7 @@
 using GitOpsOperator.Reconcile.Decisions;
+using GitOpsOperator.Reconcile.Decisions.Steps;
+using GitOpsOperator.Reconcile.Status.History;
+using GitOpsOperator.Reconcile.Status.Text;
 using Microsoft.Extensions.Logging;
 
 namespace GitOpsOperator.Reconcile.Status;

@@ -1,4 +1,7 @@
-using GitOpsOperator.Reconcile.Decisions;
+using GitOpsOperator.Reconcile.Decisions.Approvals;
+using GitOpsOperator.Reconcile.Status.Health;
+using GitOpsOperator.Reconcile.Status.History;
+using GitOpsOperator.Specs.Values;
 
 namespace GitOpsOperator.Reconcile.Status;
 

@@ -1,4 +1,5 @@
 using GitOpsOperator.Reconcile.Members;
+using GitOpsOperator.Reconcile.Members.Settings;
 
 namespace GitOpsOperator.Reconcile.Status;
 

@@ -1,7 +1,5 @@
 using System.Text.Json.Nodes;
-using System.Text.RegularExpressions;
 using GitOpsOperator.Specs.Kubernetes;
-using GitOpsOperator.Specs.Yaml;
 
 namespace GitOpsOperator.Specs.Charts;
 

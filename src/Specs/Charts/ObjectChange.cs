@@ -1,5 +1,4 @@
 using System.Buffers.Text;
-using System.Text;
 using GitOpsOperator.Specs.Kubernetes;
 
 namespace GitOpsOperator.Specs.Charts;

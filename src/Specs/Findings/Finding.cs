@@ -1,4 +1,6 @@
-namespace GitOpsOperator.Specs;
+using GitOpsOperator.Specs.Text;
+
+namespace GitOpsOperator.Specs.Findings;
 
 public enum FindingSeverity
 {

@@ -1,8 +1,7 @@
 using System.IO.Enumeration;
 using GitOpsOperator.Specs.Kubernetes;
-using GitOpsOperator.Specs.Yaml;
 
-namespace GitOpsOperator.Specs;
+namespace GitOpsOperator.Specs.Findings;
 
 /// <summary>
 /// Restricts the manifests of one source, so that write access to the source does not grant all of the operator's permissions. A

@@ -1,4 +1,4 @@
-namespace GitOpsOperator.Specs;
+namespace GitOpsOperator.Specs.Findings;
 
 /// <summary>The validation rules that apply to manifests of every kind. Each kind can define additional rules.</summary>
 public static class ManifestRules

@@ -1,4 +1,4 @@
-namespace GitOpsOperator.Specs;
+namespace GitOpsOperator.Specs.Findings;
 
 /// <summary>
 /// Checks the copy of a manifest that is stored in Kubernetes against the repository's policy. Each property covers one action, such as

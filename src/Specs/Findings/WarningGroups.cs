@@ -1,4 +1,4 @@
-namespace GitOpsOperator.Specs;
+namespace GitOpsOperator.Specs.Findings;
 
 /// <summary>Summarizes warnings that have one cause, so that they do not hide other findings.</summary>
 public static class WarningGroups

@@ -1,4 +1,4 @@
-using GitOpsOperator.Specs.Yaml;
+using GitOpsOperator.Specs.Values;
 using static GitOpsOperator.Specs.Kubernetes.StructureValidator;
 
 namespace GitOpsOperator.Specs.Kubernetes;

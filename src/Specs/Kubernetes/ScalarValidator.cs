@@ -1,6 +1,6 @@
 using System.Text.Json;
 using GitOpsOperator.Specs.Reading;
-using GitOpsOperator.Specs.Yaml;
+using GitOpsOperator.Specs.Values;
 
 namespace GitOpsOperator.Specs.Kubernetes;
 

@@ -1,5 +1,4 @@
 using System.Net;
-using GitOpsOperator.Specs.Yaml;
 
 namespace GitOpsOperator.Specs.Kubernetes;
 

@@ -65,7 +65,7 @@ public readonly struct SpecNode(JsonElement element) : IEquatable<SpecNode>
                 return _element.GetDouble();
             }
 
-            return Specs.Quantity.TryParse(Text, out var quantity) ? quantity.Approximate : null;
+            return GitOpsOperator.Specs.Values.Quantity.TryParse(Text, out var quantity) ? quantity.Approximate : null;
         }
     }
 

@@ -1,7 +1,6 @@
 using System.Buffers;
 using System.Text.Json;
 using GitOpsOperator.Specs.Reading;
-using GitOpsOperator.Specs.Yaml;
 
 namespace GitOpsOperator.Specs.Kubernetes;
 

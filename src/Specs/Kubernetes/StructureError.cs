@@ -1,5 +1,3 @@
-using GitOpsOperator.Specs.Yaml;
-
 namespace GitOpsOperator.Specs.Kubernetes;
 
 /// <summary>

@@ -1,5 +1,5 @@
 using GitOpsOperator.Specs.Reading;
-using GitOpsOperator.Specs.Yaml;
+using GitOpsOperator.Specs.Values;
 
 namespace GitOpsOperator.Specs.Kubernetes;
 

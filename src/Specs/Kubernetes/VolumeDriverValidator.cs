@@ -1,5 +1,3 @@
-using System.Text.RegularExpressions;
-using GitOpsOperator.Specs.Yaml;
 using static GitOpsOperator.Specs.Kubernetes.StructureValidator;
 
 namespace GitOpsOperator.Specs.Kubernetes;

@@ -1,5 +1,4 @@
-using System.Text.RegularExpressions;
-using GitOpsOperator.Specs.Yaml;
+using GitOpsOperator.Specs.Values;
 using static GitOpsOperator.Specs.Kubernetes.StructureValidator;
 
 namespace GitOpsOperator.Specs.Kubernetes;

@@ -1,4 +1,4 @@
-namespace GitOpsOperator.Specs;
+namespace GitOpsOperator.Specs.Manifests;
 
 /// <summary>The names of the source that consists of the objects which users apply with kubectl or Helm.</summary>
 public static class AppliedSource

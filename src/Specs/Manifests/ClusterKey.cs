@@ -1,4 +1,4 @@
-namespace GitOpsOperator.Specs;
+namespace GitOpsOperator.Specs.Manifests;
 
 /// <summary>Identifies a cluster. The domain is the type of workload, such as <c>etcd</c> or <c>prometheus</c>.</summary>
 public readonly record struct ClusterKey(string Domain, string Namespace, string Name) : IComparable<ClusterKey>

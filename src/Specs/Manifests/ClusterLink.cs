@@ -1,4 +1,4 @@
-namespace GitOpsOperator.Specs;
+namespace GitOpsOperator.Specs.Manifests;
 
 /// <summary>One cluster's use of another, such as a Prometheus that sends its alerts to an Alertmanager.</summary>
 /// <param name="Loss">What fails without the link, as a sentence without a period.</param>

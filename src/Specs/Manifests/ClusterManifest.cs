@@ -1,6 +1,6 @@
 using GitOpsOperator.Specs.Kubernetes;
 
-namespace GitOpsOperator.Specs;
+namespace GitOpsOperator.Specs.Manifests;
 
 /// <summary>
 /// A valid manifest that defines one cluster. Each type of workload (etcd, Prometheus or Alertmanager) has a derived record that adds its

@@ -1,4 +1,4 @@
-namespace GitOpsOperator.Specs;
+namespace GitOpsOperator.Specs.Manifests;
 
 /// <summary>
 /// The manifests, validation errors and warnings of one revision of a repository. A cluster's manifest is omitted if the cluster is the

@@ -1,6 +1,6 @@
 using System.Text.Json.Serialization;
 
-namespace GitOpsOperator.Specs;
+namespace GitOpsOperator.Specs.Manifests;
 
 /// <summary>Specifies how the operator handles changes to the live cluster that were not made through Git.</summary>
 [JsonConverter(typeof(JsonStringEnumConverter<DriftMode>))]

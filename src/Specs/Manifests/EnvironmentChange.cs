@@ -1,4 +1,4 @@
-namespace GitOpsOperator.Specs;
+namespace GitOpsOperator.Specs.Manifests;
 
 /// <summary>Both versions of one object, in the environments that change it alike.</summary>
 public sealed record EnvironmentChange<T>(List<string> Names, List<T> Before, List<T> After);

@@ -1,6 +1,4 @@
-using GitOpsOperator.Specs.Yaml;
-
-namespace GitOpsOperator.Specs;
+namespace GitOpsOperator.Specs.Manifests;
 
 /// <summary>
 /// Describes how Kustomize, Flux or Argo CD produced a <see cref="SourceFile"/>, and which repository files were the inputs.

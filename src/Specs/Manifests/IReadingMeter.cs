@@ -1,4 +1,4 @@
-namespace GitOpsOperator.Specs;
+namespace GitOpsOperator.Specs.Manifests;
 
 /// <summary>
 /// Tracks the cost of reading a Git revision. Either method can throw an exception to abort the read. The reader discards an aborted

@@ -1,7 +1,6 @@
 using System.Security.Cryptography;
-using System.Text;
 
-namespace GitOpsOperator.Specs;
+namespace GitOpsOperator.Specs.Manifests;
 
 /// <summary>A set of file paths. Sets are compared by digest for speed, because hundreds of manifests can share one set.</summary>
 public sealed class InputSet : IEquatable<InputSet>

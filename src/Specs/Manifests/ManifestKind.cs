@@ -1,6 +1,6 @@
 using GitOpsOperator.Specs.Reading;
 
-namespace GitOpsOperator.Specs;
+namespace GitOpsOperator.Specs.Manifests;
 
 /// <summary>A kind of manifest that the operator reads. Each workload module, such as the etcd module, registers its own kinds.</summary>
 public abstract class ManifestKind

@@ -1,4 +1,4 @@
-namespace GitOpsOperator.Specs;
+namespace GitOpsOperator.Specs.Manifests;
 
 /// <summary>Describes how Kustomize, Flux or Argo CD includes a manifest.</summary>
 /// <param name="Entry">

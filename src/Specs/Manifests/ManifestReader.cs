@@ -1,6 +1,6 @@
 using GitOpsOperator.Specs.Reading;
 
-namespace GitOpsOperator.Specs;
+namespace GitOpsOperator.Specs.Manifests;
 
 /// <summary>
 /// Parses the files of one Git revision into cluster manifests, validation errors and warnings. Invalid content never causes an exception.

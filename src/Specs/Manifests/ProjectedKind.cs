@@ -1,4 +1,4 @@
-namespace GitOpsOperator.Specs;
+namespace GitOpsOperator.Specs.Manifests;
 
 /// <summary>A custom resource kind through which Kubernetes users can view the clusters of one type of workload, such as etcd.</summary>
 /// <param name="Domain">The value of <see cref="ClusterKey.Domain"/> for these clusters.</param>

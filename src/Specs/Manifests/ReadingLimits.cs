@@ -1,4 +1,4 @@
-namespace GitOpsOperator.Specs;
+namespace GitOpsOperator.Specs.Manifests;
 
 /// <summary>
 /// Limits the memory and work that the operator spends on reading a repository. Repository content is untrusted, so the reader checks each

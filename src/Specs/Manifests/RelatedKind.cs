@@ -1,4 +1,4 @@
-namespace GitOpsOperator.Specs;
+namespace GitOpsOperator.Specs.Manifests;
 
 /// <summary>
 /// Describes kinds that another operator defines for the same purpose as one of this operator's kinds. This operator ignores manifests of

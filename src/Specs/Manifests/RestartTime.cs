@@ -1,4 +1,4 @@
-namespace GitOpsOperator.Specs;
+namespace GitOpsOperator.Specs.Manifests;
 
 /// <summary>Parses and formats the timestamp of a restart request, such as <c>2026-12-24T08:00:00Z</c>.</summary>
 public static class RestartTime

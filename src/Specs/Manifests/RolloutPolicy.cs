@@ -1,4 +1,4 @@
-namespace GitOpsOperator.Specs;
+namespace GitOpsOperator.Specs.Manifests;
 
 /// <summary>Specifies which changes restart running pods.</summary>
 public enum RolloutPolicy

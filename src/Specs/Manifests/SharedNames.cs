@@ -1,4 +1,4 @@
-namespace GitOpsOperator.Specs;
+namespace GitOpsOperator.Specs.Manifests;
 
 /// <summary>
 /// A Kubernetes object that the operator creates for a cluster. The object's name can collide with the name of another cluster's object.

@@ -1,4 +1,4 @@
-namespace GitOpsOperator.Specs;
+namespace GitOpsOperator.Specs.Manifests;
 
 /// <summary>An unparsed file from the repository.</summary>
 /// <param name="Path">The path relative to the repository root, with forward slashes.</param>

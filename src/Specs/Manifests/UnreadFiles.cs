@@ -1,4 +1,4 @@
-namespace GitOpsOperator.Specs;
+namespace GitOpsOperator.Specs.Manifests;
 
 /// <summary>
 /// The files of a Git revision that the operator could not fully read, and that may therefore contain unidentified manifests. Causes

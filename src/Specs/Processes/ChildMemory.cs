@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using GitOpsOperator.Specs.Values;
 
 namespace GitOpsOperator.Specs.Processes;
 

@@ -1,5 +1,3 @@
-using System.Text;
-
 namespace GitOpsOperator.Specs.Reading;
 
 /// <summary>Applies the rules of Argo CD and Flux that depend on parsed manifests.</summary>

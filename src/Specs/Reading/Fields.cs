@@ -1,5 +1,4 @@
 using System.Numerics;
-using GitOpsOperator.Specs.Yaml;
 
 namespace GitOpsOperator.Specs.Reading;
 

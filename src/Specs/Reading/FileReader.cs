@@ -1,5 +1,3 @@
-using GitOpsOperator.Specs.Yaml;
-
 namespace GitOpsOperator.Specs.Reading;
 
 /// <summary>The manifests and findings of one file. The result depends only on the file's path and content.</summary>

@@ -1,5 +1,3 @@
-using System.Text.RegularExpressions;
-
 namespace GitOpsOperator.Specs.Reading;
 
 /// <summary>Recognizes the files of Jsonnet, CUE, Terraform and Helmfile, which can generate manifests but are never evaluated.</summary>

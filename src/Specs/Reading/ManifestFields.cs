@@ -1,5 +1,3 @@
-using GitOpsOperator.Specs.Yaml;
-
 namespace GitOpsOperator.Specs.Reading;
 
 /// <summary>Flattens a manifest into field paths and values, which are used to show how two versions differ.</summary>

@@ -1,5 +1,3 @@
-using GitOpsOperator.Specs.Yaml;
-
 namespace GitOpsOperator.Specs.Reading;
 
 /// <summary>Determines the kind of a manifest and passes the manifest to that kind's reader.</summary>

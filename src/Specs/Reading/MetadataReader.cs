@@ -1,7 +1,3 @@
-using System.Text;
-using System.Text.RegularExpressions;
-using GitOpsOperator.Specs.Yaml;
-
 namespace GitOpsOperator.Specs.Reading;
 
 /// <summary>Reads <c>metadata</c> and identifies the cluster of a manifest, even if the manifest is invalid.</summary>

@@ -1,5 +1,3 @@
-using System.Text.RegularExpressions;
-
 namespace GitOpsOperator.Specs.Reading;
 
 /// <param name="Noun">The noun that messages use for a resource of this kind.</param>

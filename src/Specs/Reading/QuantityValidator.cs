@@ -1,4 +1,4 @@
-using GitOpsOperator.Specs.Yaml;
+using GitOpsOperator.Specs.Values;
 
 namespace GitOpsOperator.Specs.Reading;
 

@@ -1,6 +1,3 @@
-using System.Text.RegularExpressions;
-using GitOpsOperator.Specs.Yaml;
-
 namespace GitOpsOperator.Specs.Reading;
 
 /// <summary>

@@ -1,6 +1,4 @@
-using System.Text.RegularExpressions;
-
-namespace GitOpsOperator.Specs;
+namespace GitOpsOperator.Specs.Text;
 
 /// <summary>
 /// Makes untrusted text safe for CI logs, where runners execute commands that appear in the output. GitHub Actions executes lines that

@@ -1,8 +1,4 @@
-using System.Text;
-using System.Text.RegularExpressions;
-using GitOpsOperator.Specs.Yaml;
-
-namespace GitOpsOperator.Specs;
+namespace GitOpsOperator.Specs.Text;
 
 /// <summary>
 /// Escapes untrusted text from manifests and servers for use in the operator's Markdown. Escaping disables markup, mentions, issue

@@ -1,6 +1,4 @@
-using System.Text;
-
-namespace GitOpsOperator.Specs;
+namespace GitOpsOperator.Specs.Text;
 
 /// <summary>Shows the first items of a list, and counts the others.</summary>
 public static class ShortList

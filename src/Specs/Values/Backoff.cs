@@ -1,4 +1,4 @@
-namespace GitOpsOperator.Specs;
+namespace GitOpsOperator.Specs.Values;
 
 /// <summary>A retry delay that doubles with each consecutive failure.</summary>
 public readonly record struct Backoff(TimeSpan First, TimeSpan Max)

@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 
-namespace GitOpsOperator.Specs;
+namespace GitOpsOperator.Specs.Values;
 
 /// <summary>
 /// Remembers the last failure for each key, and postpones the next attempt by a delay that grows with each consecutive failure. Delays are

@@ -1,6 +1,6 @@
 using Cronos;
 
-namespace GitOpsOperator.Specs;
+namespace GitOpsOperator.Specs.Values;
 
 /// <summary>
 /// Evaluates a cron expression as a Kubernetes CronJob does. If the expression restricts both the day of the month and the day of the week,

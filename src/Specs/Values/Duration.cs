@@ -1,6 +1,4 @@
-using System.Text.RegularExpressions;
-
-namespace GitOpsOperator.Specs;
+namespace GitOpsOperator.Specs.Values;
 
 /// <summary>Parses and formats durations such as <c>500ms</c>, <c>10s</c>, <c>5m</c>, <c>1h30m</c> and <c>90d</c>.</summary>
 public static partial class Duration

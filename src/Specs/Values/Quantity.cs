@@ -2,9 +2,8 @@ using System.Diagnostics.CodeAnalysis;
 using System.Numerics;
 using System.Text.Json;
 using System.Text.Json.Serialization;
-using System.Text.RegularExpressions;
 
-namespace GitOpsOperator.Specs;
+namespace GitOpsOperator.Specs.Values;
 
 /// <summary>
 /// A Kubernetes quantity, such as <c>1Gi</c>, <c>500m</c> or <c>1e3</c>. Quantities are compared by value (<c>1000m</c> equals <c>1</c>)

@@ -1,6 +1,6 @@
 using System.Text.Json.Serialization;
 
-namespace GitOpsOperator.Specs;
+namespace GitOpsOperator.Specs.Values;
 
 /// <summary>The requests and limits of a container, keyed by resource name, such as <c>cpu</c> or <c>memory</c>.</summary>
 public sealed record ResourceRequirements(

@@ -1,7 +1,6 @@
-using System.Text;
 using System.Text.Json;
 
-namespace GitOpsOperator.Specs;
+namespace GitOpsOperator.Specs.Values;
 
 /// <summary>Reads JSON from Kubernetes objects. Users can edit those objects, so missing or malformed JSON yields null.</summary>
 public static class StoredJson

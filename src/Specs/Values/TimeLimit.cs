@@ -1,4 +1,4 @@
-namespace GitOpsOperator.Specs;
+namespace GitOpsOperator.Specs.Values;
 
 /// <summary>Cancels an operation after a duration on the injected clock, or as soon as the caller cancels it.</summary>
 public sealed class TimeLimit : IDisposable

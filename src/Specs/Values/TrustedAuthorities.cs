@@ -2,7 +2,7 @@ using System.Net.Security;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 
-namespace GitOpsOperator.Specs;
+namespace GitOpsOperator.Specs.Values;
 
 /// <summary>Validates server certificates against the root or intermediate CAs that a user has configured, and no other CAs.</summary>
 public sealed class TrustedAuthorities(X509Certificate2Collection authorities)

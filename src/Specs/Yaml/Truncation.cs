@@ -1,4 +1,3 @@
-using System.Text;
 using static GitOpsOperator.Specs.Yaml.DocumentSplitter;
 
 namespace GitOpsOperator.Specs.Yaml;

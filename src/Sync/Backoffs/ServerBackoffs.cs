@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using GitOpsOperator.Specs.Values;
 
 namespace GitOpsOperator.Sync.Backoffs;
 

@@ -1,3 +1,5 @@
+using GitOpsOperator.Specs.Values;
+
 namespace GitOpsOperator.Sync.Backoffs;
 
 /// <summary>Identifies the backoffs that apply to a call to a Git server or to a Git provider's API.</summary>

@@ -1,3 +1,5 @@
+using GitOpsOperator.Specs.Values;
+
 namespace GitOpsOperator.Sync.Budgets;
 
 /// <summary>

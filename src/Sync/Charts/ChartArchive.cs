@@ -1,8 +1,7 @@
 using System.Formats.Tar;
 using System.IO.Compression;
 using System.Security.Cryptography;
-using System.Text;
-using GitOpsOperator.Specs.Yaml;
+using GitOpsOperator.Specs.Values;
 
 namespace GitOpsOperator.Sync.Charts;
 

@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 using System.IO.Compression;
 using System.Net;
 using System.Net.Http.Headers;
-using System.Text;
+using GitOpsOperator.Specs.Values;
 
 namespace GitOpsOperator.Sync.Charts;
 

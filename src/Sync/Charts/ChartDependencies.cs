@@ -1,3 +1,5 @@
+using GitOpsOperator.Specs.Values;
+
 namespace GitOpsOperator.Sync.Charts;
 
 /// <summary>Completes the charts/ folders of one chart, as <c>helm dependency build</c> does.</summary>

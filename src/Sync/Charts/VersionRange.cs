@@ -1,4 +1,3 @@
-using System.Text.RegularExpressions;
 using Range = SemanticVersioning.Range;
 using Version = SemanticVersioning.Version;
 

@@ -1,6 +1,4 @@
-using System.Text;
 using GitOpsOperator.Specs.Reading;
-using GitOpsOperator.Sync.Git;
 using LibGit2Sharp;
 
 namespace GitOpsOperator.Sync.Files;

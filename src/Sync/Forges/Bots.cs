@@ -1,5 +1,3 @@
-using System.Text.RegularExpressions;
-
 namespace GitOpsOperator.Sync.Forges;
 
 /// <summary>Recognizes the pull requests of bots, which may be merged without any person reading the plan.</summary>

@@ -1,5 +1,5 @@
 using System.Security.Cryptography;
-using System.Text;
+using GitOpsOperator.Specs.Values;
 using GitOpsOperator.Sync.Backoffs;
 
 namespace GitOpsOperator.Sync.Forges;

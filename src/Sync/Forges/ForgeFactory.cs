@@ -1,7 +1,6 @@
 using GitOpsOperator.Sync.Forges.Gitea;
 using GitOpsOperator.Sync.Forges.GitHub;
 using GitOpsOperator.Sync.Forges.GitLab;
-using GitOpsOperator.Sync.Git;
 
 namespace GitOpsOperator.Sync.Forges;
 

@@ -1,5 +1,3 @@
-using GitOpsOperator.Sync.Git;
-
 namespace GitOpsOperator.Sync.Forges;
 
 /// <param name="repository">The URL of the repository's home page, without a trailing slash.</param>

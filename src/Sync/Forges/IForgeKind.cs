@@ -1,5 +1,3 @@
-using GitOpsOperator.Sync.Git;
-
 namespace GitOpsOperator.Sync.Forges;
 
 /// <summary>

@@ -1,5 +1,3 @@
-using System.Text.RegularExpressions;
-
 namespace GitOpsOperator.Sync.Git;
 
 /// <summary>Validates a configured ref and maps it to the candidate ref names on the remote.</summary>

@@ -1,9 +1,5 @@
-using System.Text;
 using GitOpsOperator.Specs.Kubernetes;
-using GitOpsOperator.Specs.Yaml;
-using GitOpsOperator.Sync.Git;
 using GitOpsOperator.Sync.Rendering.Flux;
-using GitOpsOperator.Sync.Rendering.Inputs;
 using GitOpsOperator.Sync.Rendering.Kustomize;
 
 namespace GitOpsOperator.Sync.Rendering;

@@ -1,8 +1,3 @@
-using GitOpsOperator.Specs.Yaml;
-using GitOpsOperator.Sync.Files;
-using GitOpsOperator.Sync.Git;
-using GitOpsOperator.Sync.Rendering.Inputs;
-
 namespace GitOpsOperator.Sync.Rendering;
 
 /// <summary>Collects the text of the changed files, and of the unchanged files that can hold configuration.</summary>

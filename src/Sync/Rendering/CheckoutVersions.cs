@@ -1,8 +1,4 @@
-using System.Text.RegularExpressions;
-using GitOpsOperator.Sync.Files;
-using GitOpsOperator.Sync.Git;
 using GitOpsOperator.Sync.Rendering.Argo;
-using GitOpsOperator.Sync.Rendering.Inputs;
 using GitOpsOperator.Sync.Rendering.Kustomize;
 using LibGit2Sharp;
 

@@ -1,6 +1,3 @@
-using GitOpsOperator.Specs.Yaml;
-using GitOpsOperator.Sync.Rendering.Inputs;
-
 namespace GitOpsOperator.Sync.Rendering;
 
 /// <summary>Sets an Application's destination namespace on the manifests that have no namespace, as Argo CD does.</summary>

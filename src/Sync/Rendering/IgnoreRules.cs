@@ -1,5 +1,3 @@
-using GitOpsOperator.Sync.Files;
-using GitOpsOperator.Sync.Rendering.Inputs;
 using LibGit2Sharp;
 
 namespace GitOpsOperator.Sync.Rendering;

@@ -1,8 +1,5 @@
 using GitOpsOperator.Specs.Reading;
-using GitOpsOperator.Specs.Yaml;
 using GitOpsOperator.Sync.Budgets;
-using GitOpsOperator.Sync.Files;
-using GitOpsOperator.Sync.Rendering.Inputs;
 using GitOpsOperator.Sync.Rendering.Kustomize;
 using LibGit2Sharp;
 

@@ -1,7 +1,3 @@
-using GitOpsOperator.Specs.Yaml;
-using GitOpsOperator.Sync.Git;
-using GitOpsOperator.Sync.Rendering.Inputs;
-
 namespace GitOpsOperator.Sync.Rendering;
 
 /// <summary>Reports each supported manifest under the configured folder that no source has read.</summary>

@@ -1,7 +1,4 @@
 using GitOpsOperator.Specs.Kubernetes;
-using GitOpsOperator.Specs.Yaml;
-using GitOpsOperator.Sync.Files;
-using GitOpsOperator.Sync.Rendering.Inputs;
 using GitOpsOperator.Sync.Rendering.Kustomize;
 
 namespace GitOpsOperator.Sync.Rendering;

@@ -1,6 +1,4 @@
-using System.Text;
 using GitOpsOperator.Specs.Reading;
-using GitOpsOperator.Sync.Files;
 
 namespace GitOpsOperator.Sync.Rendering;
 

@@ -1,8 +1,6 @@
 using GitOpsOperator.Specs.Reading;
-using GitOpsOperator.Sync.Files;
 using GitOpsOperator.Sync.Rendering.Argo;
 using GitOpsOperator.Sync.Rendering.Flux;
-using GitOpsOperator.Sync.Rendering.Inputs;
 
 namespace GitOpsOperator.Sync.Rendering;
 

@@ -1,7 +1,4 @@
 using GitOpsOperator.Specs.Reading;
-using GitOpsOperator.Sync.Files;
-using GitOpsOperator.Sync.Git;
-using GitOpsOperator.Sync.Rendering.Inputs;
 using GitOpsOperator.Sync.Rendering.Kustomize;
 using LibGit2Sharp;
 

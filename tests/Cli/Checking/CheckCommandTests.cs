@@ -1,13 +1,8 @@
-using System.Text.Json.Nodes;
 using GitOpsOperator.Cli.Checking;
 using GitOpsOperator.Drift.Owners;
-using GitOpsOperator.Operator.Tests.Deploy;
-using GitOpsOperator.Operator.Tests.Running;
-using GitOpsOperator.TestKit;
-using k8s;
-using k8s.Models;
+using GitOpsOperator.OperatorKit.Deploy;
 
-namespace GitOpsOperator.Operator.Tests.Commands;
+namespace GitOpsOperator.Cli.Tests.Checking;
 
 /// <summary><c>check</c> reports missing prerequisites, both before and after the operator is installed.</summary>
 [Tier(Tier.Long)]

@@ -1,9 +1,6 @@
-using System.Text.RegularExpressions;
-using GitOpsOperator.Operator.Tests.Running;
 using GitOpsOperator.Sandbox.Api;
-using GitOpsOperator.TestKit;
 
-namespace GitOpsOperator.Operator.Tests.Commands;
+namespace GitOpsOperator.Cli.Tests.Client;
 
 /// <summary>Commands select the API server in the same way as kubectl, and print its address.</summary>
 [Tier(Tier.Test)]

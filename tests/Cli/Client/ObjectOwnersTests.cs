@@ -1,12 +1,8 @@
 using System.Net;
-using GitOpsOperator.Cli.Running;
 using GitOpsOperator.Drift.Owners;
 using GitOpsOperator.Sandbox.Api;
-using GitOpsOperator.Specs;
-using k8s;
-using k8s.Models;
 
-namespace GitOpsOperator.Operator.Tests.Commands;
+namespace GitOpsOperator.Cli.Tests.Client;
 
 /// <summary>Commands can find the operator that manages a running cluster of any kind.</summary>
 public sealed class ObjectOwnersTests

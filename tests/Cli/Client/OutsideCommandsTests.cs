@@ -1,14 +1,8 @@
-using GitOpsOperator.Cli;
-using GitOpsOperator.Cli.Running;
+using GitOpsOperator.Cli.Folders;
 using GitOpsOperator.Operator.Configuration;
-using GitOpsOperator.Operator.Tests.Running;
-using GitOpsOperator.Reconcile.Engine;
-using GitOpsOperator.Specs;
-using k8s;
-using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Hosting;
+using GitOpsOperator.Reconcile.Engine.Contract;
 
-namespace GitOpsOperator.Operator.Tests.Commands;
+namespace GitOpsOperator.Cli.Tests.Client;
 
 /// <summary>Tests the commands as a user who has only a kubeconfig and, for <c>plan</c>, a folder of manifests.</summary>
 [Tier(Tier.Long)]
@@ -245,7 +239,7 @@ public sealed class OutsideCommandsTests(ITestOutputHelper output)
             configure: configuration =>
             {
                 var etcd = configuration.Modules.Select(module => module.Options!).Single(options => options.Section == "etcd");
-                ((Domains.Etcd.EtcdManagement)etcd.Values).Tls = tls;
+                ((GitOpsOperator.Domains.Etcd.EtcdManagement)etcd.Values).Tls = tls;
             }
         );
 

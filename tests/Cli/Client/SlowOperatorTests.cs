@@ -1,16 +1,11 @@
 using System.Net;
 using GitOpsOperator.Operator.ChangeControl;
 using GitOpsOperator.Operator.Election;
-using GitOpsOperator.Operator.Outputs.Http;
-using GitOpsOperator.Operator.Outputs.Reports;
 using GitOpsOperator.Operator.Requests;
-using GitOpsOperator.Operator.Tests.Running;
-using k8s;
-using k8s.Models;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 
-namespace GitOpsOperator.Operator.Tests.Commands;
+namespace GitOpsOperator.Cli.Tests.Client;
 
 /// <summary>Tests the commands against an operator that is busy or is changing its active replica.</summary>
 [Tier(Tier.Long)]

@@ -1,16 +1,14 @@
 using System.Collections.Concurrent;
 using System.Text;
-using GitOpsOperator.Domains.Etcd.Live;
+using GitOpsOperator.Domains.Etcd.Live.Desired;
 using GitOpsOperator.Domains.Etcd.Rendering;
 using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Sandbox.Objects;
-using GitOpsOperator.Specs;
-using GitOpsOperator.TestKit;
+using GitOpsOperator.Specs.Findings;
 using GitOpsOperator.TestKit.Etcd;
-using k8s.Models;
 using Microsoft.AspNetCore.Http;
 
-namespace GitOpsOperator.Operator.Tests.Commands;
+namespace GitOpsOperator.Cli.Tests.Client;
 
 /// <summary>
 /// Runs the upload command of a snapshot pod and the download command of a restore pod with the environment that EKS injects for an IAM

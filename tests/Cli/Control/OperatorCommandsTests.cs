@@ -1,16 +1,7 @@
-using System.Text.RegularExpressions;
-using GitOpsOperator.Cli.Running;
 using GitOpsOperator.Operator.Configuration;
 using GitOpsOperator.Operator.Election;
-using GitOpsOperator.Operator.Outputs.Http;
-using GitOpsOperator.Operator.Tests.Running;
-using GitOpsOperator.Reconcile.Status;
-using GitOpsOperator.TestKit;
-using k8s;
-using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Hosting;
 
-namespace GitOpsOperator.Operator.Tests.Commands;
+namespace GitOpsOperator.Cli.Tests.Control;
 
 /// <summary>Tests the commands for daily use against a running operator.</summary>
 [Tier(Tier.Long)]

@@ -1,19 +1,13 @@
 using System.Collections.Immutable;
-using GitOpsOperator.Cli;
-using GitOpsOperator.Cli.Running;
 using GitOpsOperator.Operator.ChangeControl;
 using GitOpsOperator.Operator.Outputs.StatusBranch;
 using GitOpsOperator.Operator.State;
-using GitOpsOperator.Operator.Tests.Outputs.Page;
-using GitOpsOperator.Operator.Tests.Repositories;
-using GitOpsOperator.Reconcile.Commands;
+using GitOpsOperator.OperatorKit.Page;
 using GitOpsOperator.Reconcile.Decisions;
 using GitOpsOperator.Reconcile.Plans;
-using GitOpsOperator.Reconcile.Status;
-using GitOpsOperator.Specs;
-using GitOpsOperator.TestKit;
+using GitOpsOperator.Specs.Findings;
 
-namespace GitOpsOperator.Operator.Tests.Commands;
+namespace GitOpsOperator.Cli.Tests.Control;
 
 /// <summary>
 /// Without a configuration file, <c>plan</c> and <c>diff</c> succeed only if the operator confirms that all clusters match Git.

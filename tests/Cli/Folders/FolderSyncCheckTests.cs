@@ -1,11 +1,9 @@
-using GitOpsOperator.Cli;
+using GitOpsOperator.Cli.Folders;
 using GitOpsOperator.Operator.Clusters;
-using GitOpsOperator.Operator.Configuration;
-using GitOpsOperator.Operator.Outputs.Reports;
-using GitOpsOperator.Reconcile.Engine;
-using GitOpsOperator.Specs;
+using GitOpsOperator.Operator.Configuration.Reading;
+using GitOpsOperator.Reconcile.Engine.Contract;
 
-namespace GitOpsOperator.Operator.Tests.Commands;
+namespace GitOpsOperator.Cli.Tests.Folders;
 
 /// <summary>
 /// In these tests, a local folder defines etcd/orders in b/, but the cluster was created from a/ by the repository entry 'a'.

@@ -1,10 +1,8 @@
-using GitOpsOperator.Cli;
+using GitOpsOperator.Cli.Folders;
 using GitOpsOperator.Domains.Etcd.Spec;
-using GitOpsOperator.Specs;
-using GitOpsOperator.TestKit;
 using GitOpsOperator.TestKit.Git;
 
-namespace GitOpsOperator.Operator.Tests.Commands;
+namespace GitOpsOperator.Cli.Tests.Folders;
 
 /// <summary>Reads <c>examples/kustomize</c> as the root of a repository, as its README instructs.</summary>
 [Tier(Tier.Test)]

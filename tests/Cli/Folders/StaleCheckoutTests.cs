@@ -1,14 +1,10 @@
 using System.Text;
 using System.Text.Json;
-using System.Text.Json.Nodes;
-using GitOpsOperator.Operator.Outputs.Http;
-using GitOpsOperator.Operator.Tests.Running;
 using GitOpsOperator.Sync.Git;
 using GitOpsOperator.TestKit.Git;
 using LibGit2Sharp;
-using Microsoft.Extensions.DependencyInjection;
 
-namespace GitOpsOperator.Operator.Tests.Commands;
+namespace GitOpsOperator.Cli.Tests.Folders;
 
 [Tier(Tier.Test)]
 public sealed class StaleCheckoutTests

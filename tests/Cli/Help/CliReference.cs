@@ -1,12 +1,9 @@
 using System.CommandLine;
 using System.Text;
-using System.Text.RegularExpressions;
 using System.Xml.Linq;
-using GitOpsOperator.Cli;
 using GitOpsOperator.Cli.Help;
-using GitOpsOperator.Reconcile.Commands;
 
-namespace GitOpsOperator.Operator.Tests.Commands;
+namespace GitOpsOperator.Cli.Tests.Help;
 
 /// <summary>Generates docs/cli.md from the descriptions, examples, arguments, options and exit codes of the commands.</summary>
 internal static partial class CliReference

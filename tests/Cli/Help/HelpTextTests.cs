@@ -1,8 +1,7 @@
 using System.CommandLine;
-using GitOpsOperator.Cli;
 using GitOpsOperator.Cli.Help;
 
-namespace GitOpsOperator.Operator.Tests.Commands;
+namespace GitOpsOperator.Cli.Tests.Help;
 
 /// <summary>The main help is a short list of commands. Details and examples appear in each command's own help.</summary>
 public sealed class HelpTextTests

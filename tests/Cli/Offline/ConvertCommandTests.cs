@@ -1,7 +1,6 @@
-using GitOpsOperator.Reconcile.Commands;
-using static GitOpsOperator.Operator.Tests.Commands.Converting.StackSample;
+using static GitOpsOperator.Cli.Tests.Offline.StackSample;
 
-namespace GitOpsOperator.Operator.Tests.Commands.Converting;
+namespace GitOpsOperator.Cli.Tests.Offline;
 
 /// <summary>Tests <c>convert</c> with rendered manifests.</summary>
 public sealed class ConvertCommandTests : IDisposable

@@ -1,15 +1,11 @@
 using System.IO.Compression;
 using System.Text;
 using System.Text.Json;
-using System.Text.Json.Nodes;
-using GitOpsOperator.Operator.Tests.Deploy.Chart;
-using GitOpsOperator.Operator.Tests.Running;
-using GitOpsOperator.Reconcile.Commands;
+using GitOpsOperator.OperatorKit.Deploy;
 using GitOpsOperator.TestKit.Manifests;
-using k8s;
-using static GitOpsOperator.Operator.Tests.Commands.Converting.StackSample;
+using static GitOpsOperator.Cli.Tests.Offline.StackSample;
 
-namespace GitOpsOperator.Operator.Tests.Commands.Converting;
+namespace GitOpsOperator.Cli.Tests.Offline;
 
 /// <summary>Tests <c>convert --release</c> against an API server that has only some of the CRDs.</summary>
 [Tier(Tier.Test)]
@@ -108,7 +104,7 @@ public sealed class ConvertLiveReleaseTests : IDisposable
             "https://git.example.org/platform.git"
         );
 
-        var chart = TestKit.Checkout.File("deploy", "chart");
+        var chart = GitOpsOperator.TestKit.Checkout.File("deploy", "chart");
         var rendered = await Helm.RunAsync(Token, "template", "gitops-operator", chart, "--values", _sample.GetPath(OperatorValues));
 
         Assert.Contains("obs-kubelet", Manifests.Text(Manifests.Read(rendered)["Role kube-system/gitops-operator-kubelet-service"]));

@@ -1,9 +1,4 @@
-using System.Text.RegularExpressions;
-using GitOpsOperator.Cli;
-using GitOpsOperator.Reconcile.Commands;
-using GitOpsOperator.TestKit;
-
-namespace GitOpsOperator.Operator.Tests.Commands;
+namespace GitOpsOperator.Cli.Tests.Offline;
 
 public sealed class InitCommandTests
 {

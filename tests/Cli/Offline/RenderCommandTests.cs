@@ -1,8 +1,7 @@
-using System.Text.Json.Nodes;
-using GitOpsOperator.Cli;
-using static GitOpsOperator.Operator.Tests.Rendering.Manifests;
+using GitOpsOperator.OperatorKit.Rendering;
+using static GitOpsOperator.OperatorKit.Rendering.Manifests;
 
-namespace GitOpsOperator.Operator.Tests.Rendering;
+namespace GitOpsOperator.Cli.Tests.Offline;
 
 /// <summary><c>validate</c> renders a folder as the operator does.</summary>
 [Tier(Tier.Test)]

@@ -1,9 +1,6 @@
-using System.Text.Json.Nodes;
-using GitOpsOperator.Cli;
-using GitOpsOperator.Operator.Tests.Deploy.Chart;
-using GitOpsOperator.Reconcile.Commands;
+using GitOpsOperator.OperatorKit.Deploy;
 
-namespace GitOpsOperator.Operator.Tests.Commands.Converting;
+namespace GitOpsOperator.Cli.Tests.Offline;
 
 /// <summary>Builds a small release in the style of kube-prometheus-stack, and runs <c>convert</c> in a temporary Git checkout.</summary>
 internal sealed class StackSample : IDisposable

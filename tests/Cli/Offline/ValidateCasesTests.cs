@@ -1,8 +1,4 @@
-using System.Text.RegularExpressions;
-using GitOpsOperator.Cli;
-using GitOpsOperator.TestKit;
-
-namespace GitOpsOperator.Operator.Tests.Commands;
+namespace GitOpsOperator.Cli.Tests.Offline;
 
 /// <summary>
 /// Runs <c>validate</c> on realistic manifests. Each NAME.yaml has a NAME.expect file with the expected results. Each line of that file is

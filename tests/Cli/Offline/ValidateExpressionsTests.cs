@@ -1,7 +1,4 @@
-using System.Text.Json.Nodes;
-using GitOpsOperator.Cli;
-
-namespace GitOpsOperator.Operator.Tests.Commands;
+namespace GitOpsOperator.Cli.Tests.Offline;
 
 /// <summary><c>validate</c> runs promtool, so that a CI job detects invalid rule expressions before they reach the operator.</summary>
 public sealed class ValidateExpressionsTests : IDisposable

@@ -1,8 +1,4 @@
-using System.Text.Json.Nodes;
-using GitOpsOperator.Cli;
-using GitOpsOperator.Specs;
-
-namespace GitOpsOperator.Operator.Tests.Commands;
+namespace GitOpsOperator.Cli.Tests.Offline;
 
 /// <summary>Runs <c>validate</c> as pre-commit hooks and CI jobs do.</summary>
 public sealed class ValidateFilesTests : IDisposable

@@ -1,7 +1,4 @@
-using System.Text.Json.Nodes;
-using GitOpsOperator.Cli;
-
-namespace GitOpsOperator.Operator.Tests.Commands;
+namespace GitOpsOperator.Cli.Tests.Offline;
 
 /// <summary>
 /// <c>validate --config</c> applies the settings of one configured repository to a folder, and reports which repository it used.

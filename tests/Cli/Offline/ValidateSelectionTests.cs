@@ -1,7 +1,4 @@
-using GitOpsOperator.Cli;
-using GitOpsOperator.TestKit;
-
-namespace GitOpsOperator.Operator.Tests.Commands;
+namespace GitOpsOperator.Cli.Tests.Offline;
 
 /// <summary><c>validate</c> checks each resource against the servers that select it.</summary>
 public sealed class ValidateSelectionTests : IDisposable

@@ -1,6 +1,4 @@
-using GitOpsOperator.Cli;
-
-namespace GitOpsOperator.Operator.Tests.Commands;
+namespace GitOpsOperator.Cli.Tests.Offline;
 
 public sealed class ValidateTemplateTests : IDisposable
 {

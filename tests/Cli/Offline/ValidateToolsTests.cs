@@ -1,8 +1,6 @@
-using GitOpsOperator.Operator.Tests.Running;
-using GitOpsOperator.TestKit;
 using GitOpsOperator.TestKit.Git;
 
-namespace GitOpsOperator.Operator.Tests.Commands;
+namespace GitOpsOperator.Cli.Tests.Offline;
 
 /// <summary>Runs commands as processes, with promtool, amtool and Kustomize on the PATH.</summary>
 [Tier(Tier.Test)]

@@ -1,9 +1,6 @@
-using System.Text.Json.Nodes;
-using GitOpsOperator.Cli;
-using GitOpsOperator.Cli.Running;
 using Microsoft.Extensions.Time.Testing;
 
-namespace GitOpsOperator.Operator.Tests.Commands;
+namespace GitOpsOperator.Cli.Tests.Parsing;
 
 /// <summary>Tests the behavior that all commands share.</summary>
 public sealed class CommandLineTests : IDisposable

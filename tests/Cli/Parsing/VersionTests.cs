@@ -1,9 +1,6 @@
-using System.Text.RegularExpressions;
 using System.Xml.Linq;
-using GitOpsOperator.Cli;
-using GitOpsOperator.TestKit;
 
-namespace GitOpsOperator.Operator.Tests.Commands;
+namespace GitOpsOperator.Cli.Tests.Parsing;
 
 /// <summary>Directory.Build.props defines the version. All other files that contain the version must match it.</summary>
 public sealed partial class VersionTests

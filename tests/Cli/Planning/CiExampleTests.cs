@@ -1,11 +1,8 @@
-using GitOpsOperator.Cli.Running;
 using GitOpsOperator.Domains.Alertmanager;
 using GitOpsOperator.Domains.Prometheus;
-using GitOpsOperator.Operator.Tests.Running;
 using GitOpsOperator.TestKit.Git;
-using k8s;
 
-namespace GitOpsOperator.Operator.Tests.Commands;
+namespace GitOpsOperator.Cli.Tests.Planning;
 
 /// <summary>Runs the example CI jobs on pull requests that contain a manifest of each kind.</summary>
 [Tier(Tier.Long)]

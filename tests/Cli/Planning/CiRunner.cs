@@ -1,10 +1,8 @@
 using System.Diagnostics;
-using GitOpsOperator.Operator.Tests.Running;
-using GitOpsOperator.TestKit;
 using GitOpsOperator.TestKit.Git;
 using YamlDotNet.RepresentationModel;
 
-namespace GitOpsOperator.Operator.Tests.Commands;
+namespace GitOpsOperator.Cli.Tests.Planning;
 
 /// <summary>
 /// Runs the unmodified jobs in <c>examples/ci/</c> with fake CI tools. The fake <c>docker</c> runs the locally built program. The fake

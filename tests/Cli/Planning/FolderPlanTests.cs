@@ -1,8 +1,4 @@
-using GitOpsOperator.Operator.Tests.Running;
-using GitOpsOperator.TestKit;
-using k8s;
-
-namespace GitOpsOperator.Operator.Tests.Commands;
+namespace GitOpsOperator.Cli.Tests.Planning;
 
 /// <summary><c>plan PATH</c> gives the same result as <c>plan --revision</c>, or it names the checks that it skipped.</summary>
 [Tier(Tier.Long)]

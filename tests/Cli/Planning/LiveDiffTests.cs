@@ -1,12 +1,10 @@
-using GitOpsOperator.Cli;
+using GitOpsOperator.Cli.Planning;
 using GitOpsOperator.Drift.Comparison;
 using GitOpsOperator.Drift.Ledger;
-using GitOpsOperator.Reconcile.Commands;
 using GitOpsOperator.Reconcile.Decisions;
 using GitOpsOperator.Reconcile.Plans;
-using GitOpsOperator.Specs;
 
-namespace GitOpsOperator.Operator.Tests.Commands;
+namespace GitOpsOperator.Cli.Tests.Planning;
 
 /// <summary><c>diff --config</c> distinguishes a manifest that is only accepted from a manifest that is fully applied.</summary>
 public sealed class LiveDiffTests

@@ -1,12 +1,8 @@
-using GitOpsOperator.Cli;
-using GitOpsOperator.Cli.Running;
+using GitOpsOperator.Cli.Planning;
 using GitOpsOperator.Operator.Configuration;
-using GitOpsOperator.Operator.Tests.Outputs.Page;
-using GitOpsOperator.Operator.Tests.Running;
-using GitOpsOperator.Reconcile.Commands;
-using GitOpsOperator.Reconcile.Status;
+using GitOpsOperator.OperatorKit.Page;
 
-namespace GitOpsOperator.Operator.Tests.Commands;
+namespace GitOpsOperator.Cli.Tests.Planning;
 
 /// <summary>Tests the output of <c>plan</c> for a cluster that the running operator cannot currently change.</summary>
 [Tier(Tier.Test)]

@@ -1,16 +1,10 @@
-using GitOpsOperator.Cli;
 using GitOpsOperator.Domains.Prometheus;
 using GitOpsOperator.Operator.Configuration;
-using GitOpsOperator.Operator.Tests.Deploy;
-using GitOpsOperator.Operator.Tests.Running;
-using GitOpsOperator.Reconcile.Status;
-using GitOpsOperator.TestKit;
+using GitOpsOperator.OperatorKit.Deploy;
 using GitOpsOperator.TestKit.Manifests;
-using k8s;
-using Microsoft.Extensions.Hosting;
-using static GitOpsOperator.Operator.Tests.Commands.ValidateSelectionTests;
+using static GitOpsOperator.Cli.Tests.Offline.ValidateSelectionTests;
 
-namespace GitOpsOperator.Operator.Tests.Commands;
+namespace GitOpsOperator.Cli.Tests.Planning;
 
 /// <summary>Plans and applies changes to a Prometheus that has no replicas, and therefore converges without a kubelet.</summary>
 [Tier(Tier.Test)]

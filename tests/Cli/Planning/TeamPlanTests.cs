@@ -1,8 +1,6 @@
-using GitOpsOperator.Cli;
-using GitOpsOperator.Operator.Tests.Applied;
-using GitOpsOperator.TestKit;
+using GitOpsOperator.OperatorKit.Applied;
 
-namespace GitOpsOperator.Operator.Tests.Commands;
+namespace GitOpsOperator.Cli.Tests.Planning;
 
 [Tier(Tier.Test)]
 public sealed class TeamPlanTests

@@ -1,9 +1,4 @@
-using System.Text.RegularExpressions;
-using GitOpsOperator.Cli;
-using GitOpsOperator.Cli.Running;
-using GitOpsOperator.Reconcile.Commands;
-
-namespace GitOpsOperator.Operator.Tests.Commands;
+namespace GitOpsOperator.Cli.Tests.Results;
 
 public sealed partial class ColorTests : IDisposable
 {

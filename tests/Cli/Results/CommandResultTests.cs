@@ -1,13 +1,10 @@
-using System.Text.Json.Nodes;
-using GitOpsOperator.Cli;
 using GitOpsOperator.Operator.Outputs.Commands;
-using GitOpsOperator.Reconcile.Commands;
 using GitOpsOperator.Reconcile.Decisions;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Reviews;
-using GitOpsOperator.Specs;
+using GitOpsOperator.Specs.Findings;
 
-namespace GitOpsOperator.Operator.Tests.Commands;
+namespace GitOpsOperator.Cli.Tests.Results;
 
 /// <summary>All sources of a result share one exit rule and one printer.</summary>
 public sealed class CommandResultTests

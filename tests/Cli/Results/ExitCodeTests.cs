@@ -1,12 +1,9 @@
 using System.Globalization;
 using System.Net;
-using System.Text.RegularExpressions;
-using GitOpsOperator.Cli;
-using GitOpsOperator.Reconcile.Commands;
-using GitOpsOperator.TestKit;
+using GitOpsOperator.Cli.Tests.Help;
 using k8s.Autorest;
 
-namespace GitOpsOperator.Operator.Tests.Commands;
+namespace GitOpsOperator.Cli.Tests.Results;
 
 /// <summary>Scripts rely on the exit codes, so the enum, the help of each command and docs/cli.md must agree.</summary>
 public sealed partial class ExitCodeTests : IDisposable

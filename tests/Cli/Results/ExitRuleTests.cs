@@ -1,10 +1,7 @@
-using GitOpsOperator.Operator.Configuration;
-using GitOpsOperator.Operator.Outputs.Http;
-using GitOpsOperator.Operator.Tests.Running;
-using GitOpsOperator.TestKit;
-using Microsoft.Extensions.DependencyInjection;
+using GitOpsOperator.Cli.Tests.Help;
+using GitOpsOperator.Operator.Configuration.Reading;
 
-namespace GitOpsOperator.Operator.Tests.Commands;
+namespace GitOpsOperator.Cli.Tests.Results;
 
 /// <summary>
 /// Checks the exit code rule in docs/cli.md for every command. A command exits with 0 only if it checked all of its input and found no

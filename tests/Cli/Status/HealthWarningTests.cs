@@ -1,8 +1,4 @@
-using GitOpsOperator.Cli;
-using GitOpsOperator.Reconcile.Commands;
-using GitOpsOperator.Reconcile.Status;
-
-namespace GitOpsOperator.Operator.Tests.Commands;
+namespace GitOpsOperator.Cli.Tests.Status;
 
 /// <summary>Covers the warnings that <c>sync</c> prints for a cluster that matches Git.</summary>
 public sealed class HealthWarningTests

@@ -1,10 +1,4 @@
-using GitOpsOperator.Operator.Outputs.Http;
-using GitOpsOperator.Operator.Tests.Running;
-using GitOpsOperator.TestKit;
-using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Hosting;
-
-namespace GitOpsOperator.Operator.Tests.Commands;
+namespace GitOpsOperator.Cli.Tests.Status;
 
 /// <summary>Tests <c>status</c> against a running operator.</summary>
 [Tier(Tier.Test)]

@@ -1,8 +1,4 @@
-using GitOpsOperator.Cli.Running;
-using GitOpsOperator.Operator.Outputs.Reports;
-using GitOpsOperator.Reconcile.Commands;
-
-namespace GitOpsOperator.Operator.Tests.Commands;
+namespace GitOpsOperator.Cli.Tests.Status;
 
 /// <summary><c>status</c> prints errors and blockers first, fits its tables in the terminal and summarizes warnings.</summary>
 public sealed class StatusLayoutTests

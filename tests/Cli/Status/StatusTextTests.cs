@@ -1,8 +1,4 @@
-using GitOpsOperator.Cli.Running;
-using GitOpsOperator.Operator.Outputs.Reports;
-using GitOpsOperator.Reconcile.Commands;
-
-namespace GitOpsOperator.Operator.Tests.Commands;
+namespace GitOpsOperator.Cli.Tests.Status;
 
 /// <summary>Tests how <c>status</c> and <c>explain</c> format the operator's status.</summary>
 public sealed class StatusTextTests

@@ -1,11 +1,11 @@
 using System.Collections.Concurrent;
 using System.Globalization;
 using GitOpsOperator.Operator.Requests;
-using GitOpsOperator.Operator.Tests.Outputs.Page;
+using GitOpsOperator.OperatorKit.Page;
 using GitOpsOperator.Reconcile.Plans;
-using Microsoft.AspNetCore.Http;
+using HttpResults = Microsoft.AspNetCore.Http.Results;
 
-namespace GitOpsOperator.Operator.Tests.Commands;
+namespace GitOpsOperator.Cli.Tests.Status;
 
 /// <summary>Tests <c>wait</c> immediately after a push, while the operator's status is still stale.</summary>
 [Tier(Tier.Long)]
@@ -27,7 +27,7 @@ public sealed class WaitCommandTests
                 waited.Enqueue(int.Parse(request.Query[PollRoutes.WaitedParameter]!, CultureInfo.InvariantCulture));
                 if (waited.Count < 3)
                 {
-                    return Results.Accepted();
+                    return HttpResults.Accepted();
                 }
 
                 _sample.Add(
@@ -37,7 +37,7 @@ public sealed class WaitCommandTests
                         Skipped = [SkippedResource.Create("rules.yaml:1", "PrometheusRule a/b", "bad expression")],
                     }
                 );
-                return Results.Ok();
+                return HttpResults.Ok();
             }
         );
 
@@ -52,7 +52,7 @@ public sealed class WaitCommandTests
     [Fact]
     public async Task Wait_does_not_succeed_on_a_status_from_before_the_poll()
     {
-        await using var page = await ServedPage.StartPollingAsync(_sample, _ => Results.Accepted());
+        await using var page = await ServedPage.StartPollingAsync(_sample, _ => HttpResults.Accepted());
 
         var (code, text) = await WaitAsync(page, "1s");
 
@@ -69,7 +69,7 @@ public sealed class WaitCommandTests
         var skipped = SkippedResource.Create("rules.yaml:1", "PrometheusRule a/b", "bad expression");
         _sample.Add("platform", PageSample.Converged("team-001", 1) with { Skipped = [skipped] });
         _sample.Add("platform", PageSample.Converged("team-002", 2));
-        await using var page = await ServedPage.StartPollingAsync(_sample, _ => Results.Ok());
+        await using var page = await ServedPage.StartPollingAsync(_sample, _ => HttpResults.Ok());
 
         var (code, text) = await WaitAsync(page, "1m", second, third);
 

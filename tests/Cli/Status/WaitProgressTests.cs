@@ -1,11 +1,7 @@
 using System.Text.Json;
-using GitOpsOperator.Cli.Running;
-using GitOpsOperator.Operator.Outputs.Reports;
-using GitOpsOperator.Reconcile.Commands;
-using GitOpsOperator.Specs;
 using GitOpsOperator.Sync.Git;
 
-namespace GitOpsOperator.Operator.Tests.Commands;
+namespace GitOpsOperator.Cli.Tests.Status;
 
 /// <summary>A cluster has converged at a commit only if the operator has read the commit and has observed the cluster since then.</summary>
 public sealed class WaitProgressTests

@@ -1,16 +1,9 @@
 using System.Net;
 using System.Net.Sockets;
-using GitOpsOperator.Cli.Running;
 using GitOpsOperator.Operator.ChangeControl;
 using GitOpsOperator.Operator.Election;
-using GitOpsOperator.Operator.Tests.Running;
-using GitOpsOperator.Reconcile.Commands;
-using GitOpsOperator.Reconcile.Status;
-using k8s;
-using k8s.Models;
-using Microsoft.Extensions.Hosting;
 
-namespace GitOpsOperator.Operator.Tests.Commands;
+namespace GitOpsOperator.Cli.Tests.Syncing;
 
 /// <summary><c>sync</c> never changes a cluster while the installed operator is stopped or is managing that cluster.</summary>
 [Tier(Tier.Long)]

@@ -1,8 +1,4 @@
-using GitOpsOperator.Cli;
-using GitOpsOperator.Operator.Tests.Running;
-using GitOpsOperator.Reconcile.Commands;
-
-namespace GitOpsOperator.Operator.Tests.Commands;
+namespace GitOpsOperator.Cli.Tests.Syncing;
 
 /// <summary><c>sync</c> succeeds only if all clusters match Git.</summary>
 [Tier(Tier.Test)]

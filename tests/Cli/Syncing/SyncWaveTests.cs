@@ -1,8 +1,6 @@
-using GitOpsOperator.Operator.Tests.Running;
-using GitOpsOperator.Reconcile.Commands;
 using GitOpsOperator.Sandbox.Git;
 
-namespace GitOpsOperator.Operator.Tests.Commands;
+namespace GitOpsOperator.Cli.Tests.Syncing;
 
 /// <summary>One run of <c>sync</c> takes a commit through all waves, but it never skips a soak time or a canary that is stuck.</summary>
 [Tier(Tier.Long)]

@@ -1,10 +1,9 @@
 using System.Reflection;
-using System.Text.RegularExpressions;
 using GitOpsOperator.Monitoring.Steps;
-using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.TestKit;
+using GitOpsOperator.Operator;
+using GitOpsOperator.Reconcile.Decisions.Steps;
 
-namespace GitOpsOperator.Operator.Tests.Architecture;
+namespace GitOpsOperator.Distribution.Tests.Architecture;
 
 /// <summary>
 /// Inspects the sources and assemblies to check that the engine is independent of the domains and that each step is self-contained.

@@ -1,7 +1,4 @@
-using System.Text.RegularExpressions;
-using GitOpsOperator.TestKit;
-
-namespace GitOpsOperator.Operator.Tests.Architecture;
+namespace GitOpsOperator.Distribution.Tests.Architecture;
 
 /// <summary>Compares the paths in <c>docs/architecture.md</c> with the folders in <c>src</c>.</summary>
 public sealed partial class MapTests

@@ -1,7 +1,4 @@
-using System.Text.RegularExpressions;
-using GitOpsOperator.TestKit;
-
-namespace GitOpsOperator.Operator.Tests.Architecture;
+namespace GitOpsOperator.Distribution.Tests.Architecture;
 
 /// <summary>
 /// A cluster's manifest comes from Git or from an applied object, so a message of the engine or of a domain must be right for both. Write

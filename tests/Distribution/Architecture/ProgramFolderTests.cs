@@ -1,4 +1,4 @@
-namespace GitOpsOperator.Operator.Tests.Architecture;
+namespace GitOpsOperator.Distribution.Tests.Architecture;
 
 /// <summary>
 /// Checks the dependencies between the folders of <c>src/Operator</c>. The code that collects state and the code that displays it

@@ -1,7 +1,4 @@
-using System.Text.RegularExpressions;
-using GitOpsOperator.TestKit;
-
-namespace GitOpsOperator.Operator.Tests.Architecture;
+namespace GitOpsOperator.Distribution.Tests.Architecture;
 
 /// <summary>Searches the sources for calls and pods that could wait forever. <c>StepRunner</c> limits every step.</summary>
 public sealed class TimeLimitTests

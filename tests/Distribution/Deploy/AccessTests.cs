@@ -1,20 +1,18 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
 using System.Net;
-using System.Text.RegularExpressions;
 using GitOpsOperator.Domains.Etcd;
 using GitOpsOperator.Domains.Prometheus;
 using GitOpsOperator.Drift.Cache;
-using GitOpsOperator.Operator.Configuration;
+using GitOpsOperator.Operator.Configuration.Reading;
 using GitOpsOperator.Operator.Outputs.Metrics;
-using GitOpsOperator.Operator.Tests.Running;
-using GitOpsOperator.Specs;
-using GitOpsOperator.TestKit;
+using GitOpsOperator.OperatorKit.Running;
+using GitOpsOperator.Specs.Findings;
 using k8s;
 using k8s.Autorest;
 using k8s.Models;
 
-namespace GitOpsOperator.Operator.Tests.Deploy;
+namespace GitOpsOperator.Distribution.Tests.Deploy;
 
 /// <summary>Runs the operator and other service accounts with RBAC enforced. The operator has only the roles in deploy/.</summary>
 public sealed class AccessTests

@@ -1,7 +1,4 @@
-using System.Text.RegularExpressions;
-using GitOpsOperator.TestKit;
-
-namespace GitOpsOperator.Operator.Tests.Deploy;
+namespace GitOpsOperator.Distribution.Tests.Deploy;
 
 /// <summary>Checks the labels by which Alertmanager routes the shipped alerts.</summary>
 public sealed partial class AlertLabelTests

@@ -1,9 +1,7 @@
 using System.Globalization;
-using System.Text.Json;
 using GitOpsOperator.Sandbox.Cli;
-using GitOpsOperator.TestKit;
 
-namespace GitOpsOperator.Operator.Tests.Deploy;
+namespace GitOpsOperator.Distribution.Tests.Deploy;
 
 /// <summary>Evaluates the health checks with Argo CD's own program, which needs no server for that.</summary>
 [Tier(Tier.Long)]

@@ -1,21 +1,17 @@
 using System.Text;
-using System.Text.Json;
-using System.Text.RegularExpressions;
 using GitOpsOperator.Domains.Alertmanager;
-using GitOpsOperator.Domains.Etcd.Live;
+using GitOpsOperator.Domains.Etcd.Live.Desired;
 using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Domains.Prometheus;
-using GitOpsOperator.Operator.Configuration;
-using GitOpsOperator.Operator.Tests.KubernetesValidation;
-using GitOpsOperator.Operator.Tests.Outputs.Http;
+using GitOpsOperator.Operator;
+using GitOpsOperator.Operator.Configuration.Reading;
 using GitOpsOperator.Sandbox.Api;
-using GitOpsOperator.Specs;
-using GitOpsOperator.TestKit;
+using GitOpsOperator.Specs.Manifests;
 using GitOpsOperator.TestKit.Manifests;
 using k8s;
 using k8s.Models;
 
-namespace GitOpsOperator.Operator.Tests.Deploy;
+namespace GitOpsOperator.Distribution.Tests.Deploy;
 
 /// <summary>Renders and applies deploy/ with kubectl, as a user would.</summary>
 public sealed partial class DeployTests : IDisposable
@@ -79,8 +75,7 @@ public sealed partial class DeployTests : IDisposable
         Assert.Equal(("/healthz", "/readyz"), (container.LivenessProbe.HttpGet.Path, container.ReadinessProbe.HttpGet.Path));
         Assert.All(
             (V1Probe[])[container.StartupProbe, container.LivenessProbe, container.ReadinessProbe],
-            probe =>
-                Assert.Equal(("health", BusyPortTests.ProbeTimeout.TotalSeconds), (probe.HttpGet.Port.Value, probe.TimeoutSeconds ?? 1))
+            probe => Assert.Equal(("health", DeployCopy.ProbeTimeout.TotalSeconds), (probe.HttpGet.Port.Value, probe.TimeoutSeconds ?? 1))
         );
     }
 

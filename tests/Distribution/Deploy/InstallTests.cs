@@ -1,10 +1,7 @@
-using System.Text.Json.Nodes;
-using GitOpsOperator.Operator.Tests.Deploy.Chart;
 using GitOpsOperator.Sandbox.Kube;
-using GitOpsOperator.TestKit;
 using GitOpsOperator.TestKit.Runs;
 
-namespace GitOpsOperator.Operator.Tests.Deploy;
+namespace GitOpsOperator.Distribution.Tests.Deploy;
 
 /// <summary>
 /// Checks that the Kubernetes version in KUBEBUILDER_ASSETS accepts all manifests and recognizes all their fields. To test the oldest

@@ -3,12 +3,11 @@ using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 using GitOpsOperator.Domains.Etcd;
 using GitOpsOperator.Operator.Outputs.Http;
-using GitOpsOperator.Operator.Tests.Deploy.Chart;
-using GitOpsOperator.Operator.Tests.Running;
+using GitOpsOperator.OperatorKit.Running;
 using GitOpsOperator.Reconcile.Commands;
 using Microsoft.Extensions.DependencyInjection;
 
-namespace GitOpsOperator.Operator.Tests.Deploy;
+namespace GitOpsOperator.Distribution.Tests.Deploy;
 
 /// <summary>Installs and runs the CLI as a user without a source checkout would.</summary>
 /// <param name="packages">The output folder of <c>scripts/command-line.sh</c>.</param>

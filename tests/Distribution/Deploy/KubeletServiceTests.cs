@@ -1,15 +1,14 @@
 using GitOpsOperator.Domains.Prometheus;
 using GitOpsOperator.Domains.Prometheus.Kubelets;
 using GitOpsOperator.Drift.Cache;
-using GitOpsOperator.Operator.Tests.Running;
-using GitOpsOperator.Reconcile.Objects;
-using GitOpsOperator.TestKit;
+using GitOpsOperator.OperatorKit.Running;
+using GitOpsOperator.Reconcile.Objects.Writing;
 using k8s;
 using k8s.Models;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 
-namespace GitOpsOperator.Operator.Tests.Deploy;
+namespace GitOpsOperator.Distribution.Tests.Deploy;
 
 /// <summary>The permissions in deploy/prometheus/kubelet.yaml are sufficient to maintain the kubelet Service.</summary>
 public sealed class KubeletServiceTests

@@ -1,5 +1,4 @@
 using System.Text;
-using System.Text.RegularExpressions;
 using GitOpsOperator.Domains.Alertmanager.Live;
 using GitOpsOperator.Domains.Alertmanager.Rendering;
 using GitOpsOperator.Domains.Alertmanager.Spec;
@@ -9,13 +8,12 @@ using GitOpsOperator.Domains.Prometheus.Spec;
 using GitOpsOperator.Domains.Valkey.Live;
 using GitOpsOperator.Domains.Valkey.Rendering;
 using GitOpsOperator.Domains.Valkey.Spec;
-using GitOpsOperator.Operator.Tests.Deploy.Chart;
-using GitOpsOperator.Specs;
-using GitOpsOperator.TestKit;
+using GitOpsOperator.Operator;
+using GitOpsOperator.Specs.Manifests;
 using k8s;
 using k8s.Models;
 
-namespace GitOpsOperator.Operator.Tests.Deploy;
+namespace GitOpsOperator.Distribution.Tests.Deploy;
 
 /// <summary>Checks pods against the restricted Pod Security Standard, with and without fixed user IDs.</summary>
 public sealed partial class PodSecurityTests

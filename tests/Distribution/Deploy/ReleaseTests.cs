@@ -1,9 +1,6 @@
 using System.Security.Cryptography;
-using System.Text.Json.Nodes;
-using GitOpsOperator.Operator.Tests.Deploy.Chart;
-using GitOpsOperator.TestKit;
 
-namespace GitOpsOperator.Operator.Tests.Deploy;
+namespace GitOpsOperator.Distribution.Tests.Deploy;
 
 /// <summary>Checks that the artifacts of <c>make release</c> can be installed and match deploy/.</summary>
 [Tier(Tier.Test)]

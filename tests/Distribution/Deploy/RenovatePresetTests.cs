@@ -1,9 +1,7 @@
-using System.Text.Json.Nodes;
 using GitOpsOperator.Demo;
-using GitOpsOperator.TestKit;
 using GitOpsOperator.TestKit.Git;
 
-namespace GitOpsOperator.Operator.Tests.Deploy;
+namespace GitOpsOperator.Distribution.Tests.Deploy;
 
 [Tier(Tier.Long)]
 public sealed class RenovatePresetTests

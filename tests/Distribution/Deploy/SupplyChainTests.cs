@@ -1,7 +1,4 @@
-using System.Text.RegularExpressions;
-using GitOpsOperator.TestKit;
-
-namespace GitOpsOperator.Operator.Tests.Deploy;
+namespace GitOpsOperator.Distribution.Tests.Deploy;
 
 /// <summary>Checks that deployed images and build dependencies are pinned by version or digest.</summary>
 public sealed partial class SupplyChainTests

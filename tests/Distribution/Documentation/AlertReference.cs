@@ -1,8 +1,6 @@
 using System.Collections.Immutable;
-using System.Text.RegularExpressions;
-using GitOpsOperator.TestKit;
 
-namespace GitOpsOperator.Operator.Tests.Documentation;
+namespace GitOpsOperator.Distribution.Tests.Documentation;
 
 /// <summary>Reads the alerts in deploy/ and their runbook entries in docs/alerts.md.</summary>
 internal static partial class AlertReference

@@ -1,4 +1,4 @@
-namespace GitOpsOperator.Operator.Tests.Documentation;
+namespace GitOpsOperator.Distribution.Tests.Documentation;
 
 public sealed class AlertReferenceTests
 {

@@ -1,11 +1,9 @@
 using System.Reflection;
 using System.Text;
-using GitOpsOperator.Operator.Configuration;
 using GitOpsOperator.Reconcile.Decisions;
 using GitOpsOperator.Reconcile.Reviews;
-using GitOpsOperator.TestKit;
 
-namespace GitOpsOperator.Operator.Tests.Documentation;
+namespace GitOpsOperator.Distribution.Tests.Documentation;
 
 /// <summary>Generates the tables in docs/reference/rules.md. Links in the rules' doc comments are relative to that page.</summary>
 public sealed class BlockerReferenceTests
@@ -14,8 +12,8 @@ public sealed class BlockerReferenceTests
     [
         typeof(BlockerRule).Assembly,
         typeof(OperatorConfiguration).Assembly,
-        typeof(Cli.CommandLine).Assembly,
-        typeof(Monitoring.Steps.ServerBlockers).Assembly,
+        typeof(GitOpsOperator.Cli.Parsing.CommandLine).Assembly,
+        typeof(GitOpsOperator.Monitoring.Steps.ServerBlockers).Assembly,
         .. new OperatorConfiguration().Modules.Select(module => module.GetType().Assembly),
     ];
 

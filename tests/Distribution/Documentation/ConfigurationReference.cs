@@ -2,12 +2,9 @@ using System.Collections;
 using System.Collections.Immutable;
 using System.Reflection;
 using System.Text;
-using System.Text.Json;
-using GitOpsOperator.Operator.Configuration;
-using GitOpsOperator.Reconcile.Engine;
-using GitOpsOperator.TestKit;
+using GitOpsOperator.Reconcile.Engine.Contract;
 
-namespace GitOpsOperator.Operator.Tests.Documentation;
+namespace GitOpsOperator.Distribution.Tests.Documentation;
 
 /// <summary>Generates docs/configuration.md from the names, defaults and doc comments of the configuration types.</summary>
 internal sealed class ConfigurationReference
@@ -23,7 +20,7 @@ internal sealed class ConfigurationReference
         Domains
             .Select(domain => domain.Values.GetType())
             .Append(typeof(OperatorConfiguration))
-            .Append(typeof(Sync.Git.RepositoryLimits))
+            .Append(typeof(GitOpsOperator.Sync.Git.RepositoryLimits))
             .Select(type => type.Assembly)
     );
 

@@ -1,7 +1,4 @@
-using System.Text.RegularExpressions;
-using GitOpsOperator.TestKit;
-
-namespace GitOpsOperator.Operator.Tests.Documentation;
+namespace GitOpsOperator.Distribution.Tests.Documentation;
 
 /// <summary>Detects references that break when a page is moved or a heading is renamed.</summary>
 public sealed partial class LinkTests

@@ -1,9 +1,4 @@
-using System.Text.Json;
-using System.Text.Json.Nodes;
-using GitOpsOperator.Operator.Tests.Deploy.Chart;
-using GitOpsOperator.TestKit;
-
-namespace GitOpsOperator.Operator.Tests.Documentation;
+namespace GitOpsOperator.Distribution.Tests.Documentation;
 
 /// <summary>Generates the JSON schema for editors from the CRD in deploy/. The schema also rejects unknown fields.</summary>
 public sealed class ManifestSchemaTests

@@ -1,11 +1,10 @@
-using GitOpsOperator.TestKit;
 using Markdig;
 using Markdig.Extensions.AutoIdentifiers;
 using Markdig.Renderers.Html;
 using Markdig.Syntax;
 using Markdig.Syntax.Inlines;
 
-namespace GitOpsOperator.Operator.Tests.Documentation;
+namespace GitOpsOperator.Distribution.Tests.Documentation;
 
 /// <summary>A Markdown file in the repository, with the heading anchors that GitHub generates.</summary>
 /// <param name="path">The path of the file, relative to the repository root.</param>

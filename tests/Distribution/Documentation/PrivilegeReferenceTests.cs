@@ -1,7 +1,6 @@
 using GitOpsOperator.Specs.Kubernetes;
-using GitOpsOperator.TestKit;
 
-namespace GitOpsOperator.Operator.Tests.Documentation;
+namespace GitOpsOperator.Distribution.Tests.Documentation;
 
 /// <summary>Generates the table of pod privileges in docs/multi-tenancy.md.</summary>
 public sealed class PrivilegeReferenceTests

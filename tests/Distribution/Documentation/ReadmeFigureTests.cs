@@ -1,6 +1,4 @@
-using GitOpsOperator.TestKit;
-
-namespace GitOpsOperator.Operator.Tests.Documentation;
+namespace GitOpsOperator.Distribution.Tests.Documentation;
 
 /// <summary>Generates the figures in README.md from the tables in docs/performance.md.</summary>
 public sealed class ReadmeFigureTests

@@ -1,6 +1,4 @@
-using GitOpsOperator.TestKit;
-
-namespace GitOpsOperator.Operator.Tests.Documentation;
+namespace GitOpsOperator.Distribution.Tests.Documentation;
 
 /// <summary>Lists source files without running Git, because tests in the check tier cannot start processes.</summary>
 internal static class RepositoryFiles

@@ -1,7 +1,4 @@
-using System.Text.RegularExpressions;
-using GitOpsOperator.TestKit;
-
-namespace GitOpsOperator.Operator.Tests.Documentation;
+namespace GitOpsOperator.Distribution.Tests.Documentation;
 
 /// <summary>Checks that each promise in docs/development/security-tests.md names an existing test.</summary>
 public sealed partial class SecurityGuaranteeTests

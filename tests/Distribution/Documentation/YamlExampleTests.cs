@@ -1,8 +1,8 @@
-using System.Text.RegularExpressions;
-using GitOpsOperator.Cli;
-using GitOpsOperator.Operator.Configuration;
+using GitOpsOperator.Cli.Parsing;
+using GitOpsOperator.Operator;
+using GitOpsOperator.Operator.Configuration.Reading;
 
-namespace GitOpsOperator.Operator.Tests.Documentation;
+namespace GitOpsOperator.Distribution.Tests.Documentation;
 
 /// <summary>Checks the YAML examples that users copy from the README and the manual.</summary>
 public sealed partial class YamlExampleTests : IDisposable

@@ -1,8 +1,7 @@
 using System.IO.Compression;
 using System.IO.Pipelines;
-using GitOpsOperator.TestKit;
 
-namespace GitOpsOperator.Operator.Tests.Image;
+namespace GitOpsOperator.Distribution.Tests.Image;
 
 /// <summary>Runs <c>scripts/image-go-licenses.sh</c> with a folder as the module proxy, so no test uses the network.</summary>
 [Tier(Tier.Test)]

@@ -1,14 +1,12 @@
-using System.Text.Json;
-using GitOpsOperator.Reconcile.Backups;
+using GitOpsOperator.Reconcile.Backups.Settings;
 using GitOpsOperator.Sandbox.Api;
 using GitOpsOperator.Sandbox.Git;
 using GitOpsOperator.Sandbox.Objects;
-using GitOpsOperator.TestKit;
 using GitOpsOperator.TestKit.Etcd;
 using GitOpsOperator.TestKit.Git;
 using GitOpsOperator.TestKit.Image;
 
-namespace GitOpsOperator.Operator.Tests.Image;
+namespace GitOpsOperator.Distribution.Tests.Image;
 
 /// <summary>Checks that the operator works with only the files in its container image.</summary>
 [Tier(Tier.Long)]

@@ -2,9 +2,8 @@ using System.Diagnostics;
 using System.Formats.Tar;
 using System.IO.Compression;
 using System.Security.Cryptography;
-using GitOpsOperator.TestKit;
 
-namespace GitOpsOperator.Operator.Tests.Image;
+namespace GitOpsOperator.Distribution.Tests.Image;
 
 /// <summary>Runs <c>scripts/image-download.sh</c> on a local archive, so no test uses the network.</summary>
 [Tier(Tier.Test)]

@@ -1,4 +1,4 @@
-namespace GitOpsOperator.Operator.Tests.Image;
+namespace GitOpsOperator.Distribution.Tests.Image;
 
 /// <summary>Other tests would not notice a missing kustomize, because the operator falls back to kubectl.</summary>
 [Tier(Tier.Test)]

@@ -1,6 +1,4 @@
-using GitOpsOperator.TestKit;
-
-namespace GitOpsOperator.Operator.Tests.Scripts;
+namespace GitOpsOperator.Distribution.Tests.Scripts;
 
 [Tier(Tier.Test)]
 public sealed class BuildWarningTests

@@ -1,7 +1,6 @@
 using GitOpsOperator.Demo.Environments;
-using GitOpsOperator.TestKit;
 
-namespace GitOpsOperator.Operator.Tests.Scripts;
+namespace GitOpsOperator.Distribution.Tests.Scripts;
 
 /// <summary>Tests the code around Docker, kind, kubectl and the browser, with substitutes that record their arguments.</summary>
 [Tier(Tier.Test)]

@@ -1,6 +1,4 @@
-using GitOpsOperator.TestKit;
-
-namespace GitOpsOperator.Operator.Tests.Scripts;
+namespace GitOpsOperator.Distribution.Tests.Scripts;
 
 /// <summary>Runs the real apt against an unsigned archive in a temporary folder.</summary>
 [Tier(Tier.Long)]

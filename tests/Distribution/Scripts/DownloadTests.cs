@@ -1,10 +1,9 @@
-using GitOpsOperator.TestKit;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.Extensions.FileProviders;
 using Microsoft.Extensions.Logging;
 
-namespace GitOpsOperator.Operator.Tests.Scripts;
+namespace GitOpsOperator.Distribution.Tests.Scripts;
 
 /// <summary>Downloads archives in the layout of etcd's official releases from a loopback server.</summary>
 [Tier(Tier.Long)]

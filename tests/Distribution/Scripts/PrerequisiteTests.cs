@@ -1,4 +1,4 @@
-namespace GitOpsOperator.Operator.Tests.Scripts;
+namespace GitOpsOperator.Distribution.Tests.Scripts;
 
 [Tier(Tier.Long)]
 public sealed class PrerequisiteTests : IDisposable

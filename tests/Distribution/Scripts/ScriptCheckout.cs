@@ -1,7 +1,6 @@
 using System.Security.Cryptography;
-using GitOpsOperator.TestKit;
 
-namespace GitOpsOperator.Operator.Tests.Scripts;
+namespace GitOpsOperator.Distribution.Tests.Scripts;
 
 /// <summary>
 /// A temporary checkout with the real scripts and an empty lock file. Its PATH has no package manager, so the scripts can download only

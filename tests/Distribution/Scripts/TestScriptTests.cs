@@ -1,4 +1,4 @@
-namespace GitOpsOperator.Operator.Tests.Scripts;
+namespace GitOpsOperator.Distribution.Tests.Scripts;
 
 /// <summary>Runs the test scripts in a checkout with two areas. A shell script replaces <c>dotnet</c>.</summary>
 [Tier(Tier.Test)]

@@ -1,17 +1,6 @@
-using System.Text;
 using GitOpsOperator.Domains.Alertmanager.Assembling;
 using GitOpsOperator.Domains.Alertmanager.Checking;
-using GitOpsOperator.Domains.Alertmanager.Configuration;
-using GitOpsOperator.Domains.Alertmanager.Live;
-using GitOpsOperator.Domains.Alertmanager.Planning;
-using GitOpsOperator.Domains.Alertmanager.Rendering;
-using GitOpsOperator.Domains.Alertmanager.Spec;
-using GitOpsOperator.Domains.Alertmanager.Steps;
 using GitOpsOperator.Drift.Owners;
-using GitOpsOperator.Monitoring.References;
-using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Objects;
-using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Domains.Alertmanager.Tests;
 

@@ -1,7 +1,3 @@
-using GitOpsOperator.Domains.Etcd.Live;
-using GitOpsOperator.Domains.Etcd.Live.Access;
-using GitOpsOperator.Domains.Etcd.Spec;
-
 namespace GitOpsOperator.Domains.Etcd.Tests;
 
 /// <summary>The base class of fake members. Every call that a subclass does not override fails the test.</summary>

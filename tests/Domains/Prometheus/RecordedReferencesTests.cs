@@ -1,5 +1,4 @@
-using GitOpsOperator.Monitoring.References;
-using GitOpsOperator.Reconcile.Objects;
+using GitOpsOperator.Reconcile.Objects.References;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests;
 

@@ -1,11 +1,6 @@
 using System.Text;
 using System.Text.RegularExpressions;
-using GitOpsOperator.Domains.Valkey.Live;
-using GitOpsOperator.Domains.Valkey.Planning;
-using GitOpsOperator.Domains.Valkey.Spec;
-using GitOpsOperator.Domains.Valkey.Steps;
-using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Specs;
+using GitOpsOperator.Specs.Manifests;
 
 namespace GitOpsOperator.Domains.Valkey.Tests;
 

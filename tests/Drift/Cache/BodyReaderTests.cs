@@ -1,12 +1,6 @@
 using System.Collections.Concurrent;
-using System.Net;
-using GitOpsOperator.Drift.Cache;
+using GitOpsOperator.Drift.Cache.Watching;
 using GitOpsOperator.Sandbox.Api;
-using GitOpsOperator.TestKit;
-using k8s;
-using k8s.Models;
-using Microsoft.Extensions.Logging.Abstractions;
-using Microsoft.Extensions.Time.Testing;
 
 namespace GitOpsOperator.Drift.Tests.Cache;
 

@@ -1,11 +1,6 @@
 using System.Collections.Concurrent;
-using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Drift.Owners;
 using GitOpsOperator.Sandbox.Api;
-using GitOpsOperator.TestKit;
-using k8s;
-using k8s.Models;
-using Microsoft.Extensions.Logging.Abstractions;
 
 namespace GitOpsOperator.Drift.Tests.Cache;
 

@@ -1,10 +1,6 @@
-using System.Net;
-using GitOpsOperator.Drift.Cache;
-using GitOpsOperator.TestKit;
-using k8s.Models;
+using GitOpsOperator.Drift.Cache.Watching;
+using GitOpsOperator.TestKit.Drift;
 using Microsoft.Extensions.Logging;
-using Microsoft.Extensions.Logging.Abstractions;
-using Microsoft.Extensions.Time.Testing;
 
 namespace GitOpsOperator.Drift.Tests.Cache;
 

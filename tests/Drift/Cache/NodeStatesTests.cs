@@ -1,5 +1,4 @@
-using System.Net;
-using GitOpsOperator.Drift.Cache;
+using GitOpsOperator.TestKit.Drift;
 
 namespace GitOpsOperator.Drift.Tests.Cache;
 

@@ -1,6 +1,4 @@
-using System.Net;
-using GitOpsOperator.Drift.Cache;
-using Microsoft.Extensions.Time.Testing;
+using GitOpsOperator.TestKit.Drift;
 
 namespace GitOpsOperator.Drift.Tests.Cache;
 

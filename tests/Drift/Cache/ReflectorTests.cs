@@ -1,10 +1,6 @@
 using System.Collections.Concurrent;
-using System.Net;
-using GitOpsOperator.Drift.Cache;
-using GitOpsOperator.TestKit;
-using k8s.Models;
-using Microsoft.Extensions.Logging.Abstractions;
-using Microsoft.Extensions.Time.Testing;
+using GitOpsOperator.Drift.Cache.Watching;
+using GitOpsOperator.TestKit.Drift;
 
 namespace GitOpsOperator.Drift.Tests.Cache;
 

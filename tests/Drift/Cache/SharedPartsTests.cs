@@ -1,7 +1,3 @@
-using GitOpsOperator.Drift.Cache;
-using k8s;
-using k8s.Models;
-
 namespace GitOpsOperator.Drift.Tests.Cache;
 
 public sealed class SharedPartsTests

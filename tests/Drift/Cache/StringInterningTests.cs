@@ -1,7 +1,5 @@
 using System.Text;
 using System.Text.Json;
-using GitOpsOperator.Drift.Cache;
-using k8s.Models;
 
 namespace GitOpsOperator.Drift.Tests.Cache;
 

@@ -1,11 +1,8 @@
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Authentication;
-using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Sandbox.Api;
-using GitOpsOperator.Specs;
-using k8s;
-using Microsoft.Extensions.Logging.Abstractions;
+using GitOpsOperator.Specs.Values;
 
 namespace GitOpsOperator.Drift.Tests.Cache;
 

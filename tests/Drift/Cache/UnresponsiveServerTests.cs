@@ -1,11 +1,6 @@
 using System.Collections.Immutable;
-using System.Net;
 using System.Net.Sockets;
-using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Sandbox.Api;
-using GitOpsOperator.TestKit;
-using Microsoft.Extensions.Logging.Abstractions;
-using Microsoft.Extensions.Time.Testing;
 
 namespace GitOpsOperator.Drift.Tests.Cache;
 

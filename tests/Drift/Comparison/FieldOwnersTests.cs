@@ -2,7 +2,6 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using GitOpsOperator.Drift.Comparison;
 using GitOpsOperator.Drift.Owners;
-using k8s.Models;
 
 namespace GitOpsOperator.Drift.Tests.Comparison;
 

@@ -1,6 +1,4 @@
-using GitOpsOperator.Drift.Comparison;
-using k8s;
-using k8s.Models;
+using GitOpsOperator.Drift.Comparison.Adoption;
 
 namespace GitOpsOperator.Drift.Tests.Comparison;
 

@@ -1,6 +1,6 @@
-using GitOpsOperator.Demo.Environments;
+using GitOpsOperator.EndToEnd.Tests.Prometheus;
 
-namespace GitOpsOperator.EndToEnd.Tests;
+namespace GitOpsOperator.EndToEnd.Tests.Alertmanager;
 
 /// <summary>
 /// Follows alerts from a rule in Git through real Prometheus and Alertmanager processes to a receiver that counts notifications.
@@ -22,7 +22,7 @@ public sealed class AlertDeliveryTests
     {
         await using var run = await PrometheusRun.StartAsync(Token);
         await run.ApplyAsync(AlertDeliveryCheck.Receiver, Token);
-        await run.CommitAsync("orders.yaml", PrometheusManifests.Etcd, Token);
+        await run.CommitAsync("orders.yaml", PrometheusManifests.EtcdManifest, Token);
         await run.CommitAsync("monitor.yaml", PrometheusManifests.EtcdMonitor, Token);
         await run.CommitAsync("main.yaml", Prometheus, Token);
         await run.CommitAsync("alertmanager.yaml", Alertmanager(), Token);
@@ -52,7 +52,7 @@ public sealed class AlertDeliveryTests
     }
 
     private static string Prometheus =>
-        PrometheusManifests.Prometheus(
+        PrometheusManifests.WritePrometheus(
             Binaries.Prometheus(Binaries.Newest),
             more: """
               rules: {alert: {resendDelay: 10s}}

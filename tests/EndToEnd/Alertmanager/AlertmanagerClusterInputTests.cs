@@ -1,9 +1,9 @@
 using System.Globalization;
 using GitOpsOperator.Operator.Outputs.StatusBranch;
 using GitOpsOperator.TestKit.Manifests;
-using static GitOpsOperator.EndToEnd.Tests.AlertmanagerRunHelpers;
+using static GitOpsOperator.EndToEnd.Tests.Alertmanager.AlertmanagerRunHelpers;
 
-namespace GitOpsOperator.EndToEnd.Tests;
+namespace GitOpsOperator.EndToEnd.Tests.Alertmanager;
 
 /// <summary>Tests the inputs of an Alertmanager that are edited in the cluster, without a commit.</summary>
 public sealed class AlertmanagerClusterInputTests
@@ -28,7 +28,7 @@ public sealed class AlertmanagerClusterInputTests
             },
             Token
         );
-        await run.CommitAsync("main.yaml", Alertmanager("  configMaps: [texts]", replicas: 1), Token);
+        await run.CommitAsync("main.yaml", WriteAlertmanager("  configMaps: [texts]", replicas: 1), Token);
         await ConvergedAsync(run, 1);
         var pods = await UidsAsync(run);
         var loadedAt = await ReadReloadTimeAsync(run);
@@ -69,7 +69,7 @@ public sealed class AlertmanagerClusterInputTests
     {
         await using var run = await StartAsync(MonitoringCrds.Of("AlertmanagerConfig", version: "v1alpha1"));
         await ApplyConfigAsync("pay", receiver: "web");
-        await run.CommitAsync("main.yaml", Alertmanager("  alertmanagerConfigSelector: {}", replicas: 1), Token);
+        await run.CommitAsync("main.yaml", WriteAlertmanager("  alertmanagerConfigSelector: {}", replicas: 1), Token);
         await ConvergedAsync(run, 1);
         await UntilReceiverAsync("default/pay/web");
 

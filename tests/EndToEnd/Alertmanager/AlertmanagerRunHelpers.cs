@@ -1,7 +1,4 @@
-using System.Text.Json;
-using System.Text.Json.Nodes;
-
-namespace GitOpsOperator.EndToEnd.Tests;
+namespace GitOpsOperator.EndToEnd.Tests.Alertmanager;
 
 /// <summary>Provides helpers for Alertmanager tests, including a webhook receiver that logs every alert that it receives.</summary>
 internal static class AlertmanagerRunHelpers
@@ -61,7 +58,7 @@ internal static class AlertmanagerRunHelpers
         return run;
     }
 
-    public static string Alertmanager(string more = "", int replicas = Members, string? role = null) =>
+    public static string WriteAlertmanager(string more = "", int replicas = Members, string? role = null) =>
         $$"""
             apiVersion: monitoring.coreos.com/v1
             kind: Alertmanager

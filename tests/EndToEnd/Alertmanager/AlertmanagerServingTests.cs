@@ -1,7 +1,8 @@
-using static GitOpsOperator.EndToEnd.Tests.AlertmanagerRunHelpers;
-using static GitOpsOperator.EndToEnd.Tests.PrometheusManifests;
+using GitOpsOperator.EndToEnd.Tests.Etcd.Security;
+using static GitOpsOperator.EndToEnd.Tests.Alertmanager.AlertmanagerRunHelpers;
+using static GitOpsOperator.EndToEnd.Tests.Prometheus.PrometheusManifests;
 
-namespace GitOpsOperator.EndToEnd.Tests;
+namespace GitOpsOperator.EndToEnd.Tests.Alertmanager;
 
 /// <summary>Tests Alertmanager replicas that use TLS or listen only on localhost.</summary>
 public sealed class AlertmanagerServingTests
@@ -50,12 +51,12 @@ public sealed class AlertmanagerServingTests
     public async Task Replicas_switch_to_TLS_then_reload_configuration_and_receive_alerts(string role)
     {
         await using var run = await StartAsync();
-        await run.CommitAsync("main.yaml", Alertmanager(Volumes, Two, role), Token);
+        await run.CommitAsync("main.yaml", WriteAlertmanager(Volumes, Two, role), Token);
         await ConvergedAsync(run, Two);
 
         // A pod cannot start without its Secret, so the operator must not restart any pod until the Secret exists.
         var before = await UidsAsync(run);
-        await run.CommitAsync("main.yaml", Alertmanager($"{Volumes}\n{Encrypted}", Two, role), Token);
+        await run.CommitAsync("main.yaml", WriteAlertmanager($"{Volumes}\n{Encrypted}", Two, role), Token);
         await run.UntilFileAsync(
             StatusPath,
             "the missing certificate",
@@ -83,7 +84,7 @@ public sealed class AlertmanagerServingTests
         Assert.Equal(Two + 1, status.Split("runs the published configuration").Length);
         Assert.Equal(encrypted, await UidsAsync(run));
 
-        await run.CommitAsync("prometheus.yaml", Prometheus(Binaries.Prometheus(Binaries.Newest), more: Alerting), Token);
+        await run.CommitAsync("prometheus.yaml", WritePrometheus(Binaries.Prometheus(Binaries.Newest), more: Alerting), Token);
         await run.CommitAsync("alert.yaml", Alert, Token);
         await run.UntilAsync("its alert", async _ => (await SentAsync(run)).Contains("firing Always by web"), Token);
     }
@@ -92,7 +93,7 @@ public sealed class AlertmanagerServingTests
     public async Task ListenLocal_replicas_load_a_new_configuration_without_a_restart()
     {
         await using var run = await StartAsync();
-        await run.CommitAsync("main.yaml", Alertmanager("  listenLocal: true", Two), Token);
+        await run.CommitAsync("main.yaml", WriteAlertmanager("  listenLocal: true", Two), Token);
         await run.UntilFileAsync(StatusPath, "both ready", text => text.Contains("summary: 2/2 ready", StringComparison.Ordinal), Token);
         var before = await UidsAsync(run);
         Assert.Equal("", await run.ExecuteAsync(["sh", "-c", await BuildCurlAsync(run, 0, "http") + " || true"], Token));

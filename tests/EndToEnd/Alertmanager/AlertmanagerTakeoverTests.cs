@@ -1,7 +1,8 @@
+using GitOpsOperator.EndToEnd.Tests.Prometheus;
 using GitOpsOperator.TestKit.Manifests;
-using static GitOpsOperator.EndToEnd.Tests.AlertmanagerRunHelpers;
+using static GitOpsOperator.EndToEnd.Tests.Alertmanager.AlertmanagerRunHelpers;
 
-namespace GitOpsOperator.EndToEnd.Tests;
+namespace GitOpsOperator.EndToEnd.Tests.Alertmanager;
 
 /// <summary>Migrates an Alertmanager from prometheus-operator and back, following docs/monitoring/migration.md.</summary>
 public sealed class AlertmanagerTakeoverTests
@@ -19,7 +20,7 @@ public sealed class AlertmanagerTakeoverTests
         await run.UntilAsync("the alert sent", async _ => (await SentAsync(run)).Contains("firing Loud by web"), Token);
         var before = await UidsAsync(run);
 
-        await run.CommitAsync("main.yaml", Alertmanager(), Token);
+        await run.CommitAsync("main.yaml", WriteAlertmanager(), Token);
         await run.UntilFileAsync(
             StatusPath,
             "the other operator",
@@ -46,7 +47,7 @@ public sealed class AlertmanagerTakeoverTests
         await using var run = await StartAsync();
         var uid = await MakeAsync(run);
         await run.ApplyAsync(UpstreamAlertmanager.Custom(paused: true), Token);
-        await run.CommitAsync("main.yaml", Alertmanager(), Token);
+        await run.CommitAsync("main.yaml", WriteAlertmanager(), Token);
         await ConvergedAsync(run);
         await SilenceAsync(run);
         using var resolved = CancellationTokenSource.CreateLinkedTokenSource(Token);
@@ -72,7 +73,7 @@ public sealed class AlertmanagerTakeoverTests
 
         // Adding the manifest to Git again must not make the two operators compete for the pods.
         var foreignUids = await UidsAsync(run);
-        await run.CommitAsync("main.yaml", Alertmanager(), Token);
+        await run.CommitAsync("main.yaml", WriteAlertmanager(), Token);
         await run.UntilFileAsync(
             StatusPath,
             "the other operator",
@@ -90,7 +91,7 @@ public sealed class AlertmanagerTakeoverTests
         var before = await UidsAsync(run);
 
         await run.ApplyAsync(UpstreamAlertmanager.Custom(paused: true), Token);
-        await run.CommitAsync("main.yaml", Alertmanager(), Token);
+        await run.CommitAsync("main.yaml", WriteAlertmanager(), Token);
 
         await run.UntilFileAsync(
             StatusPath,
@@ -112,7 +113,7 @@ public sealed class AlertmanagerTakeoverTests
         await SetTemplateAsync("{{ misspelled }}");
         await run.ApplyAsync(UpstreamAlertmanager.Custom(paused: true), Token);
 
-        await run.CommitAsync("main.yaml", Alertmanager(replicas: 1), Token);
+        await run.CommitAsync("main.yaml", WriteAlertmanager(replicas: 1), Token);
 
         await run.UntilConditionAsync("alertmanager/main", "ConfigurationCheckFailed", Token);
         Assert.Contains("misspelled", await run.KubectlAsync(["get", "alertmanager/main", "-o", "json"], Token));

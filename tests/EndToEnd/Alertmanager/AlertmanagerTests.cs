@@ -1,6 +1,6 @@
-using static GitOpsOperator.EndToEnd.Tests.AlertmanagerRunHelpers;
+using static GitOpsOperator.EndToEnd.Tests.Alertmanager.AlertmanagerRunHelpers;
 
-namespace GitOpsOperator.EndToEnd.Tests;
+namespace GitOpsOperator.EndToEnd.Tests.Alertmanager;
 
 /// <summary>Tests real Alertmanager processes with a webhook receiver that logs every alert that it receives.</summary>
 public sealed class AlertmanagerTests
@@ -12,7 +12,7 @@ public sealed class AlertmanagerTests
     public async Task Rolling_restart_without_volumes_keeps_silences_and_sends_no_duplicates()
     {
         await using var run = await StartAsync();
-        await run.CommitAsync("main.yaml", Alertmanager(), Token);
+        await run.CommitAsync("main.yaml", WriteAlertmanager(), Token);
         await ConvergedAsync(run);
         await SilenceAsync(run);
 
@@ -22,7 +22,7 @@ public sealed class AlertmanagerTests
         await run.UntilAsync("the alert sent", async _ => (await SentAsync(run)).Contains("firing Loud by web"), Token);
         var before = await UidsAsync(run);
 
-        await run.CommitAsync("main.yaml", Alertmanager("  logLevel: debug"), Token);
+        await run.CommitAsync("main.yaml", WriteAlertmanager("  logLevel: debug"), Token);
         await run.UntilAsync("every replica another", async _ => !(await UidsAsync(run)).Intersect(before).Any(), Token);
         await ConvergedAsync(run);
         await run.UntilAsync("the alert at every member again", async _ => await KnownAsync(run), Token);
@@ -39,12 +39,12 @@ public sealed class AlertmanagerTests
     public async Task Single_replica_without_a_volume_keeps_its_silences_during_a_rollout()
     {
         await using var run = await StartAsync();
-        await run.CommitAsync("main.yaml", Alertmanager(replicas: 1), Token);
+        await run.CommitAsync("main.yaml", WriteAlertmanager(replicas: 1), Token);
         await ConvergedAsync(run, 1);
         await SilenceAsync(run, 1);
         var before = await UidsAsync(run);
 
-        await run.CommitAsync("main.yaml", Alertmanager("  logLevel: debug", replicas: 1), Token);
+        await run.CommitAsync("main.yaml", WriteAlertmanager("  logLevel: debug", replicas: 1), Token);
         await run.UntilAsync("another pod", async _ => !(await UidsAsync(run)).Intersect(before).Any(), Token);
         await ConvergedAsync(run, 1);
 
@@ -57,14 +57,14 @@ public sealed class AlertmanagerTests
     public async Task Restart_waits_until_the_new_peer_has_received_the_alerts()
     {
         await using var run = await StartAsync();
-        await run.CommitAsync("main.yaml", Alertmanager(replicas: 1), Token);
+        await run.CommitAsync("main.yaml", WriteAlertmanager(replicas: 1), Token);
         await ConvergedAsync(run, 1);
         await FireUntilAsync(() =>
             run.UntilAsync("a notification", async _ => (await SentAsync(run)).Contains("firing Loud by web"), Token)
         );
         var before = Assert.Single(await UidsAsync(run));
 
-        await run.CommitAsync("main.yaml", Alertmanager("  logLevel: debug", replicas: 1), Token);
+        await run.CommitAsync("main.yaml", WriteAlertmanager("  logLevel: debug", replicas: 1), Token);
         const string Wait = "to receive the firing alerts from Prometheus before restarting alertmanager-main-0";
         await run.UntilAsync(
             "the wait for alerts",
@@ -95,7 +95,7 @@ public sealed class AlertmanagerTests
         await using var run = await StartAsync();
         await run.CommitAsync(
             "main.yaml",
-            Alertmanager("  storage: {volumeClaimTemplate: {spec: {resources: {requests: {storage: 1Gi}}}}}"),
+            WriteAlertmanager("  storage: {volumeClaimTemplate: {spec: {resources: {requests: {storage: 1Gi}}}}}"),
             Token
         );
         await ConvergedAsync(run);
@@ -122,7 +122,7 @@ public sealed class AlertmanagerTests
     public async Task Invalid_AlertmanagerConfig_is_skipped_and_reported_while_others_stay_active()
     {
         await using var run = await StartAsync();
-        await run.CommitAsync("main.yaml", Alertmanager("  alertmanagerConfigSelector: {}"), Token);
+        await run.CommitAsync("main.yaml", WriteAlertmanager("  alertmanagerConfigSelector: {}"), Token);
         await run.CommitAsync("good.yaml", Config("good", "Loud"), Token);
         await ConvergedAsync(run);
 
@@ -168,7 +168,7 @@ public sealed class AlertmanagerTests
     public async Task Disruption_budget_exists_only_while_no_other_budget_covers_the_pods()
     {
         await using var run = await StartAsync();
-        await run.CommitAsync("main.yaml", Alertmanager(), Token);
+        await run.CommitAsync("main.yaml", WriteAlertmanager(), Token);
         await ConvergedAsync(run);
         await run.UntilAsync("a budget", async _ => await BudgetsAsync() == "alertmanager-main=1 ", Token);
         await run.DidAsPlannedAsync(Token);

@@ -1,6 +1,6 @@
-using static GitOpsOperator.EndToEnd.Tests.AlertmanagerRunHelpers;
+using static GitOpsOperator.EndToEnd.Tests.Alertmanager.AlertmanagerRunHelpers;
 
-namespace GitOpsOperator.EndToEnd.Tests;
+namespace GitOpsOperator.EndToEnd.Tests.Alertmanager;
 
 public sealed class InhibitedAlertPlanTests
 {
@@ -23,7 +23,7 @@ public sealed class InhibitedAlertPlanTests
             """,
             Token
         );
-        await run.CommitAsync("alertmanager.yaml", Alertmanager(replicas: 2), Token);
+        await run.CommitAsync("alertmanager.yaml", WriteAlertmanager(replicas: 2), Token);
         await ConvergedAsync(run, members: 2);
         Assert.DoesNotContain("inhibit", await PlanAsync(run, "  logLevel: debug"), StringComparison.Ordinal);
 
@@ -49,7 +49,7 @@ public sealed class InhibitedAlertPlanTests
         var folder = Directory.CreateTempSubdirectory("plan-");
         try
         {
-            await File.WriteAllTextAsync(Path.Combine(folder.FullName, "alertmanager.yaml"), Alertmanager(change, replicas: 2), Token);
+            await File.WriteAllTextAsync(Path.Combine(folder.FullName, "alertmanager.yaml"), WriteAlertmanager(change, replicas: 2), Token);
             var plan = (await run.OperatorAsync(["plan", folder.FullName], Token)).Output;
             Assert.Contains("restart alertmanager-main-0", plan, StringComparison.Ordinal);
             return plan;

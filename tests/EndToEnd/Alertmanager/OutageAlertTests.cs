@@ -1,8 +1,8 @@
-using System.Text.RegularExpressions;
-using GitOpsOperator.Demo.Environments;
+using GitOpsOperator.EndToEnd.Tests.Operations.EverydayTasks;
+using GitOpsOperator.EndToEnd.Tests.Prometheus;
 using GitOpsOperator.Specs.Kubernetes;
 
-namespace GitOpsOperator.EndToEnd.Tests;
+namespace GitOpsOperator.EndToEnd.Tests.Alertmanager;
 
 /// <summary>Follows an outage from the operator's metrics through the shipped rules, a real Prometheus and a real Alertmanager.</summary>
 public sealed partial class OutageAlertTests
@@ -53,7 +53,10 @@ public sealed partial class OutageAlertTests
             "rules.yaml"
         );
         await run.WriteAsync(
-            AlertmanagerRunHelpers.Alertmanager("  alertmanagerConfigSelector: {}\n  alertmanagerConfigNamespaceSelector: {}", replicas: 1),
+            AlertmanagerRunHelpers.WriteAlertmanager(
+                "  alertmanagerConfigSelector: {}\n  alertmanagerConfigNamespaceSelector: {}",
+                replicas: 1
+            ),
             "alertmanager.yaml"
         );
         await run.WriteAsync(AlertDeliveryCheck.Route, "default-route.yaml");
@@ -68,7 +71,7 @@ public sealed partial class OutageAlertTests
     }
 
     private static string WritePrometheus(string operatorAddress) =>
-        PrometheusManifests.Prometheus(
+        PrometheusManifests.WritePrometheus(
             Binaries.FindLatest("prometheus"),
             more: $$"""
               externalLabels: {cluster: east}

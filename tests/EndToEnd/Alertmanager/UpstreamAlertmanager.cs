@@ -1,4 +1,6 @@
-namespace GitOpsOperator.EndToEnd.Tests;
+using GitOpsOperator.EndToEnd.Tests.Prometheus;
+
+namespace GitOpsOperator.EndToEnd.Tests.Alertmanager;
 
 /// <summary>
 /// Provides the objects that prometheus-operator 0.93 creates for an Alertmanager named <c>main</c> without volumes

@@ -1,5 +1,4 @@
-using System.Text.Json.Nodes;
-using GitOpsOperator.Demo.Environments;
+using GitOpsOperator.EndToEnd.Tests.Prometheus;
 using GitOpsOperator.TestKit.Manifests;
 
 namespace GitOpsOperator.EndToEnd.Tests.Applied;

@@ -1,5 +1,3 @@
-using System.Text.Json.Nodes;
-
 namespace GitOpsOperator.EndToEnd.Tests.Applied;
 
 public sealed class AppliedDeletionTests

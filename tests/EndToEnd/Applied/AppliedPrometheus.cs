@@ -1,5 +1,3 @@
-using System.Text.Json.Nodes;
-
 namespace GitOpsOperator.EndToEnd.Tests.Applied;
 
 /// <summary>A Prometheus that scrapes itself.</summary>

@@ -1,8 +1,4 @@
 using System.Text;
-using System.Text.Json.Nodes;
-using System.Text.RegularExpressions;
-using GitOpsOperator.Demo;
-using GitOpsOperator.Demo.Environments;
 
 namespace GitOpsOperator.EndToEnd.Tests.Applied;
 

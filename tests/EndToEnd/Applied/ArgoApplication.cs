@@ -1,5 +1,3 @@
-using System.Text.Json.Nodes;
-
 namespace GitOpsOperator.EndToEnd.Tests.Applied;
 
 /// <summary>An Application of <see cref="ArgoCd"/>. It syncs on request, so a test decides which tool sees a commit first.</summary>

@@ -1,5 +1,3 @@
-using System.Text.Json.Nodes;
-using GitOpsOperator.Demo.Environments;
 using GitOpsOperator.TestKit.Manifests;
 
 namespace GitOpsOperator.EndToEnd.Tests.Applied;

@@ -1,8 +1,4 @@
 using System.Text;
-using System.Text.Json;
-using System.Text.Json.Nodes;
-using GitOpsOperator.Demo;
-using GitOpsOperator.Demo.Environments;
 using GitOpsOperator.TestKit.Manifests;
 
 namespace GitOpsOperator.EndToEnd.Tests.Applied;
@@ -156,7 +152,7 @@ public sealed class DamagedContentTests
     private string Damage(string text)
     {
         var value = Values[_random.Next(Values.Length)];
-        if (GitOpsOperator.Specs.StoredJson.TryDeserialize<JsonObject>(text) is not { Count: > 0 } root)
+        if (GitOpsOperator.Specs.Values.StoredJson.TryDeserialize<JsonObject>(text) is not { Count: > 0 } root)
         {
             return _random.Next(2) == 0 ? text[..(text.Length / 2)] : value;
         }

@@ -1,4 +1,3 @@
-using GitOpsOperator.Demo.Environments;
 using GitOpsOperator.TestKit.Manifests;
 
 namespace GitOpsOperator.EndToEnd.Tests.Applied;

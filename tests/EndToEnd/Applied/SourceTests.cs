@@ -1,5 +1,3 @@
-using GitOpsOperator.Demo;
-using GitOpsOperator.Demo.Environments;
 using GitOpsOperator.EndToEnd.Tests.Installation;
 
 namespace GitOpsOperator.EndToEnd.Tests.Applied;

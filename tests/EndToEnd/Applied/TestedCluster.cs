@@ -1,6 +1,3 @@
-using System.Text.Json.Nodes;
-using System.Text.RegularExpressions;
-
 namespace GitOpsOperator.EndToEnd.Tests.Applied;
 
 /// <summary>One cluster of an <see cref="AppliedRun"/>, as a user of kubectl and a client see it.</summary>

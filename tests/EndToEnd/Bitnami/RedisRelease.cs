@@ -1,4 +1,3 @@
-using System.Text.Json;
 using GitOpsOperator.EndToEnd.Tests.Valkey;
 
 namespace GitOpsOperator.EndToEnd.Tests.Bitnami;

@@ -1,4 +1,3 @@
-using GitOpsOperator.Demo;
 using GitOpsOperator.Sandbox.Cli;
 using GitOpsOperator.Sandbox.Launch;
 

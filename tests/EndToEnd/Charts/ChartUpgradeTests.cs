@@ -1,8 +1,7 @@
 using System.Collections.Concurrent;
 using System.Net;
-using System.Text.Json.Nodes;
-using GitOpsOperator.Demo;
-using GitOpsOperator.Demo.Environments;
+using GitOpsOperator.EndToEnd.Tests.Prometheus;
+using GitOpsOperator.EndToEnd.Tests.Verdicts;
 using GitOpsOperator.Sandbox.Launch;
 using GitOpsOperator.TestKit.Forges;
 using GitOpsOperator.TestKit.Manifests;

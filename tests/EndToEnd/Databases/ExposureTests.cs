@@ -1,5 +1,3 @@
-using System.Text.Json.Nodes;
-using System.Text.RegularExpressions;
 using GitOpsOperator.EndToEnd.Tests.Valkey;
 using k8s;
 using k8s.Models;

@@ -1,5 +1,4 @@
 using System.Text;
-using GitOpsOperator.Demo;
 using GitOpsOperator.EndToEnd.Tests.Valkey;
 
 namespace GitOpsOperator.EndToEnd.Tests.Databases;

@@ -1,6 +1,4 @@
-using System.Text.RegularExpressions;
-
-namespace GitOpsOperator.EndToEnd.Tests;
+namespace GitOpsOperator.EndToEnd.Tests.Installation;
 
 /// <summary>
 /// Installs the operator from <c>deploy/</c> on a real kube-apiserver, so that Kubernetes enforces the roles and admission policies. The

@@ -1,7 +1,6 @@
-using GitOpsOperator.Demo;
-using GitOpsOperator.Specs;
+using GitOpsOperator.Specs.Text;
 
-namespace GitOpsOperator.EndToEnd.Tests;
+namespace GitOpsOperator.EndToEnd.Tests.Installation;
 
 [Tier(Tier.Check)]
 public sealed class DemoTerminalTests

@@ -1,11 +1,7 @@
 using System.Diagnostics;
 using System.Net;
-using System.Text.Json.Nodes;
-using System.Text.RegularExpressions;
-using GitOpsOperator.Demo;
-using GitOpsOperator.Demo.Environments;
 
-namespace GitOpsOperator.EndToEnd.Tests;
+namespace GitOpsOperator.EndToEnd.Tests.Installation;
 
 /// <summary>Runs <c>make demo</c> and <c>make demo-in-cluster</c> unattended. Each demo step verifies its own result.</summary>
 public sealed partial class DemoTests

@@ -1,7 +1,6 @@
-using System.Text.RegularExpressions;
 using GitOpsOperator.EndToEnd.Tests.Applied;
 
-namespace GitOpsOperator.EndToEnd.Tests;
+namespace GitOpsOperator.EndToEnd.Tests.Installation;
 
 /// <summary>Runs the commands in docs/sandbox.md and docs/quick-start.md as they are written.</summary>
 public sealed partial class GettingStartedTests

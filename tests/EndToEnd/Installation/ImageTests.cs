@@ -1,6 +1,6 @@
 using GitOpsOperator.TestKit.Image;
 
-namespace GitOpsOperator.EndToEnd.Tests;
+namespace GitOpsOperator.EndToEnd.Tests.Installation;
 
 /// <summary>
 /// Runs an operator that can access only the files in its image. The test covers the full path from a commit to running members and back to

@@ -1,6 +1,6 @@
-using System.Text.Json;
+using GitOpsOperator.EndToEnd.Tests.Etcd;
 
-namespace GitOpsOperator.EndToEnd.Tests;
+namespace GitOpsOperator.EndToEnd.Tests.Installation;
 
 /// <summary>
 /// Resizes a cluster with a real kube-apiserver and real controllers. This confirms the results that other tests obtain with the sandbox's

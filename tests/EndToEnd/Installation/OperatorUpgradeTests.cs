@@ -1,6 +1,5 @@
-using System.Text.RegularExpressions;
-using GitOpsOperator.Demo;
-using GitOpsOperator.Demo.Environments;
+using GitOpsOperator.EndToEnd.Tests.Alertmanager;
+using GitOpsOperator.EndToEnd.Tests.Prometheus;
 using GitOpsOperator.EndToEnd.Tests.Valkey;
 
 namespace GitOpsOperator.EndToEnd.Tests.Installation;
@@ -30,7 +29,7 @@ public sealed partial class OperatorUpgradeTests
                 """,
             ["prometheus-main.yaml"] = string.Join(
                 "\n---\n",
-                PrometheusManifests.Prometheus(Binaries.FindLatest("prometheus"), more: "  enableRemoteWriteReceiver: true"),
+                PrometheusManifests.WritePrometheus(Binaries.FindLatest("prometheus"), more: "  enableRemoteWriteReceiver: true"),
                 PrometheusManifests.OwnMonitor,
                 PrometheusManifests.Rule("targets", "count(up)")
             ),
@@ -44,7 +43,7 @@ public sealed partial class OperatorUpgradeTests
                   serviceMonitorSelector: {}
                   remoteWrite: [{url: "http://prometheus-operated.default.svc:9090/api/v1/write"}]
                 """,
-            ["alertmanager-main.yaml"] = AlertmanagerRunHelpers.Alertmanager(replicas: 2),
+            ["alertmanager-main.yaml"] = AlertmanagerRunHelpers.WriteAlertmanager(replicas: 2),
         };
 
     [Fact]

@@ -1,6 +1,4 @@
-using System.Text.RegularExpressions;
-
-namespace GitOpsOperator.EndToEnd.Tests;
+namespace GitOpsOperator.EndToEnd.Tests.Installation;
 
 /// <summary>Turns the numbered steps of docs/quick-start.md into a Bash script for an existing Kubernetes cluster.</summary>
 internal static partial class QuickStartPage

@@ -1,6 +1,4 @@
-using GitOpsOperator.Demo;
-
-namespace GitOpsOperator.EndToEnd.Tests;
+namespace GitOpsOperator.EndToEnd.Tests.Installation;
 
 /// <summary>
 /// Runs a shell script in a temporary folder that contains <c>deploy</c>, <c>examples</c> and the built programs in <c>out</c>. Background

@@ -1,4 +1,3 @@
-using System.Text.Json.Nodes;
 using GitOpsOperator.TestKit.Manifests;
 using static GitOpsOperator.EndToEnd.Tests.Kustomize.KustomizeManifests;
 
@@ -41,8 +40,8 @@ public sealed class FluxApplyTests
         await ApplyAsFluxAsync(run, UnquotedValues, "--dry-run=server");
         var first = await run.CommitAsync(
             ("clusters/kustomization.yaml", "resources: [orders.yaml, prometheus.yaml]"),
-            ("clusters/orders.yaml", Etcd(more: Quota)),
-            ("clusters/prometheus.yaml", Prometheus())
+            ("clusters/orders.yaml", WriteEtcd(more: Quota)),
+            ("clusters/prometheus.yaml", WritePrometheus())
         );
         run.StartOperator();
         await run.WaitForConvergedAsync(EtcdStatus, first, members: 1);
@@ -51,14 +50,14 @@ public sealed class FluxApplyTests
         var workloads = await run.ListWorkloadsAsync();
 
         // Flux is at a different commit than the operator, so it applies different sizes.
-        await ApplyAsFluxAsync(run, Prometheus("  replicas: 2"));
-        await ApplyAsFluxAsync(run, Etcd(size: 3, more: Quota));
+        await ApplyAsFluxAsync(run, WritePrometheus("  replicas: 2"));
+        await ApplyAsFluxAsync(run, WriteEtcd(size: 3, more: Quota));
         var applied = await WaitForObjectAsync(run, "orders", IsObserved);
         Assert.Equal("3 256Mi", $"{applied["spec"]!["size"]} {applied["spec"]!["options"]!["quotaBackendBytes"]}");
         Assert.Equal(["kustomize-controller"], ListSpecManagers(applied));
 
         // The operator reaches a commit before Flux does.
-        var second = await run.CommitAsync(("clusters/orders.yaml", Etcd(more: $"{Quota}, grace: 5m")));
+        var second = await run.CommitAsync(("clusters/orders.yaml", WriteEtcd(more: $"{Quota}, grace: 5m")));
         var later = await WaitForObjectAsync(run, "orders", item => $"{item["status"]?["revision"]}" == second);
         Assert.Equal($"{applied["metadata"]!["generation"]}", $"{later["metadata"]!["generation"]}");
         Assert.Equal("apps", $"{later["metadata"]!["labels"]!["kustomize.toolkit.fluxcd.io/name"]}");
@@ -71,12 +70,12 @@ public sealed class FluxApplyTests
         Assert.Equal(["gitops-operator"], ListSpecManagers(recreated));
 
         // Flux reaches a new manifest before the operator does.
-        await ApplyAsFluxAsync(run, Etcd("payments", more: Quota));
+        await ApplyAsFluxAsync(run, WriteEtcd("payments", more: Quota));
         await WaitForObjectAsync(run, "payments", item => $"{item["status"]?["phase"]}" == "Unmanaged");
         Assert.Equal(workloads, await run.ListWorkloadsAsync());
         await run.CommitAsync(
             ("clusters/kustomization.yaml", "resources: [orders.yaml, payments.yaml, prometheus.yaml]"),
-            ("clusters/payments.yaml", Etcd("payments", more: Quota))
+            ("clusters/payments.yaml", WriteEtcd("payments", more: Quota))
         );
         var payments = await WaitForObjectAsync(run, "payments", item => $"{item["status"]?["phase"]}" == "Converged");
         Assert.Equal("1", $"{payments["metadata"]!["generation"]}");

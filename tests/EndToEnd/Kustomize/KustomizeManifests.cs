@@ -5,7 +5,7 @@ internal static class KustomizeManifests
     public static string EtcdVersion => Binaries.Etcd(Binaries.Newer);
 
     /// <param name="more">Additional spec fields in YAML flow style. Each field must be preceded by a comma.</param>
-    public static string Etcd(string name = "orders", int size = 1, string more = "") =>
+    public static string WriteEtcd(string name = "orders", int size = 1, string more = "") =>
         $$"""
             apiVersion: gitops-operator.dev/v1alpha1
             kind: EtcdCluster
@@ -14,7 +14,7 @@ internal static class KustomizeManifests
             """;
 
     /// <param name="more">Additional spec lines, indented by two spaces.</param>
-    public static string Prometheus(string more = "") =>
+    public static string WritePrometheus(string more = "") =>
         $$"""
             apiVersion: monitoring.coreos.com/v1
             kind: Prometheus

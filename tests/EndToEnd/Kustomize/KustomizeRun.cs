@@ -1,6 +1,4 @@
 using System.Collections.Concurrent;
-using GitOpsOperator.Demo;
-using GitOpsOperator.Demo.Environments;
 using GitOpsOperator.TestKit.GitHub;
 
 namespace GitOpsOperator.EndToEnd.Tests.Kustomize;

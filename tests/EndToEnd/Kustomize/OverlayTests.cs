@@ -19,7 +19,7 @@ public sealed class OverlayTests
         await run.KubectlAsync("create", "namespace", "shop");
         var first = await run.CommitAsync(
             ("base/kustomization.yaml", "resources: [orders.yaml]"),
-            ("base/orders.yaml", Etcd(size: 5)),
+            ("base/orders.yaml", WriteEtcd(size: 5)),
             ("clusters/kustomization.yaml", "{namespace: shop, resources: [../base], patches: [{path: size.yaml}]}"),
             SizePatch("orders", "size: 1")
         );
@@ -74,11 +74,11 @@ public sealed class OverlayTests
         await using var forge = await FakeGitHub.StartAsync();
         await using var run = await KustomizeRun.CreateAsync(forge, settings: "formerUrls: ['https://git.example/a.git']");
         await run.KubectlAsync("create", "namespace", "shop");
-        var first = await run.CommitAsync(("clusters/set.yaml", Set), ("teams/shop/orders.yaml", Etcd(size: 1)));
+        var first = await run.CommitAsync(("clusters/set.yaml", Set), ("teams/shop/orders.yaml", WriteEtcd(size: 1)));
         run.StartOperator();
         await run.WaitForConvergedAsync(Status, first, members: 1);
 
-        var head = await run.OpenPullRequestAsync(forge, PullRequest, ("teams/shop/orders.yaml", Etcd(size: 3)));
+        var head = await run.OpenPullRequestAsync(forge, PullRequest, ("teams/shop/orders.yaml", WriteEtcd(size: 3)));
         await run.WaitForCommentAsync(forge, PullRequest, "add member orders-2 as a learner");
         await run.MergeAsync(forge, PullRequest);
 
@@ -96,7 +96,7 @@ public sealed class OverlayTests
         await run.KubectlAsync("create", "namespace", "metrics");
         var first = await run.CommitAsync(
             ("apps/metrics/kustomization.yaml", "resources: [prometheus.yaml]"),
-            ("apps/metrics/prometheus.yaml", Prometheus("  replicas: ${REPLICAS}\n  externalLabels:\n    region: ${REGION}")),
+            ("apps/metrics/prometheus.yaml", WritePrometheus("  replicas: ${REPLICAS}\n  externalLabels:\n    region: ${REGION}")),
             FluxKustomization(replicas: 1)
         );
         run.StartOperator();
@@ -124,8 +124,8 @@ public sealed class OverlayTests
         await using var run = await KustomizeRun.CreateAsync(settings: "render: plain");
         var first = await run.CommitAsync(
             ("clusters/kustomization.yaml", Resources),
-            ("clusters/orders.yaml", Etcd()),
-            ("clusters/prometheus.yaml", Prometheus())
+            ("clusters/orders.yaml", WriteEtcd()),
+            ("clusters/prometheus.yaml", WritePrometheus())
         );
         run.StartOperator();
         await run.WaitForConvergedAsync(EtcdStatus, first, members: 1);

@@ -1,9 +1,7 @@
-using GitOpsOperator.Demo;
-using GitOpsOperator.Demo.Environments;
 using GitOpsOperator.EndToEnd.Tests.Valkey;
 using GitOpsOperator.TestKit.Manifests;
 
-namespace GitOpsOperator.EndToEnd.Tests;
+namespace GitOpsOperator.EndToEnd.Tests.Operations;
 
 /// <summary>Follows "Keep a manual edit" in the manual for each database, with the answers of the running operator.</summary>
 public sealed class DatabaseKeptEditTests

@@ -1,8 +1,6 @@
-using System.Text.Json.Nodes;
-using GitOpsOperator.Demo;
 using GitOpsOperator.Reconcile.Status;
 
-namespace GitOpsOperator.EndToEnd.Tests;
+namespace GitOpsOperator.EndToEnd.Tests.Operations;
 
 /// <summary>
 /// Tests that all of the operator's outputs describe a failure consistently, because an on-call engineer may check only one of them. Each

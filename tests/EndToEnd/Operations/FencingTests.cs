@@ -1,8 +1,4 @@
-using System.Text.Json;
-using GitOpsOperator.Demo;
-using GitOpsOperator.Demo.Environments;
-
-namespace GitOpsOperator.EndToEnd.Tests;
+namespace GitOpsOperator.EndToEnd.Tests.Operations;
 
 /// <summary>
 /// Runs three operator pods from deploy/, and randomly kills, pauses and partitions them while they change a cluster. The API server's

@@ -1,10 +1,9 @@
-using System.Text.Json.Nodes;
-using GitOpsOperator.Demo;
-using GitOpsOperator.Demo.Environments;
+using GitOpsOperator.EndToEnd.Tests.Alertmanager;
+using GitOpsOperator.EndToEnd.Tests.Prometheus;
 using GitOpsOperator.EndToEnd.Tests.Valkey;
 using GitOpsOperator.TestKit.Manifests;
 
-namespace GitOpsOperator.EndToEnd.Tests;
+namespace GitOpsOperator.EndToEnd.Tests.Operations;
 
 /// <summary>Edits a cluster during an emergency stop on a real kube-apiserver, and commits the lines that <c>diff</c> prints.</summary>
 public sealed class KeptEditTests
@@ -25,9 +24,9 @@ public sealed class KeptEditTests
                 cluster switch
                 {
                     "prometheus/main" => PrometheusManifests
-                        .Prometheus(AgentRunHelpers.Newest, replicas: 2)
+                        .WritePrometheus(AgentRunHelpers.Newest, replicas: 2)
                         .Replace("resources:", "storageClassName: sandbox\n        resources:", StringComparison.Ordinal),
-                    "alertmanager/main" => AlertmanagerRunHelpers.Alertmanager(replicas: 1),
+                    "alertmanager/main" => AlertmanagerRunHelpers.WriteAlertmanager(replicas: 1),
                     "prometheusagent/edge" => AgentRunHelpers.Agent(),
                     _ => run.Carts.WriteManifest(1, fields: "storage: {size: 1Gi, storageClassName: sandbox}"),
                 }

@@ -1,6 +1,4 @@
-using System.Text.RegularExpressions;
-
-namespace GitOpsOperator.EndToEnd.Tests;
+namespace GitOpsOperator.EndToEnd.Tests.Operations;
 
 /// <summary>Manifests with a single pod that use the fields that name an image, an object or a node label.</summary>
 internal static partial class NamingManifests

@@ -1,7 +1,7 @@
 using System.Diagnostics;
-using GitOpsOperator.Demo.Environments;
+using GitOpsOperator.EndToEnd.Tests.Etcd.Failures;
 
-namespace GitOpsOperator.EndToEnd.Tests;
+namespace GitOpsOperator.EndToEnd.Tests.Operations;
 
 /// <summary>
 /// Partitions the operator's pod from the API server or from the members, while clients can still reach the members. The operator must take

@@ -1,8 +1,7 @@
-using System.Text.Json;
-using System.Text.RegularExpressions;
+using GitOpsOperator.EndToEnd.Tests.Etcd;
 using GitOpsOperator.Sandbox.Api;
 
-namespace GitOpsOperator.EndToEnd.Tests;
+namespace GitOpsOperator.EndToEnd.Tests.Operations;
 
 /// <summary>
 /// Kills the operator with SIGKILL while it waits for the response to a specific write, so that the crash occurs exactly between two steps.

@@ -1,11 +1,10 @@
-using System.Text.Json.Nodes;
-using GitOpsOperator.Demo;
-using GitOpsOperator.Demo.Environments;
 using GitOpsOperator.Drift.Owners;
+using GitOpsOperator.EndToEnd.Tests.Alertmanager;
+using GitOpsOperator.EndToEnd.Tests.Prometheus;
 using k8s;
 using k8s.Models;
 
-namespace GitOpsOperator.EndToEnd.Tests;
+namespace GitOpsOperator.EndToEnd.Tests.Operations;
 
 /// <summary>Runs every kind on a real kube-apiserver, next to the tools that ordinary Kubernetes clusters have.</summary>
 public sealed class OrdinaryClusterTests
@@ -90,8 +89,8 @@ public sealed class OrdinaryClusterTests
         [
             WriteManifest("EtcdCluster", "orders", size: 3, Binaries.Etcd(Binaries.Newer)) + "\n  tls: {}",
             WriteManifest("Valkey", "carts", size: 3, "9.1.0"),
-            PrometheusManifests.Prometheus(AgentRunHelpers.Newest, replicas: 1, resources),
-            AlertmanagerRunHelpers.Alertmanager($"{resources}\n  {Volume}", replicas: 1),
+            PrometheusManifests.WritePrometheus(AgentRunHelpers.Newest, replicas: 1, resources),
+            AlertmanagerRunHelpers.WriteAlertmanager($"{resources}\n  {Volume}", replicas: 1),
             AgentRunHelpers.OnEachNode(resources),
         ];
         await File.WriteAllTextAsync(Path.Combine(run.Clone.Folder, "clusters", "all.yaml"), string.Join("\n---\n", manifests), Token);

@@ -1,9 +1,7 @@
 using System.Diagnostics;
-using System.Text.Json;
-using GitOpsOperator.Demo;
-using GitOpsOperator.Demo.Environments;
+using GitOpsOperator.EndToEnd.Tests.Prometheus;
 
-namespace GitOpsOperator.EndToEnd.Tests;
+namespace GitOpsOperator.EndToEnd.Tests.Operations;
 
 /// <summary>
 /// Runs commands as a user on a laptop or a hosted CI runner would, with a kubeconfig and the manifests but without access to the pod
@@ -125,7 +123,7 @@ public sealed class OutsideTests
             spec: {size: {{members}}, version: {{Binaries.Etcd(Binaries.Newest)}}, storage: {size: 1Gi}, tls: {} }
             """
         );
-        scene.Write("main.yaml", PrometheusManifests.Prometheus(Binaries.Prometheus(Binaries.Newest), replicas));
+        scene.Write("main.yaml", PrometheusManifests.WritePrometheus(Binaries.Prometheus(Binaries.Newest), replicas));
     }
 
     /// <summary>Pushes the edited manifests, and waits until the operator reports that both clusters have converged.</summary>

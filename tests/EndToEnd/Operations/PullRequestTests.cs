@@ -1,8 +1,8 @@
-using System.Text.Json;
+using GitOpsOperator.EndToEnd.Tests.Etcd;
 using GitOpsOperator.Sandbox.Api;
 using GitOpsOperator.TestKit.GitHub;
 
-namespace GitOpsOperator.EndToEnd.Tests;
+namespace GitOpsOperator.EndToEnd.Tests.Operations;
 
 /// <summary>
 /// Follows a pull request from its creation to the reported result, with a real operator process, Git and etcd. A fake GitHub server

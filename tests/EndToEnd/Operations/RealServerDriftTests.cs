@@ -1,10 +1,11 @@
-using System.Text.Json.Nodes;
-using GitOpsOperator.Domains.Etcd.Live;
+using GitOpsOperator.Domains.Etcd.Live.Desired;
 using GitOpsOperator.Drift.Owners;
+using GitOpsOperator.EndToEnd.Tests.Alertmanager;
+using GitOpsOperator.EndToEnd.Tests.Prometheus;
 using GitOpsOperator.EndToEnd.Tests.Valkey;
 using GitOpsOperator.TestKit.Drift;
 
-namespace GitOpsOperator.EndToEnd.Tests;
+namespace GitOpsOperator.EndToEnd.Tests.Operations;
 
 /// <summary>Runs the drift matrix's edits on a real kube-apiserver, whose defaults and field ownership decide the result.</summary>
 public sealed class RealServerDriftTests
@@ -58,8 +59,8 @@ public sealed class RealServerDriftTests
         var manifest = server switch
         {
             "prometheus-main" =>
-                $"{PrometheusManifests.Rule("a", "vector(1)")}\n---\n{PrometheusManifests.Prometheus(AgentRunHelpers.Newest, 2)}",
-            "alertmanager-main" => AlertmanagerRunHelpers.Alertmanager(replicas: 2),
+                $"{PrometheusManifests.Rule("a", "vector(1)")}\n---\n{PrometheusManifests.WritePrometheus(AgentRunHelpers.Newest, 2)}",
+            "alertmanager-main" => AlertmanagerRunHelpers.WriteAlertmanager(replicas: 2),
             _ => AgentRunHelpers.OnEachNode(),
         };
         await CommitAsync(manifest, "Converged");

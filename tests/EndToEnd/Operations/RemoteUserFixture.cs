@@ -1,8 +1,4 @@
-using System.Text.Json;
-using GitOpsOperator.Demo;
-using GitOpsOperator.Demo.Environments;
-
-namespace GitOpsOperator.EndToEnd.Tests;
+namespace GitOpsOperator.EndToEnd.Tests.Operations;
 
 /// <summary>
 /// Runs the operator in a pod, installed from deploy/. Also simulates a user on another machine, who has a clone of the repository and a

@@ -1,13 +1,12 @@
 using System.Net;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
-using System.Text.Json.Nodes;
 using GitOpsOperator.TestKit.Git;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
 
-namespace GitOpsOperator.EndToEnd.Tests;
+namespace GitOpsOperator.EndToEnd.Tests.Operations;
 
 /// <summary>A mutating webhook on loopback that moves the images of new pods to a mirror, and replaces their CPU requests.</summary>
 internal sealed class RewritingWebhook : IAsyncDisposable

@@ -1,4 +1,9 @@
-namespace GitOpsOperator.EndToEnd.Tests;
+using GitOpsOperator.EndToEnd.Tests.Etcd.Backups;
+using GitOpsOperator.EndToEnd.Tests.Etcd.Failures;
+using GitOpsOperator.EndToEnd.Tests.Etcd.Lifecycle;
+using GitOpsOperator.EndToEnd.Tests.Prometheus;
+
+namespace GitOpsOperator.EndToEnd.Tests.Operations;
 
 /// <summary>Runs one <see cref="CrashAtEveryWrite"/> of the nightly tier, and kills the operator at a sample of its writes.</summary>
 public sealed class SampledCrashTests

@@ -1,8 +1,6 @@
 using System.Net;
-using System.Text.RegularExpressions;
-using GitOpsOperator.Demo;
 
-namespace GitOpsOperator.EndToEnd.Tests;
+namespace GitOpsOperator.EndToEnd.Tests.Operations;
 
 /// <summary>Captures how each of the operator's outputs describes the cluster <c>orders</c> at one point in time.</summary>
 internal sealed partial class StatusOutputs

@@ -1,8 +1,6 @@
 using System.Globalization;
-using GitOpsOperator.Demo;
-using GitOpsOperator.Demo.Environments;
 
-namespace GitOpsOperator.EndToEnd.Tests;
+namespace GitOpsOperator.EndToEnd.Tests.Operations;
 
 /// <summary>
 /// Runs two operators that share an operator ID but use separate Leases, so both are active. Their repositories declare the same cluster

@@ -1,6 +1,6 @@
-using GitOpsOperator.Demo;
+using GitOpsOperator.EndToEnd.Tests.Prometheus;
 
-namespace GitOpsOperator.EndToEnd.Tests;
+namespace GitOpsOperator.EndToEnd.Tests.Operations;
 
 /// <summary>Commits ordinary mistakes to servers that have a single pod.</summary>
 [Tier(Tier.Long)]
@@ -59,7 +59,8 @@ public sealed class TypoTests
         await using var run = await PrometheusRun.StartOnRealServerAsync(Token);
         var server = new SingleServer(run, "prometheus-main", "prometheus-main-0");
         var version = Binaries.Prometheus(Binaries.Newest);
-        string With(string field) => PrometheusManifests.Prometheus(version, more: $"  resources: {{limits: {{memory: 1Gi}}}}\n  {field}");
+        string With(string field) =>
+            PrometheusManifests.WritePrometheus(version, more: $"  resources: {{limits: {{memory: 1Gi}}}}\n  {field}");
         await server.ConvergeAsync(With(""));
 
         await server.AssertBlockedAsync(With($"image: quay.io/prometheus/prometheus:v{version}3"), $"prometheus:v{version}3");

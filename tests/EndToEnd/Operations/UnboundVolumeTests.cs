@@ -1,7 +1,7 @@
-using GitOpsOperator.Demo.Environments;
+using GitOpsOperator.EndToEnd.Tests.Prometheus;
 using GitOpsOperator.EndToEnd.Tests.Valkey;
 
-namespace GitOpsOperator.EndToEnd.Tests;
+namespace GitOpsOperator.EndToEnd.Tests.Operations;
 
 public sealed class UnboundVolumeTests
 {
@@ -15,7 +15,7 @@ public sealed class UnboundVolumeTests
             await run.Sandbox.Environment.DelayAsync("slow-storage", node, seconds: 3600, ValkeyRun.Token);
         }
 
-        var prometheus = PrometheusManifests.Prometheus(AgentRunHelpers.Newest, replicas: 1);
+        var prometheus = PrometheusManifests.WritePrometheus(AgentRunHelpers.Newest, replicas: 1);
         await run.PushAsync(string.Join("\n---\n", prometheus, run.Carts.WriteManifest(1)));
 
         foreach (var cluster in (string[])["prometheus-main", "valkey-carts"])

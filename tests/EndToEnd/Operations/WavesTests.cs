@@ -1,4 +1,4 @@
-namespace GitOpsOperator.EndToEnd.Tests;
+namespace GitOpsOperator.EndToEnd.Tests.Operations;
 
 /// <summary>Tests a commit that changes many clusters and breaks some of them.</summary>
 public sealed class WavesTests

@@ -1,7 +1,4 @@
-using GitOpsOperator.Demo;
-using GitOpsOperator.Demo.Environments;
-
-namespace GitOpsOperator.EndToEnd.Tests;
+namespace GitOpsOperator.EndToEnd.Tests.Operations;
 
 /// <summary>Sends requests between the two pods of a default installation, which has no viewer tokens.</summary>
 public sealed class WebAccessTests

@@ -1,7 +1,6 @@
 using System.Globalization;
-using GitOpsOperator.Demo;
 
-namespace GitOpsOperator.EndToEnd.Tests;
+namespace GitOpsOperator.EndToEnd.Tests.Operations;
 
 /// <summary>
 /// Tests failures in which all members run but clients cannot write. The operator must report each failure in Git, and the cluster must

@@ -1,4 +1,4 @@
-namespace GitOpsOperator.EndToEnd.Tests;
+namespace GitOpsOperator.EndToEnd.Tests.Prometheus;
 
 /// <summary>Provides a PrometheusAgent named <c>edge</c>, and a Prometheus named <c>main</c> that receives its samples.</summary>
 internal static class AgentRunHelpers

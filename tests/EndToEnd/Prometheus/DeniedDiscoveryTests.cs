@@ -1,7 +1,6 @@
-using GitOpsOperator.Demo.Environments;
-using static GitOpsOperator.EndToEnd.Tests.PrometheusManifests;
+using static GitOpsOperator.EndToEnd.Tests.Prometheus.PrometheusManifests;
 
-namespace GitOpsOperator.EndToEnd.Tests;
+namespace GitOpsOperator.EndToEnd.Tests.Prometheus;
 
 [Tier(Tier.Long)]
 public sealed class DeniedDiscoveryTests
@@ -26,7 +25,7 @@ public sealed class DeniedDiscoveryTests
         await using var run = await PrometheusRun.StartAsync(Token);
         await run.KubectlAsync(["delete", "clusterrolebinding", "prometheus"], Token);
         await run.CommitAsync("monitor.yaml", OptionalMonitor, Token);
-        await run.CommitAsync("main.yaml", Prometheus(Binaries.FindLatest("prometheus")), Token);
+        await run.CommitAsync("main.yaml", WritePrometheus(Binaries.FindLatest("prometheus")), Token);
 
         var deniedStatus = await run.UntilStatusAsync("the monitor's problem", HasProblem, Token);
         Assert.Matches("PodMonitor default/caches.* has no targets", deniedStatus);

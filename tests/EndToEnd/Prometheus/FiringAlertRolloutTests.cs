@@ -1,6 +1,6 @@
-using GitOpsOperator.Demo.Environments;
+using GitOpsOperator.EndToEnd.Tests.Alertmanager;
 
-namespace GitOpsOperator.EndToEnd.Tests;
+namespace GitOpsOperator.EndToEnd.Tests.Prometheus;
 
 /// <summary>Watches a webhook receiver while the operator restarts the Prometheus replicas that fire its alerts.</summary>
 public sealed class FiringAlertRolloutTests
@@ -36,7 +36,7 @@ public sealed class FiringAlertRolloutTests
     {
         await using var run = await PrometheusRun.StartAsync(Token);
         await run.ApplyAsync(AlertDeliveryCheck.Receiver, Token);
-        await run.CommitAsync("alertmanager.yaml", AlertmanagerRunHelpers.Alertmanager("  alertmanagerConfigSelector: {}", 1), Token);
+        await run.CommitAsync("alertmanager.yaml", AlertmanagerRunHelpers.WriteAlertmanager("  alertmanagerConfigSelector: {}", 1), Token);
         await run.CommitAsync("route.yaml", Route, Token);
         await run.CommitAsync("rules.yaml", Rules, Token);
         await run.CommitAsync("main.yaml", Prometheus("200Mi"), Token);
@@ -57,7 +57,7 @@ public sealed class FiringAlertRolloutTests
     }
 
     private static string Prometheus(string memory) =>
-        PrometheusManifests.Prometheus(
+        PrometheusManifests.WritePrometheus(
             Binaries.Prometheus(Binaries.Newest),
             replicas: 2,
             $$"""

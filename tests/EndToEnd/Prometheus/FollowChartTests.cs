@@ -1,6 +1,6 @@
 using GitOpsOperator.TestKit.Manifests;
 
-namespace GitOpsOperator.EndToEnd.Tests;
+namespace GitOpsOperator.EndToEnd.Tests.Prometheus;
 
 /// <summary>Runs a Prometheus whose spec comes from the object that a chart renders.</summary>
 public sealed class FollowChartTests
@@ -45,7 +45,7 @@ public sealed class FollowChartTests
     private static async Task ChangeRetentionAsync(PrometheusRun run, string retention, string expectedReason)
     {
         var fields = $"  paused: true\n  retention: {retention}";
-        await run.ApplyAsync(PrometheusManifests.Prometheus(Binaries.Prometheus(Binaries.Newest), more: fields), Token);
+        await run.ApplyAsync(PrometheusManifests.WritePrometheus(Binaries.Prometheus(Binaries.Newest), more: fields), Token);
         await run.UntilConditionAsync(Target, expectedReason, Token);
     }
 

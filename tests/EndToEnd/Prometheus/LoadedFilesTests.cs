@@ -1,8 +1,7 @@
 using System.Text;
-using System.Text.Json;
-using static GitOpsOperator.EndToEnd.Tests.PrometheusManifests;
+using static GitOpsOperator.EndToEnd.Tests.Prometheus.PrometheusManifests;
 
-namespace GitOpsOperator.EndToEnd.Tests;
+namespace GitOpsOperator.EndToEnd.Tests.Prometheus;
 
 /// <summary>
 /// Edits a Prometheus's files while the operator is down, and restarts the pod so that it loads the edit. The edited files keep their
@@ -91,7 +90,7 @@ public sealed class LoadedFilesTests
         var run = await PrometheusRun.StartAsync(Token);
         await run.CommitAsync("pay.yaml", Alert, Token);
         await run.CommitAsync("itself.yaml", OwnMonitor, Token);
-        await run.CommitAsync("main.yaml", Prometheus(Binaries.Prometheus(Binaries.Newest)), Token);
+        await run.CommitAsync("main.yaml", WritePrometheus(Binaries.Prometheus(Binaries.Newest)), Token);
         await run.ConvergedAsync(1, Token);
         Assert.True(await HasAlertAsync(run, Token) && await HasJobAsync(run, Token));
         return run;

@@ -1,9 +1,9 @@
 using System.Globalization;
 using GitOpsOperator.TestKit.Manifests;
-using static GitOpsOperator.EndToEnd.Tests.AgentRunHelpers;
-using static GitOpsOperator.EndToEnd.Tests.PrometheusManifests;
+using static GitOpsOperator.EndToEnd.Tests.Prometheus.AgentRunHelpers;
+using static GitOpsOperator.EndToEnd.Tests.Prometheus.PrometheusManifests;
 
-namespace GitOpsOperator.EndToEnd.Tests;
+namespace GitOpsOperator.EndToEnd.Tests.Prometheus;
 
 /// <summary>Migrates a PrometheusAgent from prometheus-operator and back, following docs/monitoring/migration.md.</summary>
 public sealed class PrometheusAgentTakeoverTests

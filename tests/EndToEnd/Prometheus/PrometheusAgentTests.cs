@@ -1,7 +1,7 @@
-using static GitOpsOperator.EndToEnd.Tests.AgentRunHelpers;
-using static GitOpsOperator.EndToEnd.Tests.PrometheusManifests;
+using static GitOpsOperator.EndToEnd.Tests.Prometheus.AgentRunHelpers;
+using static GitOpsOperator.EndToEnd.Tests.Prometheus.PrometheusManifests;
 
-namespace GitOpsOperator.EndToEnd.Tests;
+namespace GitOpsOperator.EndToEnd.Tests.Prometheus;
 
 /// <summary>Tests agents that remote-write their samples to a Prometheus. Both are declared in Git.</summary>
 public sealed class PrometheusAgentTests

@@ -1,7 +1,7 @@
 using GitOpsOperator.TestKit.Manifests;
-using static GitOpsOperator.EndToEnd.Tests.PrometheusManifests;
+using static GitOpsOperator.EndToEnd.Tests.Prometheus.PrometheusManifests;
 
-namespace GitOpsOperator.EndToEnd.Tests;
+namespace GitOpsOperator.EndToEnd.Tests.Prometheus;
 
 /// <summary>Tests monitors and rules that exist in Kubernetes instead of Git, such as those that a Helm chart installs.</summary>
 public sealed class PrometheusClusterObjectsTests
@@ -25,7 +25,7 @@ public sealed class PrometheusClusterObjectsTests
         );
         await run.CommitAsync(
             "main.yaml",
-            Prometheus(
+            WritePrometheus(
                 Binaries.Prometheus(Binaries.Newest),
                 more: """
                   serviceMonitorNamespaceSelector:

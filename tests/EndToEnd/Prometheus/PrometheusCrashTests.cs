@@ -1,6 +1,6 @@
-using static GitOpsOperator.EndToEnd.Tests.PrometheusManifests;
+using static GitOpsOperator.EndToEnd.Tests.Prometheus.PrometheusManifests;
 
-namespace GitOpsOperator.EndToEnd.Tests;
+namespace GitOpsOperator.EndToEnd.Tests.Prometheus;
 
 /// <summary>Kills the operator at every write of a change to a Prometheus (<see cref="CrashAtEveryWrite"/>).</summary>
 [Tier(Tier.Nightly)]
@@ -15,8 +15,8 @@ public sealed class PrometheusCrashTests
     public Task Configuration_change_completes_after_a_crash_at_any_write() =>
         ChangeAsync(
             1,
-            Prometheus(Newest),
-            Prometheus(Newest, more: "  externalLabels: {crossed: all}"),
+            WritePrometheus(Newest),
+            WritePrometheus(Newest, more: "  externalLabels: {crossed: all}"),
             samePods: true,
             async run =>
                 Assert.Contains(
@@ -30,8 +30,8 @@ public sealed class PrometheusCrashTests
     public Task Version_upgrade_completes_after_a_crash_at_any_write() =>
         ChangeAsync(
             2,
-            Prometheus(Newer, replicas: 2),
-            Prometheus(Newest, replicas: 2),
+            WritePrometheus(Newer, replicas: 2),
+            WritePrometheus(Newest, replicas: 2),
             samePods: false,
             async run =>
             {
@@ -50,8 +50,8 @@ public sealed class PrometheusCrashTests
     public Task Volume_expansion_completes_after_a_crash_at_any_write() =>
         ChangeAsync(
             2,
-            Prometheus(Newest, replicas: 2),
-            Prometheus(Newest, replicas: 2).Replace("storage: 1Gi", "storage: 2Gi", StringComparison.Ordinal),
+            WritePrometheus(Newest, replicas: 2),
+            WritePrometheus(Newest, replicas: 2).Replace("storage: 1Gi", "storage: 2Gi", StringComparison.Ordinal),
             samePods: true,
             async run =>
                 Assert.Equal(
@@ -67,8 +67,8 @@ public sealed class PrometheusCrashTests
     public Task Retention_change_completes_after_a_crash_at_any_write() =>
         ChangeAsync(
             1,
-            Prometheus(Newest, more: "  retention: 15d"),
-            Prometheus(Newest, more: "  retention: 5d"),
+            WritePrometheus(Newest, more: "  retention: 15d"),
+            WritePrometheus(Newest, more: "  retention: 5d"),
             samePods: false,
             async run =>
                 Assert.Equal(

@@ -1,7 +1,7 @@
 using GitOpsOperator.Operator.Outputs.StatusBranch;
-using static GitOpsOperator.EndToEnd.Tests.PrometheusManifests;
+using static GitOpsOperator.EndToEnd.Tests.Prometheus.PrometheusManifests;
 
-namespace GitOpsOperator.EndToEnd.Tests;
+namespace GitOpsOperator.EndToEnd.Tests.Prometheus;
 
 public sealed class PrometheusDeniedAccessTests
 {
@@ -24,7 +24,7 @@ public sealed class PrometheusDeniedAccessTests
 
         await run.CommitAsync(
             "main.yaml",
-            Prometheus(
+            WritePrometheus(
                 Binaries.Prometheus(Binaries.Newest),
                 more: "  secrets: [web]\n  additionalArgs: [{name: web.config.file, value: /etc/prometheus/secrets/web/web.yaml}]"
             ),

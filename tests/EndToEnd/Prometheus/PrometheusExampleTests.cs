@@ -1,6 +1,4 @@
-using System.Text.RegularExpressions;
-
-namespace GitOpsOperator.EndToEnd.Tests;
+namespace GitOpsOperator.EndToEnd.Tests.Prometheus;
 
 /// <summary>Commits examples/prometheus with a downloaded version, and creates its prerequisites only afterward.</summary>
 public sealed class PrometheusExampleTests

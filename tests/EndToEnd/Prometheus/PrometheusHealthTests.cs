@@ -1,6 +1,6 @@
 using GitOpsOperator.Operator.Outputs.StatusBranch;
 
-namespace GitOpsOperator.EndToEnd.Tests;
+namespace GitOpsOperator.EndToEnd.Tests.Prometheus;
 
 /// <summary>Follows monitoring problems from real Prometheus processes to the status branch, the CLI and the rollout.</summary>
 public sealed class PrometheusHealthTests
@@ -16,7 +16,7 @@ public sealed class PrometheusHealthTests
         var typo = PrometheusManifests
             .OwnMonitor.Replace("name: itself", "name: typo", StringComparison.Ordinal)
             .Replace("port: web", "port: metrics", StringComparison.Ordinal);
-        var working = PrometheusManifests.Prometheus(
+        var working = PrometheusManifests.WritePrometheus(
             Binaries.Prometheus(Binaries.Newest),
             replicas: 2,
             more: "  alerting: {alertmanagers: [{name: missing, port: web}]}"

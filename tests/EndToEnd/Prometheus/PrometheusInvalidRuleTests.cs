@@ -1,8 +1,8 @@
 using GitOpsOperator.Operator.Outputs.StatusBranch;
 using GitOpsOperator.TestKit.Manifests;
-using static GitOpsOperator.EndToEnd.Tests.PrometheusManifests;
+using static GitOpsOperator.EndToEnd.Tests.Prometheus.PrometheusManifests;
 
-namespace GitOpsOperator.EndToEnd.Tests;
+namespace GitOpsOperator.EndToEnd.Tests.Prometheus;
 
 /// <summary>Tests rule files that become invalid while the operator is down.</summary>
 public sealed class PrometheusInvalidRuleTests
@@ -12,7 +12,7 @@ public sealed class PrometheusInvalidRuleTests
     {
         var cancellationToken = TestContext.Current.CancellationToken;
         await using var run = await PrometheusRun.StartAsync(cancellationToken);
-        await run.CommitAsync("main.yaml", Prometheus(Binaries.Prometheus(Binaries.Newest)), cancellationToken);
+        await run.CommitAsync("main.yaml", WritePrometheus(Binaries.Prometheus(Binaries.Newest)), cancellationToken);
         await run.CommitAsync("rule.yaml", Rule("pay", "vector(1)"), cancellationToken);
         await run.CommitAsync("large.yaml", Rule("large", "vector(3)"), cancellationToken);
         await run.ConvergedAsync(1, cancellationToken);
@@ -53,7 +53,7 @@ public sealed class PrometheusInvalidRuleTests
     {
         var cancellationToken = TestContext.Current.CancellationToken;
         await using var run = await PrometheusRun.StartAsync(cancellationToken, before: [MonitoringCrds.Of("PrometheusRule")]);
-        await run.CommitAsync("main.yaml", Prometheus(Binaries.Prometheus(Binaries.Newest)), cancellationToken);
+        await run.CommitAsync("main.yaml", WritePrometheus(Binaries.Prometheus(Binaries.Newest)), cancellationToken);
         await ApplyRuleAsync("pay", "");
         await run.ConvergedAsync(1, cancellationToken);
         await UntilAcceptedAsync("True");

@@ -1,6 +1,6 @@
-using static GitOpsOperator.EndToEnd.Tests.PrometheusManifests;
+using static GitOpsOperator.EndToEnd.Tests.Prometheus.PrometheusManifests;
 
-namespace GitOpsOperator.EndToEnd.Tests;
+namespace GitOpsOperator.EndToEnd.Tests.Prometheus;
 
 /// <summary>Tests a Prometheus that listens only on localhost.</summary>
 public sealed class PrometheusLocalTests
@@ -12,7 +12,7 @@ public sealed class PrometheusLocalTests
     {
         var cancellationToken = TestContext.Current.CancellationToken;
         await using var run = await PrometheusRun.StartAsync(cancellationToken);
-        await run.CommitAsync("main.yaml", Prometheus(Binaries.Prometheus(role), more: "  listenLocal: true"), cancellationToken);
+        await run.CommitAsync("main.yaml", WritePrometheus(Binaries.Prometheus(role), more: "  listenLocal: true"), cancellationToken);
         await run.CommitAsync("one.yaml", Rule("one", "vector(1)"), cancellationToken);
 
         await run.UntilStatusAsync(

@@ -1,6 +1,4 @@
-using System.Text.RegularExpressions;
-
-namespace GitOpsOperator.EndToEnd.Tests;
+namespace GitOpsOperator.EndToEnd.Tests.Prometheus;
 
 /// <summary>Provides the manifests for the Prometheus tests.</summary>
 internal static partial class PrometheusManifests
@@ -9,7 +7,7 @@ internal static partial class PrometheusManifests
     [GeneratedRegex("gitops-operator.dev/approve: .{0,2}\"([0-9a-f]{16})")]
     public static partial Regex ApprovalRegex();
 
-    public static readonly string Etcd = $"""
+    public static readonly string EtcdManifest = $"""
         apiVersion: gitops-operator.dev/v1alpha1
         kind: EtcdCluster
         metadata:
@@ -50,7 +48,7 @@ internal static partial class PrometheusManifests
             interval: 2s
         """;
 
-    public static string Prometheus(string version, int replicas = 1, string more = "") =>
+    public static string WritePrometheus(string version, int replicas = 1, string more = "") =>
         $$"""
             apiVersion: monitoring.coreos.com/v1
             kind: Prometheus

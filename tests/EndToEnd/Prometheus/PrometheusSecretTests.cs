@@ -1,7 +1,7 @@
 using System.Text;
-using static GitOpsOperator.EndToEnd.Tests.PrometheusManifests;
+using static GitOpsOperator.EndToEnd.Tests.Prometheus.PrometheusManifests;
 
-namespace GitOpsOperator.EndToEnd.Tests;
+namespace GitOpsOperator.EndToEnd.Tests.Prometheus;
 
 public sealed class PrometheusSecretTests
 {
@@ -43,7 +43,7 @@ public sealed class PrometheusSecretTests
             await run.KubectlAsync(["config", "view", "--raw", "-o", "jsonpath={.users[0].user.token}"], cancellationToken)
         ).Trim();
 
-        await run.CommitAsync("main.yaml", Prometheus(Binaries.Prometheus(Binaries.Newest)), cancellationToken);
+        await run.CommitAsync("main.yaml", WritePrometheus(Binaries.Prometheus(Binaries.Newest)), cancellationToken);
         await run.CommitAsync("api.yaml", Api, cancellationToken);
         await run.UntilStatusAsync(
             "the missing Secret",

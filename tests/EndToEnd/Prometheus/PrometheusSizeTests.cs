@@ -1,9 +1,7 @@
 using System.Globalization;
-using System.Text.Json;
-using GitOpsOperator.Demo;
-using static GitOpsOperator.EndToEnd.Tests.PrometheusManifests;
+using static GitOpsOperator.EndToEnd.Tests.Prometheus.PrometheusManifests;
 
-namespace GitOpsOperator.EndToEnd.Tests;
+namespace GitOpsOperator.EndToEnd.Tests.Prometheus;
 
 /// <summary>Tests rules and monitors that exceed the size limit of a single Kubernetes object.</summary>
 public sealed class PrometheusSizeTests
@@ -31,7 +29,7 @@ public sealed class PrometheusSizeTests
     {
         await using var run = await PrometheusRun.StartAsync(Token);
         await run.CommitAsync("firing.yaml", Firing, Token);
-        await run.CommitAsync("main.yaml", Prometheus(Binaries.Prometheus(Binaries.Newest)), Token);
+        await run.CommitAsync("main.yaml", WritePrometheus(Binaries.Prometheus(Binaries.Newest)), Token);
         await run.ConvergedAsync(1, Token);
         await run.UntilAsync("the alert", async token => (await AlertAsync(run, token))?.State == "firing", Token);
         var since = (await AlertAsync(run, Token))!.Value.Since;
@@ -59,7 +57,7 @@ public sealed class PrometheusSizeTests
     {
         await using var run = await PrometheusRun.StartAsync(Token);
         await run.CommitAsync("itself.yaml", OwnMonitor, Token);
-        await run.CommitAsync("main.yaml", Prometheus(Binaries.Prometheus(Binaries.Newest)), Token);
+        await run.CommitAsync("main.yaml", WritePrometheus(Binaries.Prometheus(Binaries.Newest)), Token);
         await run.ConvergedAsync(1, Token);
 
         await run.CommitAsync("monitors.yaml", Monitors("30s"), Token);

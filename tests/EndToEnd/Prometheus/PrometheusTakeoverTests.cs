@@ -1,8 +1,8 @@
 using System.Globalization;
 using GitOpsOperator.TestKit.Manifests;
-using static GitOpsOperator.EndToEnd.Tests.PrometheusManifests;
+using static GitOpsOperator.EndToEnd.Tests.Prometheus.PrometheusManifests;
 
-namespace GitOpsOperator.EndToEnd.Tests;
+namespace GitOpsOperator.EndToEnd.Tests.Prometheus;
 
 /// <summary>Migrates a Prometheus from prometheus-operator and back, following docs/monitoring/migration.md.</summary>
 public sealed class PrometheusTakeoverTests
@@ -23,7 +23,7 @@ public sealed class PrometheusTakeoverTests
         var pods = await PodsAsync(run, cancellationToken);
 
         // The operator must not change the pods while prometheus-operator manages them.
-        await run.CommitAsync("main.yaml", Prometheus(version, replicas: 2), cancellationToken);
+        await run.CommitAsync("main.yaml", WritePrometheus(version, replicas: 2), cancellationToken);
         var blocked = await run.UntilStatusAsync(
             "the other operator",
             status => status.Contains("other-operator-active", StringComparison.Ordinal),
@@ -93,7 +93,7 @@ public sealed class PrometheusTakeoverTests
         await run.KubectlAsync(["delete", "statefulset", "prometheus-main"], cancellationToken);
         await run.UntilAsync("no pod", async token => await PodsAsync(run, token) == "", cancellationToken);
 
-        await run.CommitAsync("main.yaml", Prometheus(version, replicas: 2), cancellationToken);
+        await run.CommitAsync("main.yaml", WritePrometheus(version, replicas: 2), cancellationToken);
         await run.ConvergedAsync(2, cancellationToken);
 
         Assert.True(await HasAsync(run, "test:upstream", then, cancellationToken), "the history from before is gone");
@@ -108,7 +108,7 @@ public sealed class PrometheusTakeoverTests
         var uid = await MakeAsync(run, version, cancellationToken);
         await run.ApplyAsync(UpstreamPrometheus.Custom(paused: true), cancellationToken);
         await CommitSelectedAsync(run, cancellationToken);
-        await run.CommitAsync("main.yaml", Prometheus(version, replicas: 2), cancellationToken);
+        await run.CommitAsync("main.yaml", WritePrometheus(version, replicas: 2), cancellationToken);
         await run.CommitAsync("rule.yaml", Rule("ours", "vector(1)"), cancellationToken);
         await run.ConvergedAsync(2, cancellationToken);
         await run.UntilAsync(
@@ -150,7 +150,7 @@ public sealed class PrometheusTakeoverTests
 
         // Adding the manifest to Git again must not make the two operators compete for the pods.
         var pods = await PodsAsync(run, cancellationToken);
-        await run.CommitAsync("main.yaml", Prometheus(version, replicas: 2), cancellationToken);
+        await run.CommitAsync("main.yaml", WritePrometheus(version, replicas: 2), cancellationToken);
         await run.UntilStatusAsync(
             "the other operator",
             status => status.Contains("other-operator-active", StringComparison.Ordinal),

@@ -1,7 +1,7 @@
 using System.Text;
-using static GitOpsOperator.EndToEnd.Tests.PrometheusManifests;
+using static GitOpsOperator.EndToEnd.Tests.Prometheus.PrometheusManifests;
 
-namespace GitOpsOperator.EndToEnd.Tests;
+namespace GitOpsOperator.EndToEnd.Tests.Prometheus;
 
 public sealed class PrometheusTests
 {
@@ -15,8 +15,8 @@ public sealed class PrometheusTests
     {
         var cancellationToken = TestContext.Current.CancellationToken;
         await using var run = await PrometheusRun.StartAsync(cancellationToken);
-        await run.CommitAsync("orders.yaml", Etcd, cancellationToken);
-        await run.CommitAsync("main.yaml", Prometheus(Newer), cancellationToken);
+        await run.CommitAsync("orders.yaml", EtcdManifest, cancellationToken);
+        await run.CommitAsync("main.yaml", WritePrometheus(Newer), cancellationToken);
         await run.CommitAsync("monitor.yaml", EtcdMonitor, cancellationToken);
         await run.ConvergedAsync(1, cancellationToken);
         await run.UntilAsync(
@@ -62,7 +62,7 @@ public sealed class PrometheusTests
     {
         var cancellationToken = TestContext.Current.CancellationToken;
         await using var run = await PrometheusRun.StartAsync(cancellationToken);
-        await run.CommitAsync("main.yaml", Prometheus(Newest), cancellationToken);
+        await run.CommitAsync("main.yaml", WritePrometheus(Newest), cancellationToken);
         await run.CommitAsync("good.yaml", Rule("good", "vector(1)"), cancellationToken);
         await run.ConvergedAsync(1, cancellationToken);
 
@@ -81,7 +81,7 @@ public sealed class PrometheusTests
 
         // Validation cannot detect that this path is not writable. Prometheus fails during the reload, after it has applied the new
         // targets.
-        await run.CommitAsync("main.yaml", Prometheus(Newest, more: "  queryLogFile: /proc/query.log"), cancellationToken);
+        await run.CommitAsync("main.yaml", WritePrometheus(Newest, more: "  queryLogFile: /proc/query.log"), cancellationToken);
         await run.UntilStatusAsync(
             "the refusal",
             text =>
@@ -94,7 +94,7 @@ public sealed class PrometheusTests
             .GetString()!;
         Assert.DoesNotContain("/proc/query.log", running, StringComparison.Ordinal);
 
-        await run.CommitAsync("main.yaml", Prometheus(Newest), cancellationToken);
+        await run.CommitAsync("main.yaml", WritePrometheus(Newest), cancellationToken);
         await run.CommitAsync("itself.yaml", OwnMonitor, cancellationToken);
         await run.ConvergedAsync(1, cancellationToken);
         await run.UntilAsync(
@@ -110,7 +110,7 @@ public sealed class PrometheusTests
     {
         var cancellationToken = TestContext.Current.CancellationToken;
         await using var run = await PrometheusRun.StartAsync(cancellationToken);
-        await run.CommitAsync("main.yaml", Prometheus(Newest, more: "  queryLogFile: /proc/query.log"), cancellationToken);
+        await run.CommitAsync("main.yaml", WritePrometheus(Newest, more: "  queryLogFile: /proc/query.log"), cancellationToken);
         var status = await run.UntilStatusAsync(
             "the refusal",
             text => text.Contains("refused-by-prometheus", StringComparison.Ordinal),
@@ -118,7 +118,7 @@ public sealed class PrometheusTests
         );
         Assert.Contains("/proc/query.log", status, StringComparison.Ordinal);
 
-        await run.CommitAsync("main.yaml", Prometheus(Newest), cancellationToken);
+        await run.CommitAsync("main.yaml", WritePrometheus(Newest), cancellationToken);
         await run.ConvergedAsync(1, cancellationToken);
         await run.AgreesWithTheModelAsync(cancellationToken);
     }
@@ -128,7 +128,7 @@ public sealed class PrometheusTests
     {
         var cancellationToken = TestContext.Current.CancellationToken;
         await using var run = await PrometheusRun.StartAsync(cancellationToken, TimeSpan.FromSeconds(30));
-        await run.CommitAsync("main.yaml", Prometheus(Newest), cancellationToken);
+        await run.CommitAsync("main.yaml", WritePrometheus(Newest), cancellationToken);
         await run.ConvergedAsync(1, cancellationToken);
 
         await run.CommitAsync("good.yaml", Rule("good", "vector(1)"), cancellationToken);
@@ -156,11 +156,11 @@ public sealed class PrometheusTests
     {
         var cancellationToken = TestContext.Current.CancellationToken;
         await using var run = await PrometheusRun.StartAsync(cancellationToken);
-        await run.CommitAsync("main.yaml", Prometheus(Newer, replicas: 2), cancellationToken);
+        await run.CommitAsync("main.yaml", WritePrometheus(Newer, replicas: 2), cancellationToken);
         await run.CommitAsync("itself.yaml", OwnMonitor, cancellationToken);
         await run.ConvergedAsync(2, cancellationToken);
 
-        await run.CommitAsync("main.yaml", Prometheus(Newest, replicas: 2), cancellationToken);
+        await run.CommitAsync("main.yaml", WritePrometheus(Newest, replicas: 2), cancellationToken);
         await run.UntilStatusAsync(
             $"two replicas of {Newest}",
             text => text.Contains("phase: Converged", StringComparison.Ordinal) && text.Split($"version: {Newest}").Length == 3,
@@ -190,11 +190,11 @@ public sealed class PrometheusTests
     {
         var cancellationToken = TestContext.Current.CancellationToken;
         await using var run = await PrometheusRun.StartAsync(cancellationToken);
-        await run.CommitAsync("main.yaml", Prometheus(Newest, more: "  retention: 15d"), cancellationToken);
+        await run.CommitAsync("main.yaml", WritePrometheus(Newest, more: "  retention: 15d"), cancellationToken);
         await run.ConvergedAsync(1, cancellationToken);
         var uid = await run.KubectlAsync(["get", "pod", "prometheus-main-0", "-o", "jsonpath={.metadata.uid}"], cancellationToken);
 
-        await run.CommitAsync("main.yaml", Prometheus(Newest, more: "  retention: 5d"), cancellationToken);
+        await run.CommitAsync("main.yaml", WritePrometheus(Newest, more: "  retention: 5d"), cancellationToken);
         var held = await run.UntilStatusAsync(
             "the question",
             text => text.Contains("needs-approval", StringComparison.Ordinal),
@@ -205,7 +205,7 @@ public sealed class PrometheusTests
 
         await run.CommitAsync(
             "main.yaml",
-            Prometheus(Newest, more: "  retention: 5d")
+            WritePrometheus(Newest, more: "  retention: 5d")
                 .Replace(
                     "name: main",
                     "name: main\n  annotations: {gitops-operator.dev/approve: \"0000000000000000\"}",
@@ -222,7 +222,7 @@ public sealed class PrometheusTests
 
         await run.CommitAsync(
             "main.yaml",
-            Prometheus(Newest, more: "  retention: 5d")
+            WritePrometheus(Newest, more: "  retention: 5d")
                 .Replace(
                     "name: main",
                     $"name: main\n  annotations: {{gitops-operator.dev/approve: \"{digest}\"}}",
@@ -251,14 +251,14 @@ public sealed class PrometheusTests
     {
         var cancellationToken = TestContext.Current.CancellationToken;
         await using var run = await PrometheusRun.StartAsync(cancellationToken);
-        await run.CommitAsync("main.yaml", Prometheus(Newest, replicas: 2), cancellationToken);
+        await run.CommitAsync("main.yaml", WritePrometheus(Newest, replicas: 2), cancellationToken);
         await run.ConvergedAsync(2, cancellationToken);
         var pods = await PodsAsync();
         var claims = await ClaimsAsync("{.metadata.uid}");
 
         await run.CommitAsync(
             "main.yaml",
-            Prometheus(Newest, replicas: 2).Replace("storage: 1Gi", "storage: 2Gi", StringComparison.Ordinal),
+            WritePrometheus(Newest, replicas: 2).Replace("storage: 1Gi", "storage: 2Gi", StringComparison.Ordinal),
             cancellationToken
         );
         await run.UntilAsync(
@@ -286,7 +286,7 @@ public sealed class PrometheusTests
         Assert.Equal(pods, await PodsAsync());
         Assert.Equal(claims, await ClaimsAsync("{.metadata.uid}"));
 
-        await run.CommitAsync("main.yaml", Prometheus(Newest, replicas: 2), cancellationToken);
+        await run.CommitAsync("main.yaml", WritePrometheus(Newest, replicas: 2), cancellationToken);
         await run.UntilStatusAsync(
             "the refusal",
             text =>
@@ -323,7 +323,7 @@ public sealed class PrometheusTests
         const string Report = "drift/default/prometheus-main.yaml";
         var cancellationToken = TestContext.Current.CancellationToken;
         await using var run = await PrometheusRun.StartAsync(cancellationToken);
-        await run.CommitAsync("main.yaml", Prometheus(Newest), cancellationToken);
+        await run.CommitAsync("main.yaml", WritePrometheus(Newest), cancellationToken);
         await run.CommitAsync("good.yaml", Rule("good", "vector(1)"), cancellationToken);
         await run.ConvergedAsync(1, cancellationToken);
         var uid = await run.KubectlAsync(["get", "pod", "prometheus-main-0", "-o", "jsonpath={.metadata.uid}"], cancellationToken);

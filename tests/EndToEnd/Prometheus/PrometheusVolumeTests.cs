@@ -1,7 +1,6 @@
-using System.Text.RegularExpressions;
-using static GitOpsOperator.EndToEnd.Tests.PrometheusManifests;
+using static GitOpsOperator.EndToEnd.Tests.Prometheus.PrometheusManifests;
 
-namespace GitOpsOperator.EndToEnd.Tests;
+namespace GitOpsOperator.EndToEnd.Tests.Prometheus;
 
 /// <summary>
 /// Adds volumes to a Prometheus that started without them. The change deletes the existing samples, so it requires approval.
@@ -13,7 +12,7 @@ public sealed partial class PrometheusVolumeTests
     {
         var cancellationToken = TestContext.Current.CancellationToken;
         await using var run = await PrometheusRun.StartAsync(cancellationToken);
-        var onVolumes = Prometheus(Binaries.Prometheus(Binaries.Newest), replicas: 2);
+        var onVolumes = WritePrometheus(Binaries.Prometheus(Binaries.Newest), replicas: 2);
         await run.CommitAsync("main.yaml", onVolumes[..onVolumes.IndexOf("  storage:", StringComparison.Ordinal)], cancellationToken);
         await run.CommitAsync("itself.yaml", OwnMonitor, cancellationToken);
         await run.ConvergedAsync(2, cancellationToken);

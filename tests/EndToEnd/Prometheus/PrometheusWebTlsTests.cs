@@ -1,7 +1,8 @@
 using System.Text;
-using static GitOpsOperator.EndToEnd.Tests.PrometheusManifests;
+using GitOpsOperator.EndToEnd.Tests.Etcd.Security;
+using static GitOpsOperator.EndToEnd.Tests.Prometheus.PrometheusManifests;
 
-namespace GitOpsOperator.EndToEnd.Tests;
+namespace GitOpsOperator.EndToEnd.Tests.Prometheus;
 
 /// <summary>Switches a running Prometheus to HTTPS, with certificates from a user-provided Secret.</summary>
 public sealed class PrometheusWebTlsTests
@@ -19,12 +20,12 @@ public sealed class PrometheusWebTlsTests
         var cancellationToken = TestContext.Current.CancellationToken;
         await using var run = await PrometheusRun.StartAsync(cancellationToken);
         var version = Binaries.Prometheus(role);
-        await run.CommitAsync("main.yaml", Prometheus(version, replicas: 2), cancellationToken);
+        await run.CommitAsync("main.yaml", WritePrometheus(version, replicas: 2), cancellationToken);
         await run.ConvergedAsync(2, cancellationToken);
 
         // A pod cannot start without its Secret, so the operator must not restart any pod until the Secret exists.
         var before = await UidsAsync();
-        await run.CommitAsync("main.yaml", Prometheus(version, replicas: 2, more: Web), cancellationToken);
+        await run.CommitAsync("main.yaml", WritePrometheus(version, replicas: 2, more: Web), cancellationToken);
         await run.UntilStatusAsync(
             "the missing certificate",
             text => text.Contains("web.tlsConfig.cert: Secret default/web, key tls.crt is missing", StringComparison.Ordinal),

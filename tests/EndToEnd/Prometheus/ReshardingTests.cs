@@ -1,8 +1,8 @@
 using System.Collections.Immutable;
 using System.Globalization;
-using static GitOpsOperator.EndToEnd.Tests.PrometheusManifests;
+using static GitOpsOperator.EndToEnd.Tests.Prometheus.PrometheusManifests;
 
-namespace GitOpsOperator.EndToEnd.Tests;
+namespace GitOpsOperator.EndToEnd.Tests.Prometheus;
 
 /// <summary>Changes the number of shards while continuously polling each shard for its targets.</summary>
 public sealed class ReshardingTests(ITestOutputHelper output)
@@ -158,5 +158,5 @@ public sealed class ReshardingTests(ITestOutputHelper output)
             : [.. (await run.TargetsAsync(address, Job, cancellationToken)).Select(url => new Uri(url).Authority)];
     }
 
-    private static string WithShards(int shards) => Prometheus(Binaries.Prometheus(Binaries.Newest), more: $"  shards: {shards}");
+    private static string WithShards(int shards) => WritePrometheus(Binaries.Prometheus(Binaries.Newest), more: $"  shards: {shards}");
 }

@@ -1,6 +1,4 @@
-using System.Text.Json;
-
-namespace GitOpsOperator.EndToEnd.Tests;
+namespace GitOpsOperator.EndToEnd.Tests.Prometheus;
 
 /// <summary>Counts the pods that Kubernetes reports as ready.</summary>
 internal static class ServingReplicas

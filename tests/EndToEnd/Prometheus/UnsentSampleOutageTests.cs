@@ -1,7 +1,7 @@
 using GitOpsOperator.Operator.Outputs.StatusBranch;
-using static GitOpsOperator.EndToEnd.Tests.AgentRunHelpers;
+using static GitOpsOperator.EndToEnd.Tests.Prometheus.AgentRunHelpers;
 
-namespace GitOpsOperator.EndToEnd.Tests;
+namespace GitOpsOperator.EndToEnd.Tests.Prometheus;
 
 /// <summary>Changes an agent while its remote storage is down, and queries that storage for the samples of the outage.</summary>
 public sealed class UnsentSampleOutageTests

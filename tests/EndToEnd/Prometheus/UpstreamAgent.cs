@@ -1,4 +1,4 @@
-namespace GitOpsOperator.EndToEnd.Tests;
+namespace GitOpsOperator.EndToEnd.Tests.Prometheus;
 
 /// <summary>
 /// Provides the objects that prometheus-operator 0.93 creates for a PrometheusAgent named <c>edge</c>

@@ -1,7 +1,7 @@
 using System.IO.Compression;
 using System.Text;
 
-namespace GitOpsOperator.EndToEnd.Tests;
+namespace GitOpsOperator.EndToEnd.Tests.Prometheus;
 
 /// <summary>
 /// Provides the objects that prometheus-operator 0.93 creates for a Prometheus named <c>main</c>

@@ -1,6 +1,3 @@
-using System.Text.RegularExpressions;
-using GitOpsOperator.Demo;
-
 namespace GitOpsOperator.EndToEnd.Tests.RealCluster;
 
 /// <summary>Creates the manifests that the tests commit. They start from the output of <c>init</c>, as a new user's manifests do.</summary>

@@ -1,6 +1,4 @@
 using System.Collections.Concurrent;
-using GitOpsOperator.Demo;
-using GitOpsOperator.Demo.Environments;
 using GitOpsOperator.Sandbox.Git;
 using static GitOpsOperator.EndToEnd.Tests.RealCluster.RealKubernetes;
 

@@ -1,5 +1,3 @@
-using System.Text.Json.Nodes;
-using GitOpsOperator.Demo;
 using static GitOpsOperator.EndToEnd.Tests.RealCluster.RealKubernetes;
 
 namespace GitOpsOperator.EndToEnd.Tests.RealCluster;

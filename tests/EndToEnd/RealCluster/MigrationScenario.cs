@@ -1,6 +1,4 @@
 using System.Globalization;
-using System.Text.Json;
-using GitOpsOperator.Demo;
 using static GitOpsOperator.EndToEnd.Tests.RealCluster.RealKubernetes;
 
 namespace GitOpsOperator.EndToEnd.Tests.RealCluster;

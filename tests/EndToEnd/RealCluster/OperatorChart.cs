@@ -1,6 +1,3 @@
-using System.Text.Json.Nodes;
-using GitOpsOperator.Demo;
-using GitOpsOperator.Demo.Environments;
 using static GitOpsOperator.EndToEnd.Tests.RealCluster.RealKubernetes;
 
 namespace GitOpsOperator.EndToEnd.Tests.RealCluster;

@@ -1,6 +1,3 @@
-using GitOpsOperator.Demo;
-using GitOpsOperator.Demo.Environments;
-
 namespace GitOpsOperator.EndToEnd.Tests.RealCluster;
 
 /// <summary>The Kubernetes cluster that scripts/test-cluster.sh provides. The user's current context is never used.</summary>

@@ -1,4 +1,5 @@
-using System.Text.Json;
+using GitOpsOperator.EndToEnd.Tests.Alertmanager;
+using GitOpsOperator.EndToEnd.Tests.Prometheus;
 using GitOpsOperator.TestKit.Manifests;
 using static GitOpsOperator.EndToEnd.Tests.RealCluster.RealKubernetes;
 

@@ -1,4 +1,3 @@
-using GitOpsOperator.Demo.Environments;
 using static GitOpsOperator.EndToEnd.Tests.RealCluster.RealKubernetes;
 
 namespace GitOpsOperator.EndToEnd.Tests.RealCluster;

@@ -1,3 +1,4 @@
+using GitOpsOperator.EndToEnd.Tests.Etcd;
 using GitOpsOperator.Sandbox.Api;
 
 namespace GitOpsOperator.EndToEnd.Tests.Stories;

@@ -1,5 +1,5 @@
-using GitOpsOperator.Demo.Environments;
-using static GitOpsOperator.EndToEnd.Tests.PrometheusManifests;
+using GitOpsOperator.EndToEnd.Tests.Alertmanager;
+using static GitOpsOperator.EndToEnd.Tests.Prometheus.PrometheusManifests;
 
 namespace GitOpsOperator.EndToEnd.Tests.Stories;
 
@@ -60,15 +60,15 @@ public sealed class MonitoringStoryTests
     private static async Task DeployAsync(PrometheusRun run)
     {
         await run.ApplyAsync(AlertDeliveryCheck.Receiver, Token);
-        await run.CommitAsync("orders.yaml", Etcd, Token);
+        await run.CommitAsync("orders.yaml", EtcdManifest, Token);
         await run.CommitAsync("monitor.yaml", EtcdMonitor, Token);
         await run.CommitAsync("route.yaml", AlertDeliveryCheck.Route, Token);
         await run.CommitAsync(
             "alertmanager.yaml",
-            AlertmanagerRunHelpers.Alertmanager("  alertmanagerConfigSelector: {}", replicas: 1),
+            AlertmanagerRunHelpers.WriteAlertmanager("  alertmanagerConfigSelector: {}", replicas: 1),
             Token
         );
-        await run.CommitAsync("main.yaml", Prometheus(Binaries.FindLatest("prometheus"), more: Alerting), Token);
+        await run.CommitAsync("main.yaml", WritePrometheus(Binaries.FindLatest("prometheus"), more: Alerting), Token);
         await run.ConvergedAsync(1, Token);
         await AlertmanagerRunHelpers.ConvergedAsync(run, 1);
         await UntilScrapedAsync(run, "podMonitor/default/orders/0");

@@ -1,7 +1,5 @@
 using System.Net;
 using System.Text;
-using GitOpsOperator.Demo;
-using GitOpsOperator.Demo.Environments;
 using GitOpsOperator.TestKit.Charts;
 using GitOpsOperator.TestKit.Forges;
 

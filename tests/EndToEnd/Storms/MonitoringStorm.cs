@@ -1,6 +1,4 @@
-using GitOpsOperator.Demo;
-
-namespace GitOpsOperator.EndToEnd.Tests;
+namespace GitOpsOperator.EndToEnd.Tests.Storms;
 
 /// <summary>Generates random commits and faults for a Prometheus and an Alertmanager. The random choices depend only on the seed.</summary>
 internal sealed class MonitoringStorm(PrometheusRun run, Random random, ITestOutputHelper output)

@@ -1,9 +1,8 @@
 using System.Globalization;
-using System.Text.Json;
-using GitOpsOperator.Demo.Environments;
+using GitOpsOperator.EndToEnd.Tests.Etcd.Security;
 using GitOpsOperator.Sandbox.Alerts;
 
-namespace GitOpsOperator.EndToEnd.Tests;
+namespace GitOpsOperator.EndToEnd.Tests.Storms;
 
 /// <summary>
 /// Randomly commits valid and invalid changes, kills the operator and disrupts replicas while alerts fire. The test prints its seed.

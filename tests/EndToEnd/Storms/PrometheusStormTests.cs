@@ -1,9 +1,7 @@
 using System.Globalization;
-using System.Text.Json;
-using GitOpsOperator.Demo;
-using static GitOpsOperator.EndToEnd.Tests.PrometheusManifests;
+using static GitOpsOperator.EndToEnd.Tests.Prometheus.PrometheusManifests;
 
-namespace GitOpsOperator.EndToEnd.Tests;
+namespace GitOpsOperator.EndToEnd.Tests.Storms;
 
 /// <summary>
 /// Applies random commits and faults, and prints the seed. Whenever the status reports convergence at a commit, every replica must have
@@ -181,7 +179,7 @@ public sealed class PrometheusStormTests(ITestOutputHelper output)
             string.Join(
                 "\n---\n",
                 [
-                    Prometheus(Version, Replicas, $"  shards: {Shards}\n  externalLabels: {{round: r{Round}}}"),
+                    WritePrometheus(Version, Replicas, $"  shards: {Shards}\n  externalLabels: {{round: r{Round}}}"),
                     .. Monitors.Select(name => OwnMonitor.Replace("name: itself", $"name: {name}", StringComparison.Ordinal)),
                     .. Recorded.Select(rule => Rule(rule.Key, $"vector({rule.Value})")),
                 ]

@@ -1,7 +1,7 @@
 using System.Globalization;
 using GitOpsOperator.Sandbox.Alerts;
 
-namespace GitOpsOperator.EndToEnd.Tests;
+namespace GitOpsOperator.EndToEnd.Tests.Storms;
 
 /// <summary>
 /// Compares the alerts that were due during a storm with the notifications that the receiver got. The expected alerts are calculated from

@@ -1,4 +1,4 @@
-namespace GitOpsOperator.EndToEnd.Tests;
+namespace GitOpsOperator.EndToEnd.Tests.Storms;
 
 /// <summary>The kind of error that a file in Git contains.</summary>
 internal enum StormFileError

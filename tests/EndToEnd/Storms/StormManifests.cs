@@ -1,4 +1,7 @@
-namespace GitOpsOperator.EndToEnd.Tests;
+using GitOpsOperator.EndToEnd.Tests.Alertmanager;
+using GitOpsOperator.EndToEnd.Tests.Prometheus;
+
+namespace GitOpsOperator.EndToEnd.Tests.Storms;
 
 /// <summary>Provides the manifests for <see cref="MonitoringStorm"/>, and typical mistakes to introduce into them.</summary>
 internal static class StormManifests
@@ -37,7 +40,7 @@ internal static class StormManifests
         ];
 
     private static string PrometheusText(int version) =>
-        PrometheusManifests.Prometheus(
+        PrometheusManifests.WritePrometheus(
             Binaries.Prometheus(Binaries.Newest),
             Replicas(Prometheus),
             $$"""
@@ -50,7 +53,7 @@ internal static class StormManifests
 
     /// <summary>The Alertmanager has no volumes, so a restarted replica can recover the notification log only from its peers.</summary>
     private static string AlertmanagerText(int version) =>
-        AlertmanagerRunHelpers.Alertmanager(
+        AlertmanagerRunHelpers.WriteAlertmanager(
             $"  alertmanagerConfigSelector: {{}}\n  web: {{getConcurrency: {version}}}",
             Replicas(Alertmanager)
         );

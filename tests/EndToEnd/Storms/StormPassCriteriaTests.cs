@@ -1,6 +1,6 @@
 using GitOpsOperator.Sandbox.Alerts;
 
-namespace GitOpsOperator.EndToEnd.Tests;
+namespace GitOpsOperator.EndToEnd.Tests.Storms;
 
 /// <summary>Tests the pass and fail criteria of <see cref="MonitoringStormTests"/>.</summary>
 [Tier(Tier.Check)]

@@ -1,7 +1,6 @@
 using System.Globalization;
-using System.Text.RegularExpressions;
 
-namespace GitOpsOperator.EndToEnd.Tests;
+namespace GitOpsOperator.EndToEnd.Tests.Storms;
 
 /// <summary>Holds the configuration that one replica reports through its API.</summary>
 /// <param name="Responses">The concatenated API responses.</param>

@@ -1,7 +1,6 @@
 using System.Globalization;
-using GitOpsOperator.Demo;
 
-namespace GitOpsOperator.EndToEnd.Tests;
+namespace GitOpsOperator.EndToEnd.Tests.Storms;
 
 /// <summary>
 /// Injects random faults into an etcd cluster, and prints the seed. The faults include stale volumes, members forced into a new cluster,

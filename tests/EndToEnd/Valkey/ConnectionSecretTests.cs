@@ -1,5 +1,3 @@
-using GitOpsOperator.Demo.Environments;
-
 namespace GitOpsOperator.EndToEnd.Tests.Valkey;
 
 public sealed class ConnectionSecretTests

@@ -1,6 +1,3 @@
-using GitOpsOperator.Demo;
-using GitOpsOperator.Demo.Environments;
-
 namespace GitOpsOperator.EndToEnd.Tests.Valkey;
 
 public sealed class ValkeyBackupTests

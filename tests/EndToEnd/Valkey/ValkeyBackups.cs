@@ -1,6 +1,3 @@
-using System.Text.RegularExpressions;
-using GitOpsOperator.Demo;
-
 namespace GitOpsOperator.EndToEnd.Tests.Valkey;
 
 /// <summary>Provides an object store, and reads the backups of the Valkey "carts" as a user would.</summary>

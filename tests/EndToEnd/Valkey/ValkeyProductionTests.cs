@@ -1,5 +1,4 @@
-using System.Text.Json.Nodes;
-using GitOpsOperator.Demo.Environments;
+using GitOpsOperator.EndToEnd.Tests.Prometheus;
 
 namespace GitOpsOperator.EndToEnd.Tests.Valkey;
 
@@ -60,7 +59,7 @@ public sealed class ValkeyProductionTests
         await PrometheusAccess.GrantAsync(run.Sandbox.Environment, Token);
         await ValkeyBackups.StartStoreAsync(run);
         await run.KubectlAsync("create", "secret", "generic", "users", $"--from-literal=password={Password}");
-        var prometheus = PrometheusManifests.Prometheus(Binaries.Prometheus(Binaries.Newest));
+        var prometheus = PrometheusManifests.WritePrometheus(Binaries.Prometheus(Binaries.Newest));
         await File.WriteAllTextAsync(
             Path.Combine(run.Sandbox.Clone.Folder, "clusters", "main.yaml"),
             $"{prometheus}\n---\n{Monitor}",

@@ -1,7 +1,4 @@
 using System.Text;
-using System.Text.Json;
-using GitOpsOperator.Demo;
-using GitOpsOperator.Demo.Environments;
 
 namespace GitOpsOperator.EndToEnd.Tests.Valkey;
 

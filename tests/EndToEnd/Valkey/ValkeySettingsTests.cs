@@ -1,5 +1,3 @@
-using System.Text.RegularExpressions;
-
 namespace GitOpsOperator.EndToEnd.Tests.Valkey;
 
 public sealed class ValkeySettingsTests

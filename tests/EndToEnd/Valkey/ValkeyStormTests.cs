@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using System.Globalization;
-using GitOpsOperator.Demo.Environments;
 
 namespace GitOpsOperator.EndToEnd.Tests.Valkey;
 

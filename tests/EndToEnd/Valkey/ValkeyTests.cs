@@ -1,4 +1,3 @@
-using GitOpsOperator.Demo;
 using GitOpsOperator.Demo.Steps;
 using GitOpsOperator.Drift.Owners;
 using GitOpsOperator.Reconcile.Decisions;

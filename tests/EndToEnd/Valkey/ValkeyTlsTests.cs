@@ -1,5 +1,4 @@
-using GitOpsOperator.Demo.Environments;
-using GitOpsOperator.Reconcile.Members;
+using GitOpsOperator.Reconcile.Members.Certificates;
 
 namespace GitOpsOperator.EndToEnd.Tests.Valkey;
 

@@ -1,9 +1,8 @@
 using System.Security.Cryptography;
 using System.Text;
-using GitOpsOperator.Demo;
 using GitOpsOperator.TestKit.GitHub;
 
-namespace GitOpsOperator.EndToEnd.Tests;
+namespace GitOpsOperator.EndToEnd.Tests.Verdicts;
 
 /// <summary>Compares the verdict on a setting or a password with the response that a client gets after the merge.</summary>
 public sealed class ClientOutcomeTests

@@ -1,4 +1,4 @@
-namespace GitOpsOperator.EndToEnd.Tests;
+namespace GitOpsOperator.EndToEnd.Tests.Verdicts;
 
 /// <summary>The settings of a cluster that quotas and admission depend on. Each request is half of its limit.</summary>
 /// <param name="Kind">The kind in lowercase, or <c>etcd</c> or <c>agent</c>.</param>

@@ -1,8 +1,7 @@
-using System.Text.RegularExpressions;
 using GitOpsOperator.TestKit.Charts;
 using GitOpsOperator.TestKit.GitHub;
 
-namespace GitOpsOperator.EndToEnd.Tests;
+namespace GitOpsOperator.EndToEnd.Tests.Verdicts;
 
 /// <summary>Guards against false alarms, which teach reviewers to ignore the verdict and stop a bot that merges safe changes.</summary>
 public sealed partial class EverydayChangeTests

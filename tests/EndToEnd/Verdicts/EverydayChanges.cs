@@ -1,6 +1,6 @@
 using GitOpsOperator.Domains.Etcd.Spec;
 
-namespace GitOpsOperator.EndToEnd.Tests;
+namespace GitOpsOperator.EndToEnd.Tests.Verdicts;
 
 internal sealed record EverydayChange(string Name, RepositoryFile File);
 

@@ -1,11 +1,9 @@
-using System.Text.RegularExpressions;
-using GitOpsOperator.Demo;
 using GitOpsOperator.EndToEnd.Tests.Charts;
 using GitOpsOperator.TestKit.GitHub;
 using k8s;
 using k8s.Models;
 
-namespace GitOpsOperator.EndToEnd.Tests;
+namespace GitOpsOperator.EndToEnd.Tests.Verdicts;
 
 /// <summary>Reviews and merges an image that a real registry does not have, for clusters with several replicas.</summary>
 public sealed partial class MistypedVersionTests

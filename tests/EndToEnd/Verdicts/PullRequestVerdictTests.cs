@@ -1,8 +1,7 @@
-using System.Text.RegularExpressions;
 using GitOpsOperator.TestKit.GitHub;
 using Xunit.Sdk;
 
-namespace GitOpsOperator.EndToEnd.Tests;
+namespace GitOpsOperator.EndToEnd.Tests.Verdicts;
 
 /// <summary>
 /// Compares the verdict on a pull request with the result of its merge, under the quotas and the admission of a real kube-apiserver. A

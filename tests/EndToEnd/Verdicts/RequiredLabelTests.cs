@@ -1,9 +1,8 @@
-using GitOpsOperator.Demo;
 using GitOpsOperator.TestKit.GitHub;
 using k8s;
 using k8s.Models;
 
-namespace GitOpsOperator.EndToEnd.Tests;
+namespace GitOpsOperator.EndToEnd.Tests.Verdicts;
 
 public sealed class RequiredLabelTests
 {

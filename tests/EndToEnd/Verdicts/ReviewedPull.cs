@@ -1,8 +1,6 @@
 using System.Net;
-using System.Text.Json.Nodes;
-using System.Text.RegularExpressions;
 
-namespace GitOpsOperator.EndToEnd.Tests;
+namespace GitOpsOperator.EndToEnd.Tests.Verdicts;
 
 /// <summary>The operator's review of a pull request.</summary>
 /// <param name="State">The state of the commit status.</param>

@@ -1,9 +1,8 @@
 using System.Text;
-using GitOpsOperator.Demo;
 using k8s;
 using k8s.Models;
 
-namespace GitOpsOperator.EndToEnd.Tests;
+namespace GitOpsOperator.EndToEnd.Tests.Verdicts;
 
 /// <summary>The service that clients received during one change.</summary>
 internal sealed record ServiceRecord(TimeSpan AllowedPause)

@@ -1,6 +1,4 @@
-using System.Text.Json;
-
-namespace GitOpsOperator.EndToEnd.Tests;
+namespace GitOpsOperator.EndToEnd.Tests.Verdicts;
 
 internal enum ExpectedOutcome
 {

@@ -1,6 +1,6 @@
-using static GitOpsOperator.EndToEnd.Tests.ExpectedOutcome;
+using static GitOpsOperator.EndToEnd.Tests.Verdicts.ExpectedOutcome;
 
-namespace GitOpsOperator.EndToEnd.Tests;
+namespace GitOpsOperator.EndToEnd.Tests.Verdicts;
 
 /// <summary>
 /// Combines each kind with each scenario. The seed chooses the amounts, the resource that is short, and whether the CPU limit comes from

@@ -1,10 +1,8 @@
-using System.Text.RegularExpressions;
-using GitOpsOperator.Demo;
 using k8s;
 using k8s.Models;
 using Xunit.Sdk;
 
-namespace GitOpsOperator.EndToEnd.Tests;
+namespace GitOpsOperator.EndToEnd.Tests.Verdicts;
 
 /// <summary>Runs the pull requests of one case, and collects every difference from the expected outcomes.</summary>
 internal sealed partial class VerdictCheck(VerdictRun run, VerdictCase item)

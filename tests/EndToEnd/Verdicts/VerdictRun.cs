@@ -1,10 +1,7 @@
-using System.Text.Json.Nodes;
-using GitOpsOperator.Demo;
-using GitOpsOperator.Demo.Environments;
 using GitOpsOperator.TestKit.GitHub;
 using k8s;
 
-namespace GitOpsOperator.EndToEnd.Tests;
+namespace GitOpsOperator.EndToEnd.Tests.Verdicts;
 
 /// <param name="Text">The content, or null to delete the file.</param>
 /// <param name="IsPrerequisite">True if another tool than the operator applies the file.</param>

@@ -1,8 +1,8 @@
 using GitOpsOperator.Monitoring.Preview;
-using GitOpsOperator.Preview;
+using GitOpsOperator.Preview.Checkouts;
 using GitOpsOperator.Specs.Charts;
 
-namespace GitOpsOperator.Operator.Tests.Preview;
+namespace GitOpsOperator.Monitoring.Tests.Preview;
 
 /// <summary>Tests the notes about metrics that a release no longer provides.</summary>
 public sealed class ChartNotesTests

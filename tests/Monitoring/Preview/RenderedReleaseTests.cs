@@ -1,10 +1,11 @@
 using System.Text;
 using System.Text.Json.Nodes;
 using GitOpsOperator.Monitoring.Preview;
-using GitOpsOperator.Preview;
+using GitOpsOperator.OperatorKit.Previews;
+using GitOpsOperator.Preview.Checkouts;
 using GitOpsOperator.Specs.Charts;
 
-namespace GitOpsOperator.Operator.Tests.Preview;
+namespace GitOpsOperator.Monitoring.Tests.Preview;
 
 /// <summary><c>preview</c> compares the output of releases and of rendered folders, instead of guessing from their inputs.</summary>
 [Tier(Tier.Test)]

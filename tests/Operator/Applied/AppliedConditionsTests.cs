@@ -2,8 +2,7 @@ using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Operator.ChangeControl;
 using GitOpsOperator.Operator.Outputs.CustomResources;
 using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Engine;
-using GitOpsOperator.Reconcile.Status;
+using GitOpsOperator.Reconcile.Engine.Contract;
 
 namespace GitOpsOperator.Operator.Tests.Applied;
 

@@ -1,5 +1,4 @@
-using GitOpsOperator.Operator.Tests.Running;
-using GitOpsOperator.Specs;
+using GitOpsOperator.OperatorKit.Applied;
 
 namespace GitOpsOperator.Operator.Tests.Applied;
 

@@ -1,9 +1,5 @@
 using System.Text.Json.Nodes;
-using GitOpsOperator.Operator.Tests.Running;
-using GitOpsOperator.Reconcile.Status;
-using GitOpsOperator.Specs;
-using k8s;
-using k8s.Models;
+using GitOpsOperator.OperatorKit.Applied;
 
 namespace GitOpsOperator.Operator.Tests.Applied;
 

@@ -1,11 +1,6 @@
 using GitOpsOperator.Drift.Cache;
-using GitOpsOperator.Operator.Tests.Running;
-using GitOpsOperator.Reconcile.Status;
-using GitOpsOperator.Specs;
-using GitOpsOperator.TestKit;
-using k8s;
-using k8s.Models;
-using static GitOpsOperator.Operator.Tests.Applied.AppliedWorld;
+using GitOpsOperator.OperatorKit.Applied;
+using static GitOpsOperator.OperatorKit.Applied.AppliedWorld;
 
 namespace GitOpsOperator.Operator.Tests.Applied;
 

@@ -1,10 +1,6 @@
 using System.Text.Json.Nodes;
 using GitOpsOperator.Drift.Owners;
-using GitOpsOperator.Operator.State;
-using GitOpsOperator.Operator.Tests.Running;
-using GitOpsOperator.Reconcile.Status;
-using GitOpsOperator.Specs;
-using k8s.Models;
+using GitOpsOperator.OperatorKit.Applied;
 
 namespace GitOpsOperator.Operator.Tests.Applied;
 

@@ -2,11 +2,9 @@ using System.Text.Json.Nodes;
 using GitOpsOperator.Domains.Prometheus;
 using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Operator.Applied;
-using GitOpsOperator.Operator.Configuration;
-using GitOpsOperator.Operator.Tests.Running;
+using GitOpsOperator.Operator.Configuration.Reading;
+using GitOpsOperator.OperatorKit.Applied;
 using GitOpsOperator.Reconcile.Applied;
-using GitOpsOperator.Reconcile.Status;
-using GitOpsOperator.Specs;
 using GitOpsOperator.TestKit.Manifests;
 
 namespace GitOpsOperator.Operator.Tests.Applied;

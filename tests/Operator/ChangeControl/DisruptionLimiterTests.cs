@@ -1,6 +1,5 @@
 using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Operator.ChangeControl;
-using GitOpsOperator.Specs;
 using Microsoft.Extensions.Time.Testing;
 
 namespace GitOpsOperator.Operator.Tests.ChangeControl;

@@ -1,7 +1,5 @@
 using System.Globalization;
 using GitOpsOperator.Operator.ChangeControl;
-using GitOpsOperator.Operator.Configuration;
-using GitOpsOperator.Specs;
 using Microsoft.Extensions.Time.Testing;
 
 namespace GitOpsOperator.Operator.Tests.ChangeControl;
@@ -107,7 +105,7 @@ public sealed class MaintenanceWindowTests
             TimeZone = "Europe/Berlin",
         };
 
-    private static Reconcile.Engine.Denied? State(string now, params MaintenanceWindowConfiguration[] windows) =>
+    private static GitOpsOperator.Reconcile.Engine.Loop.Denied? State(string now, params MaintenanceWindowConfiguration[] windows) =>
         new MaintenanceWindows(
             windows.Select(window => window.Window),
             new FakeTimeProvider(DateTimeOffset.Parse(now, CultureInfo.InvariantCulture))

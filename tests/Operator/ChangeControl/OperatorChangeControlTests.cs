@@ -1,7 +1,6 @@
 using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Operator.ChangeControl;
-using GitOpsOperator.Operator.Configuration;
-using GitOpsOperator.Reconcile.Engine;
+using GitOpsOperator.Reconcile.Engine.Loop;
 using Microsoft.Extensions.Time.Testing;
 
 namespace GitOpsOperator.Operator.Tests.ChangeControl;

@@ -1,6 +1,3 @@
-using System.Text;
-using GitOpsOperator.Specs;
-
 namespace GitOpsOperator.Operator.Tests.ChangeControl;
 
 public sealed class SpecApprovalTests

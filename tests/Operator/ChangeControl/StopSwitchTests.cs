@@ -1,7 +1,4 @@
 using GitOpsOperator.Operator.ChangeControl;
-using GitOpsOperator.Operator.Tests.Running;
-using k8s;
-using k8s.Models;
 
 namespace GitOpsOperator.Operator.Tests.ChangeControl;
 

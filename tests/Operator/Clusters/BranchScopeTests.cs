@@ -1,7 +1,3 @@
-using GitOpsOperator.Operator.Clusters;
-using GitOpsOperator.Operator.Configuration;
-using GitOpsOperator.Specs;
-
 namespace GitOpsOperator.Operator.Tests.Clusters;
 
 public sealed class BranchScopeTests

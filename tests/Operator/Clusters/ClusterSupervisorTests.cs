@@ -1,9 +1,4 @@
-using GitOpsOperator.Operator.Clusters;
-using GitOpsOperator.Operator.State;
-using GitOpsOperator.Operator.Tests.Repositories;
-using GitOpsOperator.Reconcile.Engine;
-using GitOpsOperator.Reconcile.Status;
-using GitOpsOperator.Specs;
+using GitOpsOperator.Reconcile.Engine.Contract;
 
 namespace GitOpsOperator.Operator.Tests.Clusters;
 

@@ -1,9 +1,3 @@
-using GitOpsOperator.Operator.Clusters;
-using GitOpsOperator.Operator.State;
-using GitOpsOperator.Operator.Tests.Repositories;
-using GitOpsOperator.Reconcile.Status;
-using GitOpsOperator.Specs;
-using GitOpsOperator.TestKit;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 

@@ -1,4 +1,4 @@
-using GitOpsOperator.Operator.Configuration;
+using GitOpsOperator.Operator.Configuration.Reading;
 
 namespace GitOpsOperator.Operator.Tests.Configuration;
 

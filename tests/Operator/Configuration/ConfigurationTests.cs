@@ -1,6 +1,6 @@
 using GitOpsOperator.Domains.Prometheus;
-using GitOpsOperator.Operator.Configuration;
-using GitOpsOperator.Specs;
+using GitOpsOperator.Operator.Configuration.Reading;
+using GitOpsOperator.Specs.Values;
 
 namespace GitOpsOperator.Operator.Tests.Configuration;
 

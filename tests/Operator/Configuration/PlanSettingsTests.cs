@@ -1,5 +1,4 @@
-using GitOpsOperator.Operator.Configuration;
-using GitOpsOperator.Specs;
+using GitOpsOperator.Operator.Configuration.Reading;
 
 namespace GitOpsOperator.Operator.Tests.Configuration;
 

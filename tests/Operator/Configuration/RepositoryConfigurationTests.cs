@@ -1,7 +1,6 @@
 using System.Text.RegularExpressions;
-using GitOpsOperator.Operator.Configuration;
+using GitOpsOperator.Operator.Configuration.Reading;
 using GitOpsOperator.Sync.Git;
-using GitOpsOperator.TestKit;
 
 namespace GitOpsOperator.Operator.Tests.Configuration;
 

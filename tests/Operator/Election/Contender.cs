@@ -1,10 +1,5 @@
-using GitOpsOperator.Operator.Clusters;
-using GitOpsOperator.Operator.Configuration;
 using GitOpsOperator.Operator.Election;
-using GitOpsOperator.Operator.State;
 using GitOpsOperator.Sandbox.Api;
-using GitOpsOperator.TestKit;
-using k8s;
 using Microsoft.Extensions.Time.Testing;
 
 namespace GitOpsOperator.Operator.Tests.Election;

@@ -1,6 +1,4 @@
 using GitOpsOperator.Sandbox.Api;
-using k8s;
-using k8s.Models;
 
 namespace GitOpsOperator.Operator.Tests.Election;
 

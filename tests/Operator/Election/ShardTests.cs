@@ -1,6 +1,4 @@
-using GitOpsOperator.Operator.Clusters;
 using GitOpsOperator.Sandbox.Api;
-using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.Tests.Election;
 

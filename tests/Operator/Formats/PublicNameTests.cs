@@ -1,14 +1,12 @@
 using GitOpsOperator.Drift.Comparison;
-using GitOpsOperator.Operator.Configuration;
+using GitOpsOperator.Operator.Configuration.Reading;
 using GitOpsOperator.Operator.Outputs.Commands;
 using GitOpsOperator.Operator.Outputs.Reports;
 using GitOpsOperator.Operator.Rollouts;
-using GitOpsOperator.Reconcile.Decisions;
+using GitOpsOperator.Reconcile.Decisions.Steps;
 using GitOpsOperator.Reconcile.Plans;
-using GitOpsOperator.Reconcile.Status;
-using GitOpsOperator.Specs;
+using GitOpsOperator.Reconcile.Plans.Text;
 using GitOpsOperator.Sync.Git;
-using GitOpsOperator.TestKit;
 
 namespace GitOpsOperator.Operator.Tests.Formats;
 

@@ -3,15 +3,15 @@ using System.Text.Json.Nodes;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 using GitOpsOperator.Domains.Alertmanager.Configuration;
-using GitOpsOperator.Domains.Etcd.Live;
+using GitOpsOperator.Domains.Etcd.Live.Facts;
+using GitOpsOperator.Domains.Etcd.Live.Record;
 using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Domains.Prometheus.Live;
 using GitOpsOperator.Monitoring.Live;
 using GitOpsOperator.Monitoring.References;
 using GitOpsOperator.Operator.Rollouts;
-using GitOpsOperator.Reconcile.Backups;
-using GitOpsOperator.Reconcile.Members;
-using GitOpsOperator.TestKit;
+using GitOpsOperator.Reconcile.Backups.Settings;
+using GitOpsOperator.Reconcile.Members.Settings;
 
 namespace GitOpsOperator.Operator.Tests.Formats;
 
@@ -25,7 +25,7 @@ public sealed class StoredFormatTests
         ["etcd-intent"] = (typeof(EtcdIntent), EtcdJsonOptions.Record),
         ["etcd-record"] = (typeof(EtcdRecordJson.Envelope), EtcdJsonOptions.Record),
         ["etcd-storage"] = (typeof(MemberStorage), EtcdJsonOptions.Record),
-        ["failed-check"] = (typeof(Reconcile.Engine.FailedCheck), null),
+        ["failed-check"] = (typeof(GitOpsOperator.Reconcile.Engine.Refusals.FailedCheck), null),
         ["followed-manifest"] = (typeof(StoredManifest), null),
         ["held-change"] = (typeof(Monitoring.Live.HeldChange), null),
         ["object-store"] = (typeof(ObjectStore), EtcdJsonOptions.Compact),
@@ -36,7 +36,7 @@ public sealed class StoredFormatTests
         ["snapshot-retention"] = (typeof(SnapshotRetention), null),
         ["snapshot-verification"] = (typeof(SnapshotVerification), EtcdJsonOptions.Compact),
         ["suspect-resource"] = (typeof(SuspectResource), null),
-        ["tracked-commits"] = (typeof(GitOpsOperator.Operator.PullRequests.TrackedCommits), null),
+        ["tracked-commits"] = (typeof(GitOpsOperator.Operator.PullRequests.Merges.TrackedCommits), null),
         ["trust-history"] = (typeof(TrustHistory), TrustHistory.Json),
         ["valkey-operation"] = (typeof(Domains.Valkey.Live.Operation), null),
         ["valkey-record"] = (typeof(Domains.Valkey.Live.ValkeyRecord), null),

@@ -1,6 +1,7 @@
 using GitOpsOperator.Operator.Hosting;
 using GitOpsOperator.Reconcile.Plans;
-using GitOpsOperator.Specs;
+using GitOpsOperator.Reconcile.Plans.Text;
+using GitOpsOperator.Specs.Text;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 

@@ -1,13 +1,10 @@
 using System.Diagnostics;
 using System.Globalization;
 using GitOpsOperator.Domains.Etcd.Spec;
-using GitOpsOperator.Operator.Clusters;
 using GitOpsOperator.Operator.Tests.Repositories;
 using GitOpsOperator.Sandbox.Git;
-using GitOpsOperator.Specs;
 using GitOpsOperator.Sync.Git.Mirror;
 using GitOpsOperator.Sync.Git.Network;
-using GitOpsOperator.TestKit.Git;
 using LibGit2Sharp;
 
 namespace GitOpsOperator.Operator.Tests.Hostile;

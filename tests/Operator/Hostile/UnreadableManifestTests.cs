@@ -1,6 +1,3 @@
-using System.Text;
-using GitOpsOperator.Specs;
-
 namespace GitOpsOperator.Operator.Tests.Hostile;
 
 /// <summary>A value that the Kubernetes client cannot parse causes an error only for the manifest that contains it.</summary>

@@ -3,7 +3,6 @@ using GitOpsOperator.Operator.Outputs.StatusBranch;
 using GitOpsOperator.Operator.PullRequests;
 using GitOpsOperator.Operator.Repositories;
 using GitOpsOperator.Operator.Tests.Outputs.Http;
-using GitOpsOperator.Operator.Tests.Running;
 using GitOpsOperator.Reconcile.Commands;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Hosting.Internal;

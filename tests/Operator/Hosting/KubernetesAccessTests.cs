@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using GitOpsOperator.Operator.Hosting;
+using GitOpsOperator.OperatorKit.Tools;
 using GitOpsOperator.Reconcile.Commands;
 using GitOpsOperator.Sandbox.Api;
 

@@ -1,11 +1,7 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Text.Json;
-using GitOpsOperator.Operator.Configuration;
 using GitOpsOperator.Operator.Hosting;
-using GitOpsOperator.Operator.Tests.Running;
-using k8s;
-using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 
 namespace GitOpsOperator.Operator.Tests.Hosting;

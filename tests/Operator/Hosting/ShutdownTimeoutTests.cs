@@ -1,11 +1,7 @@
 using System.CommandLine;
-using GitOpsOperator.Cli;
+using GitOpsOperator.Cli.Parsing;
 using GitOpsOperator.Operator.Tests.Running;
-using GitOpsOperator.Reconcile.Engine;
-using GitOpsOperator.TestKit;
-using k8s;
-using k8s.Models;
-using Microsoft.Extensions.DependencyInjection;
+using GitOpsOperator.Reconcile.Engine.Loop.Timing;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Options;
 

@@ -1,5 +1,4 @@
 using GitOpsOperator.Operator.Hosting;
-using GitOpsOperator.TestKit;
 using Microsoft.Extensions.Hosting;
 using Quartz;
 

@@ -1,12 +1,9 @@
-using System.Text;
 using System.Text.Json.Nodes;
 using GitOpsOperator.Domains.Alertmanager.Spec;
 using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Domains.Prometheus.Spec;
 using GitOpsOperator.Domains.Valkey.Spec;
-using GitOpsOperator.Specs;
-using k8s;
-using k8s.Models;
+using GitOpsOperator.OperatorKit.Deploy;
 
 namespace GitOpsOperator.Operator.Tests.KubernetesValidation;
 

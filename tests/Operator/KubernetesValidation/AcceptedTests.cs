@@ -1,9 +1,6 @@
 using System.Collections.Concurrent;
-using GitOpsOperator.TestKit;
 using GitOpsOperator.TestKit.Manifests;
 using GitOpsOperator.TestKit.Runs;
-using k8s;
-using k8s.Models;
 
 namespace GitOpsOperator.Operator.Tests.KubernetesValidation;
 

@@ -7,10 +7,7 @@ using GitOpsOperator.Domains.Alertmanager.Rendering;
 using GitOpsOperator.Domains.Alertmanager.Spec;
 using GitOpsOperator.Drift.Owners;
 using GitOpsOperator.Monitoring.References;
-using GitOpsOperator.Reconcile.Objects;
-using GitOpsOperator.Specs;
-using k8s;
-using k8s.Models;
+using GitOpsOperator.Reconcile.Objects.References;
 
 namespace GitOpsOperator.Operator.Tests.KubernetesValidation;
 

@@ -1,7 +1,5 @@
 using GitOpsOperator.Sandbox.Controllers.DaemonSets;
 using GitOpsOperator.Sandbox.Controllers.StatefulSets;
-using k8s;
-using k8s.Models;
 
 namespace GitOpsOperator.Operator.Tests.KubernetesValidation;
 

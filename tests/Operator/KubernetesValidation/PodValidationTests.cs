@@ -1,6 +1,3 @@
-using System.Text;
-using GitOpsOperator.Specs;
-
 namespace GitOpsOperator.Operator.Tests.KubernetesValidation;
 
 /// <summary>Validation rejects the pod settings that the API server would reject, and accepts similar valid settings.</summary>

@@ -5,9 +5,6 @@ using GitOpsOperator.Domains.Prometheus.Rendering;
 using GitOpsOperator.Domains.Prometheus.Spec;
 using GitOpsOperator.Drift.Owners;
 using GitOpsOperator.Monitoring.Live;
-using GitOpsOperator.Specs;
-using k8s;
-using k8s.Models;
 
 namespace GitOpsOperator.Operator.Tests.KubernetesValidation;
 

@@ -1,14 +1,9 @@
-using System.Net;
 using System.Net.Http.Headers;
-using System.Text;
 using System.Text.Json.Nodes;
-using GitOpsOperator.Operator.Tests.Deploy;
-using GitOpsOperator.Reconcile.Objects;
+using GitOpsOperator.OperatorKit.Deploy;
+using GitOpsOperator.Reconcile.Objects.Writing;
 using GitOpsOperator.Sandbox.Kube;
-using GitOpsOperator.TestKit;
 using GitOpsOperator.TestKit.Runs;
-using k8s;
-using k8s.Models;
 
 namespace GitOpsOperator.Operator.Tests.KubernetesValidation;
 

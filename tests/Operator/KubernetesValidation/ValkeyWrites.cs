@@ -2,8 +2,6 @@ using GitOpsOperator.Domains.Valkey.Backups;
 using GitOpsOperator.Domains.Valkey.Live;
 using GitOpsOperator.Domains.Valkey.Rendering;
 using GitOpsOperator.Domains.Valkey.Spec;
-using k8s;
-using k8s.Models;
 
 namespace GitOpsOperator.Operator.Tests.KubernetesValidation;
 

@@ -1,6 +1,4 @@
 using GitOpsOperator.Operator.Outputs;
-using GitOpsOperator.Specs;
-using GitOpsOperator.TestKit;
 using Microsoft.Extensions.Time.Testing;
 
 namespace GitOpsOperator.Operator.Tests.Outputs;

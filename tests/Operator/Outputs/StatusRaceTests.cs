@@ -1,10 +1,5 @@
 using System.Text.Json;
 using GitOpsOperator.Operator.Outputs.Reports;
-using GitOpsOperator.Operator.State;
-using GitOpsOperator.Operator.Tests.Running;
-using GitOpsOperator.Reconcile.Status;
-using GitOpsOperator.Specs;
-using Microsoft.Extensions.DependencyInjection;
 
 namespace GitOpsOperator.Operator.Tests.Outputs;
 

@@ -1,17 +1,14 @@
 using System.Collections.Immutable;
-using System.Text;
 using GitOpsOperator.Domains.Alertmanager.Spec;
 using GitOpsOperator.Domains.Prometheus.Spec;
 using GitOpsOperator.Operator.ChangeControl;
 using GitOpsOperator.Operator.Planning;
-using GitOpsOperator.Operator.State;
 using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Engine;
-using GitOpsOperator.Reconcile.Objects;
+using GitOpsOperator.Reconcile.Decisions.Steps;
+using GitOpsOperator.Reconcile.Engine.Contract;
+using GitOpsOperator.Reconcile.Objects.References;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Reviews;
-using GitOpsOperator.Specs;
-using GitOpsOperator.TestKit;
 
 namespace GitOpsOperator.Operator.Tests.PullRequests;
 

@@ -1,4 +1,3 @@
-using GitOpsOperator.Operator.Configuration;
 using GitOpsOperator.Operator.Planning;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Sync.Charts;

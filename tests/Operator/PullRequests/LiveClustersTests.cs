@@ -1,14 +1,10 @@
-using System.Text;
 using GitOpsOperator.Domains.Etcd.Spec;
-using GitOpsOperator.Operator.Clusters;
 using GitOpsOperator.Operator.PullRequests;
-using GitOpsOperator.Operator.State;
-using GitOpsOperator.Operator.Tests.Repositories;
-using GitOpsOperator.Reconcile.Objects;
+using GitOpsOperator.Operator.PullRequests.Changes;
+using GitOpsOperator.Reconcile.Objects.Writing;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Reviews;
-using GitOpsOperator.Reconcile.Status;
-using GitOpsOperator.Specs;
+using GitOpsOperator.Reconcile.Reviews.Text;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace GitOpsOperator.Operator.Tests.PullRequests;

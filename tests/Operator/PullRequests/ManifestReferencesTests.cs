@@ -1,8 +1,6 @@
-using System.Text;
 using GitOpsOperator.Domains.Alertmanager.Spec;
 using GitOpsOperator.Domains.Prometheus.Spec;
-using GitOpsOperator.Reconcile.Objects;
-using GitOpsOperator.Specs;
+using GitOpsOperator.Reconcile.Objects.References;
 using GitOpsOperator.Specs.Kubernetes;
 
 namespace GitOpsOperator.Operator.Tests.PullRequests;

@@ -1,13 +1,7 @@
 using GitOpsOperator.Domains.Prometheus;
 using GitOpsOperator.Operator.ChangeControl;
-using GitOpsOperator.Operator.Tests.Commands;
-using GitOpsOperator.Operator.Tests.Running;
 using GitOpsOperator.Reconcile.Commands;
-using GitOpsOperator.Reconcile.Status;
-using GitOpsOperator.TestKit;
 using GitOpsOperator.TestKit.GitHub;
-using k8s;
-using k8s.Models;
 using static GitOpsOperator.Operator.Tests.PullRequests.ProposedObjectsTests;
 
 namespace GitOpsOperator.Operator.Tests.PullRequests;
@@ -110,7 +104,7 @@ public sealed class PlanAgreementTests
         var amtool = world.Write("tools/0.28.1/amtool", "not a program");
         Propose(
             world,
-            Resource("Prometheus", $"ruleSelector: {{}}, {Preview.PreviewManifests.Alerting}")
+            Resource("Prometheus", $"ruleSelector: {{}}, {GitOpsOperator.OperatorKit.Previews.PreviewManifests.Alerting}")
                 + Resource("PrometheusRule", "groups: [{name: a, rules: [{alert: Down, expr: up == 0}]}]")
                 + Resource("Alertmanager", "replicas: 1")
         );

@@ -1,10 +1,8 @@
-using GitOpsOperator.Operator.PullRequests;
+using GitOpsOperator.Operator.PullRequests.Changes;
 using GitOpsOperator.Operator.Repositories;
 using GitOpsOperator.Reconcile.Reviews;
-using GitOpsOperator.Specs;
 using GitOpsOperator.Sync.Git.Mirror;
 using GitOpsOperator.Sync.Git.Network;
-using GitOpsOperator.TestKit.Git;
 
 namespace GitOpsOperator.Operator.Tests.PullRequests;
 

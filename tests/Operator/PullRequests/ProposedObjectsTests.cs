@@ -1,13 +1,9 @@
-using System.Text;
-using GitOpsOperator.Operator.PullRequests;
-using GitOpsOperator.Reconcile.Objects;
-using GitOpsOperator.Specs;
+using GitOpsOperator.Operator.PullRequests.Changes;
+using GitOpsOperator.Reconcile.Objects.References;
 using GitOpsOperator.Specs.Kubernetes;
 using GitOpsOperator.Sync.Git.Mirror;
 using GitOpsOperator.Sync.Git.Network;
 using GitOpsOperator.Sync.Rendering;
-using GitOpsOperator.TestKit.Git;
-using k8s.Models;
 
 namespace GitOpsOperator.Operator.Tests.PullRequests;
 

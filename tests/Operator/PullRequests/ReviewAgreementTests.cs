@@ -2,17 +2,11 @@ using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using GitOpsOperator.Domains.Alertmanager;
 using GitOpsOperator.Domains.Prometheus;
-using GitOpsOperator.Operator.Configuration;
 using GitOpsOperator.Operator.Outputs.Http;
-using GitOpsOperator.Operator.Tests.Applied;
-using GitOpsOperator.Operator.Tests.Commands;
-using GitOpsOperator.Operator.Tests.Running;
+using GitOpsOperator.OperatorKit.Applied;
 using GitOpsOperator.Reconcile.Commands;
-using GitOpsOperator.Reconcile.Status;
-using GitOpsOperator.TestKit;
 using GitOpsOperator.TestKit.GitHub;
 using GitOpsOperator.TestKit.Manifests;
-using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 
 namespace GitOpsOperator.Operator.Tests.PullRequests;

@@ -1,7 +1,5 @@
 using GitOpsOperator.Domains.Prometheus;
-using GitOpsOperator.Operator.Tests.Running;
-using GitOpsOperator.TestKit;
-using GitOpsOperator.TestKit.Git;
+using GitOpsOperator.OperatorKit.Tools;
 using GitOpsOperator.TestKit.GitHub;
 
 namespace GitOpsOperator.Operator.Tests.PullRequests;

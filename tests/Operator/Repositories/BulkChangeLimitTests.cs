@@ -1,10 +1,7 @@
 using System.Collections.Immutable;
 using System.Text.RegularExpressions;
-using GitOpsOperator.Operator.Clusters;
 using GitOpsOperator.Operator.Records;
-using GitOpsOperator.Operator.State;
-using GitOpsOperator.Reconcile.Engine;
-using GitOpsOperator.TestKit.Git;
+using GitOpsOperator.Reconcile.Engine.Contract;
 
 namespace GitOpsOperator.Operator.Tests.Repositories;
 

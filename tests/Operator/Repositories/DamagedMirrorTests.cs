@@ -1,8 +1,5 @@
-using GitOpsOperator.Operator.Clusters;
-using GitOpsOperator.Operator.State;
 using GitOpsOperator.Sync.Git.Mirror;
 using GitOpsOperator.Sync.Git.Network;
-using GitOpsOperator.TestKit.Git;
 
 namespace GitOpsOperator.Operator.Tests.Repositories;
 

@@ -1,20 +1,15 @@
 using System.Collections.Immutable;
-using GitOpsOperator.Operator.Clusters;
-using GitOpsOperator.Operator.PullRequests;
+using GitOpsOperator.Operator.PullRequests.Changes;
 using GitOpsOperator.Operator.Records;
 using GitOpsOperator.Operator.Repositories;
-using GitOpsOperator.Operator.State;
-using GitOpsOperator.Operator.Tests.Repositories;
-using GitOpsOperator.Reconcile.Engine;
-using GitOpsOperator.Specs;
+using GitOpsOperator.Reconcile.Engine.Contract;
 using GitOpsOperator.Sync.Files;
 using GitOpsOperator.Sync.Git.Mirror;
 using GitOpsOperator.Sync.Git.Network;
 using GitOpsOperator.Sync.Rendering;
-using GitOpsOperator.TestKit.Git;
-using static GitOpsOperator.Operator.Tests.Rendering.Manifests;
+using static GitOpsOperator.OperatorKit.Rendering.Manifests;
 
-namespace GitOpsOperator.Operator.Tests.Rendering;
+namespace GitOpsOperator.Operator.Tests.Repositories;
 
 /// <summary>The operator follows the overlay <c>live</c>, which builds the clusters a and b from a base.</summary>
 [Tier(Tier.Long)]

@@ -1,15 +1,11 @@
 using System.Collections.Immutable;
 using GitOpsOperator.Operator.ChangeControl;
-using GitOpsOperator.Operator.Clusters;
 using GitOpsOperator.Operator.Records;
 using GitOpsOperator.Operator.Repositories;
 using GitOpsOperator.Operator.Rollouts;
-using GitOpsOperator.Operator.State;
-using GitOpsOperator.Specs;
 using GitOpsOperator.Sync.Git.Mirror;
 using GitOpsOperator.Sync.Git.Network;
 using GitOpsOperator.Sync.Rendering;
-using GitOpsOperator.TestKit.Git;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 

@@ -1,6 +1,5 @@
 using GitOpsOperator.Operator.Repositories;
 using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.Tests.Repositories;
 

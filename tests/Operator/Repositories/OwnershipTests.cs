@@ -1,9 +1,3 @@
-using GitOpsOperator.Operator.Clusters;
-using GitOpsOperator.Operator.Tests.Running;
-using GitOpsOperator.Reconcile.Status;
-using GitOpsOperator.Specs;
-using GitOpsOperator.TestKit.Git;
-
 namespace GitOpsOperator.Operator.Tests.Repositories;
 
 /// <summary>Tests which repository owns a cluster that two repositories define.</summary>

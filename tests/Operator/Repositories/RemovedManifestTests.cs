@@ -1,10 +1,5 @@
 using System.Collections.Immutable;
-using GitOpsOperator.Operator.Clusters;
-using GitOpsOperator.Operator.State;
-using GitOpsOperator.Reconcile.Engine;
-using GitOpsOperator.Reconcile.Status;
-using GitOpsOperator.Specs;
-using GitOpsOperator.TestKit.Git;
+using GitOpsOperator.Reconcile.Engine.Contract;
 
 namespace GitOpsOperator.Operator.Tests.Repositories;
 

@@ -1,12 +1,9 @@
-using GitOpsOperator.Operator.Clusters;
 using GitOpsOperator.Operator.Records;
 using GitOpsOperator.Operator.Repositories;
-using GitOpsOperator.Operator.Tests.Repositories;
 using GitOpsOperator.Sync.Rendering;
-using GitOpsOperator.TestKit.Git;
-using static GitOpsOperator.Operator.Tests.Rendering.Manifests;
+using static GitOpsOperator.OperatorKit.Rendering.Manifests;
 
-namespace GitOpsOperator.Operator.Tests.Rendering;
+namespace GitOpsOperator.Operator.Tests.Repositories;
 
 /// <summary>A restarted operator finds the cluster <c>default/orders</c>, which was created from etcd.yaml.</summary>
 [Tier(Tier.Long)]

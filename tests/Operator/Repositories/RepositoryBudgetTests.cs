@@ -1,12 +1,6 @@
-using System.Text;
-using GitOpsOperator.Operator.Clusters;
 using GitOpsOperator.Operator.Hosting;
 using GitOpsOperator.Operator.Repositories;
 using GitOpsOperator.Operator.Tests.Tenants;
-using GitOpsOperator.Specs;
-using GitOpsOperator.TestKit;
-using k8s;
-using k8s.Models;
 
 namespace GitOpsOperator.Operator.Tests.Repositories;
 

@@ -1,8 +1,5 @@
-using System.Net;
 using GitOpsOperator.Operator.Records;
-using GitOpsOperator.Operator.State;
 using GitOpsOperator.Sandbox.Api;
-using k8s;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace GitOpsOperator.Operator.Tests.Repositories;

@@ -1,6 +1,5 @@
-using GitOpsOperator.Operator.Repositories;
+using GitOpsOperator.Operator.Repositories.Evaluation;
 using GitOpsOperator.Operator.Tests.Tenants;
-using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.Tests.Repositories;
 

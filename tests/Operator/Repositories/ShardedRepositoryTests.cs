@@ -1,7 +1,3 @@
-using GitOpsOperator.Operator.Clusters;
-using GitOpsOperator.Specs;
-using GitOpsOperator.TestKit.Git;
-
 namespace GitOpsOperator.Operator.Tests.Repositories;
 
 /// <summary>Tests two shards that divide the clusters of one repository between them.</summary>

@@ -1,6 +1,3 @@
-using System.Text;
-using GitOpsOperator.Specs;
-
 namespace GitOpsOperator.Operator.Tests.Repositories;
 
 /// <summary>Two clusters in the same namespace must never use the same Kubernetes object, regardless of their names.</summary>

@@ -1,5 +1,3 @@
-using GitOpsOperator.Operator.Tests.Running;
-
 namespace GitOpsOperator.Operator.Tests.Repositories;
 
 /// <summary>Runs a complete operator that requires signed commits. The mirror's tests cover which signatures are accepted.</summary>

@@ -1,8 +1,5 @@
 using System.Collections.Concurrent;
-using System.Net;
 using System.Net.Sockets;
-using GitOpsOperator.Operator.Configuration;
-using GitOpsOperator.Operator.Tests.Running;
 
 namespace GitOpsOperator.Operator.Tests.Repositories;
 

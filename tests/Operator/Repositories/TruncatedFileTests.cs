@@ -1,9 +1,5 @@
-using System.Text;
 using GitOpsOperator.Operator.ChangeControl;
-using GitOpsOperator.Operator.Clusters;
 using GitOpsOperator.Operator.Repositories;
-using GitOpsOperator.Specs;
-using GitOpsOperator.TestKit.Git;
 
 namespace GitOpsOperator.Operator.Tests.Repositories;
 

@@ -1,6 +1,4 @@
 using GitOpsOperator.Operator.Requests;
-using GitOpsOperator.Operator.State;
-using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Time.Testing;
 using Quartz;
 

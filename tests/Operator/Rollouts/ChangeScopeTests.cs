@@ -1,7 +1,5 @@
-using System.Text;
 using GitOpsOperator.Domains.Prometheus.Spec;
-using GitOpsOperator.Reconcile.Status;
-using GitOpsOperator.Specs;
+using GitOpsOperator.Reconcile.Status.Health;
 using static GitOpsOperator.Operator.Tests.Rollouts.TestFleet;
 
 namespace GitOpsOperator.Operator.Tests.Rollouts;

@@ -1,6 +1,6 @@
 using GitOpsOperator.Operator.ChangeControl;
 using GitOpsOperator.Operator.Rollouts;
-using GitOpsOperator.Reconcile.Status;
+using GitOpsOperator.Reconcile.Status.Health;
 using static GitOpsOperator.Operator.Tests.Rollouts.TestFleet;
 
 namespace GitOpsOperator.Operator.Tests.Rollouts;

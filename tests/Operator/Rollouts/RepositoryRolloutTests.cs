@@ -1,12 +1,7 @@
-using System.Text;
-using GitOpsOperator.Operator.Clusters;
 using GitOpsOperator.Operator.Tests.Repositories;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Reviews;
-using GitOpsOperator.Reconcile.Status;
-using GitOpsOperator.Specs;
 using GitOpsOperator.Specs.Kubernetes;
-using GitOpsOperator.TestKit.Git;
 
 namespace GitOpsOperator.Operator.Tests.Rollouts;
 

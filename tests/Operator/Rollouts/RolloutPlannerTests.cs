@@ -1,6 +1,5 @@
 using GitOpsOperator.Operator.ChangeControl;
 using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Status;
 using static GitOpsOperator.Operator.Tests.Rollouts.TestFleet;
 
 namespace GitOpsOperator.Operator.Tests.Rollouts;

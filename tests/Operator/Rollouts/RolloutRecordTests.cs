@@ -2,10 +2,7 @@ using System.Collections.Immutable;
 using GitOpsOperator.Operator.Records;
 using GitOpsOperator.Operator.Rollouts;
 using GitOpsOperator.Operator.Tests.Repositories;
-using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Specs;
-using k8s;
-using k8s.Models;
+using GitOpsOperator.Reconcile.Decisions.Approvals;
 using Microsoft.Extensions.Time.Testing;
 
 namespace GitOpsOperator.Operator.Tests.Rollouts;

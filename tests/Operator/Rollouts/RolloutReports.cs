@@ -1,6 +1,3 @@
-using GitOpsOperator.Reconcile.Status;
-using GitOpsOperator.Specs;
-
 namespace GitOpsOperator.Operator.Tests.Rollouts;
 
 /// <summary>Creates the cluster reports from which a rollout derives its outcomes.</summary>

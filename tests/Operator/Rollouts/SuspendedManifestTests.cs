@@ -1,6 +1,3 @@
-using System.Text;
-using GitOpsOperator.Specs;
-
 namespace GitOpsOperator.Operator.Tests.Rollouts;
 
 /// <summary>Rollouts must agree with the reconcile loop about whether a cluster is suspended, or they wait for it forever.</summary>

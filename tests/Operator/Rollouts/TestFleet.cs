@@ -1,13 +1,11 @@
 using System.Collections.Immutable;
-using GitOpsOperator.Operator.Clusters;
 using GitOpsOperator.Operator.PullRequests;
+using GitOpsOperator.Operator.PullRequests.Changes;
 using GitOpsOperator.Operator.Rollouts;
-using GitOpsOperator.Operator.Tests.Toy;
 using GitOpsOperator.Reconcile.Decisions;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Reviews;
-using GitOpsOperator.Reconcile.Status;
-using GitOpsOperator.Specs;
+using GitOpsOperator.Reconcile.Status.Health;
 
 namespace GitOpsOperator.Operator.Tests.Rollouts;
 

@@ -1,7 +1,4 @@
-using GitOpsOperator.Operator.Configuration;
-using GitOpsOperator.TestKit;
-using k8s;
-using k8s.Models;
+using GitOpsOperator.Operator.Configuration.Reading;
 
 namespace GitOpsOperator.Operator.Tests.Running;
 

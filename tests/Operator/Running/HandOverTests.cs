@@ -1,5 +1,3 @@
-using k8s;
-
 namespace GitOpsOperator.Operator.Tests.Running;
 
 [Tier(Tier.Test)]

@@ -1,8 +1,4 @@
-using GitOpsOperator.Operator.Tests.Deploy;
-using GitOpsOperator.Reconcile.Status;
-using GitOpsOperator.Specs;
-using GitOpsOperator.TestKit;
-using k8s;
+using GitOpsOperator.OperatorKit.Deploy;
 
 namespace GitOpsOperator.Operator.Tests.Running;
 

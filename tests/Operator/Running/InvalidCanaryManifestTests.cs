@@ -1,6 +1,3 @@
-using GitOpsOperator.Operator.Configuration;
-using k8s;
-using k8s.Models;
 using Microsoft.Extensions.Hosting;
 
 namespace GitOpsOperator.Operator.Tests.Running;

@@ -1,5 +1,4 @@
 using System.Globalization;
-using GitOpsOperator.TestKit;
 
 namespace GitOpsOperator.Operator.Tests.Running;
 

@@ -1,10 +1,4 @@
 using GitOpsOperator.Drift.Owners;
-using GitOpsOperator.Operator.Configuration;
-using GitOpsOperator.Reconcile.Status;
-using GitOpsOperator.Specs;
-using GitOpsOperator.TestKit.Git;
-using k8s;
-using k8s.Models;
 using Microsoft.Extensions.Hosting;
 
 namespace GitOpsOperator.Operator.Tests.Running;

@@ -1,8 +1,5 @@
 using System.Diagnostics;
 using System.Globalization;
-using System.Net;
-using GitOpsOperator.TestKit;
-using k8s;
 
 namespace GitOpsOperator.Operator.Tests.Running;
 

@@ -1,13 +1,7 @@
 using GitOpsOperator.Domains.Alertmanager;
 using GitOpsOperator.Domains.Prometheus;
 using GitOpsOperator.Drift.Owners;
-using GitOpsOperator.Operator.Clusters;
-using GitOpsOperator.Operator.Configuration;
-using GitOpsOperator.Reconcile.Status;
-using GitOpsOperator.TestKit;
-using k8s;
-using k8s.Models;
-using Microsoft.Extensions.DependencyInjection;
+using GitOpsOperator.OperatorKit.Tools;
 
 namespace GitOpsOperator.Operator.Tests.Running;
 

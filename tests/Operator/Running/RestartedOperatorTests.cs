@@ -1,11 +1,4 @@
 using GitOpsOperator.Drift.Owners;
-using GitOpsOperator.Operator.Clusters;
-using GitOpsOperator.Operator.State;
-using GitOpsOperator.Reconcile.Status;
-using GitOpsOperator.Specs;
-using k8s;
-using k8s.Models;
-using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 
 namespace GitOpsOperator.Operator.Tests.Running;

@@ -1,7 +1,5 @@
-using GitOpsOperator.Cli;
-using GitOpsOperator.Operator.Configuration;
+using GitOpsOperator.Cli.Parsing;
 using GitOpsOperator.Reconcile.Commands;
-using GitOpsOperator.TestKit.Git;
 using Microsoft.Extensions.Hosting;
 
 namespace GitOpsOperator.Operator.Tests.Running;

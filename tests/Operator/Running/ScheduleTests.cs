@@ -1,7 +1,5 @@
-using GitOpsOperator.Operator.Configuration;
 using GitOpsOperator.Operator.Repositories;
 using GitOpsOperator.Operator.Tests.Hosting;
-using Microsoft.Extensions.DependencyInjection;
 using Quartz;
 
 namespace GitOpsOperator.Operator.Tests.Running;

@@ -1,6 +1,6 @@
 using System.Diagnostics;
+using GitOpsOperator.OperatorKit.Tools;
 using GitOpsOperator.Sandbox.Api;
-using k8s;
 
 namespace GitOpsOperator.Operator.Tests.Running;
 

@@ -1,7 +1,3 @@
-using GitOpsOperator.Operator.State;
-using GitOpsOperator.Reconcile.Status;
-using GitOpsOperator.Specs;
-
 namespace GitOpsOperator.Operator.Tests.State;
 
 public sealed class ClusterReportStoreTests

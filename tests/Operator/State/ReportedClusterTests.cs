@@ -1,7 +1,3 @@
-using GitOpsOperator.Operator.State;
-using GitOpsOperator.Reconcile.Status;
-using GitOpsOperator.Specs;
-
 namespace GitOpsOperator.Operator.Tests.State;
 
 /// <summary>Tests how the status lists manifests that were never accepted.</summary>

@@ -1,4 +1,3 @@
-using System.Net;
 using System.Net.Sockets;
 
 namespace GitOpsOperator.Operator.Tests.Tenants;

@@ -1,9 +1,6 @@
 using System.Collections.Concurrent;
-using System.Net;
 using System.Net.Sockets;
 using GitOpsOperator.Sandbox.Api;
-using k8s;
-using k8s.Models;
 
 namespace GitOpsOperator.Operator.Tests.Tenants;
 

@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using GitOpsOperator.Reconcile.Connecting;
-using GitOpsOperator.Reconcile.Engine;
-using GitOpsOperator.Specs;
+using GitOpsOperator.Reconcile.Engine.Contract;
 
 namespace GitOpsOperator.Operator.Tests.Tenants;
 

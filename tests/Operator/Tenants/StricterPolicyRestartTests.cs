@@ -1,13 +1,7 @@
 using GitOpsOperator.Domains.Alertmanager.Spec;
-using GitOpsOperator.Domains.Etcd.Live;
+using GitOpsOperator.Domains.Etcd.Live.Desired;
 using GitOpsOperator.Domains.Prometheus;
 using GitOpsOperator.Monitoring.References;
-using GitOpsOperator.Operator.Configuration;
-using GitOpsOperator.Operator.Tests.Running;
-using GitOpsOperator.Specs;
-using GitOpsOperator.TestKit;
-using k8s;
-using k8s.Models;
 using static GitOpsOperator.Operator.Tests.Tenants.TenantPrometheus;
 using static GitOpsOperator.Operator.Tests.Tenants.TenantWorld;
 

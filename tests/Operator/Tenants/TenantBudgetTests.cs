@@ -1,6 +1,3 @@
-using GitOpsOperator.Operator.Configuration;
-using GitOpsOperator.Operator.Tests.Running;
-using GitOpsOperator.TestKit.Git;
 using LibGit2Sharp;
 using static GitOpsOperator.Operator.Tests.Tenants.TenantWorld;
 

@@ -1,13 +1,8 @@
 using System.Security.Cryptography.X509Certificates;
-using System.Text;
 using System.Text.Json;
-using GitOpsOperator.Domains.Etcd.Live;
+using GitOpsOperator.Domains.Etcd.Live.Desired;
 using GitOpsOperator.Monitoring.Live.Access;
-using GitOpsOperator.Operator.Tests.Running;
-using GitOpsOperator.Reconcile.Status;
-using GitOpsOperator.TestKit;
 using GitOpsOperator.TestKit.Etcd;
-using GitOpsOperator.TestKit.Git;
 using Microsoft.AspNetCore.Http;
 using static GitOpsOperator.Operator.Tests.Tenants.TenantWorld;
 

@@ -1,7 +1,5 @@
 using GitOpsOperator.Domains.Prometheus.Spec;
 using GitOpsOperator.Monitoring.References;
-using GitOpsOperator.Operator.Tests.Running;
-using GitOpsOperator.TestKit;
 using static GitOpsOperator.Operator.Tests.Tenants.TenantWorld;
 
 namespace GitOpsOperator.Operator.Tests.Tenants;

@@ -1,7 +1,4 @@
 using GitOpsOperator.Monitoring.References;
-using GitOpsOperator.Operator.Tests.Running;
-using k8s;
-using k8s.Models;
 using static GitOpsOperator.Operator.Tests.Tenants.TenantPrometheus;
 using static GitOpsOperator.Operator.Tests.Tenants.TenantWorld;
 

@@ -1,5 +1,4 @@
 using System.Text.Json;
-using k8s;
 using static GitOpsOperator.Operator.Tests.Tenants.TenantPrometheus;
 using static GitOpsOperator.Operator.Tests.Tenants.TenantWorld;
 

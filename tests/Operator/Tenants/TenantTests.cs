@@ -1,6 +1,4 @@
-using GitOpsOperator.Domains.Etcd.Live;
-using GitOpsOperator.Operator.Tests.Running;
-using k8s;
+using GitOpsOperator.Domains.Etcd.Live.Record;
 using static GitOpsOperator.Operator.Tests.Tenants.TenantWorld;
 
 namespace GitOpsOperator.Operator.Tests.Tenants;

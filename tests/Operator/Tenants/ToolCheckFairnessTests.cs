@@ -1,5 +1,5 @@
 using GitOpsOperator.Monitoring.Checking;
-using GitOpsOperator.Reconcile.Objects;
+using GitOpsOperator.Reconcile.Objects.Writing;
 
 namespace GitOpsOperator.Operator.Tests.Tenants;
 

@@ -1,14 +1,11 @@
 using System.Text.RegularExpressions;
-using GitOpsOperator.Cli;
+using GitOpsOperator.Cli.Parsing;
 using GitOpsOperator.Domains.Prometheus;
-using GitOpsOperator.Operator.Tests.Running;
 using GitOpsOperator.Reconcile.Commands;
-using GitOpsOperator.Reconcile.Engine;
-using GitOpsOperator.Reconcile.Plans;
+using GitOpsOperator.Reconcile.Engine.Contract;
+using GitOpsOperator.Reconcile.Plans.Text;
 using GitOpsOperator.Reconcile.Reviews;
-using GitOpsOperator.Reconcile.Status;
-using GitOpsOperator.Specs;
-using Microsoft.Extensions.DependencyInjection;
+using GitOpsOperator.Reconcile.Reviews.Text;
 using Microsoft.Extensions.Hosting;
 
 namespace GitOpsOperator.Operator.Tests.Toy;

@@ -1,4 +1,3 @@
-using System.Text;
 using GitOpsOperator.Operator.Webhooks;
 using Microsoft.AspNetCore.Http;
 

@@ -1,6 +1,4 @@
-using System.Net;
 using GitOpsOperator.Operator.Tests.Hosting;
-using GitOpsOperator.Operator.Tests.Running;
 
 namespace GitOpsOperator.Operator.Tests.Webhooks;
 

@@ -1,4 +1,3 @@
-using GitOpsOperator.Operator.Configuration;
 using GitOpsOperator.Operator.Webhooks;
 using GitOpsOperator.Sync.Forges;
 

@@ -1,11 +1,6 @@
-using System.Net;
 using System.Security.Cryptography;
-using System.Text;
-using GitOpsOperator.Operator.Configuration;
 using GitOpsOperator.Operator.Outputs;
 using GitOpsOperator.Operator.Outputs.Http;
-using GitOpsOperator.Operator.Tests.Running;
-using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 
 namespace GitOpsOperator.Operator.Tests.Webhooks;

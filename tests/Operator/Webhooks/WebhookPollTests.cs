@@ -1,16 +1,9 @@
-using System.Net;
 using System.Net.Sockets;
-using System.Text;
 using GitOpsOperator.Operator.Outputs;
 using GitOpsOperator.Operator.Outputs.Http;
 using GitOpsOperator.Operator.PullRequests;
-using GitOpsOperator.Operator.State;
 using GitOpsOperator.Operator.Tests.Outputs.Http;
-using GitOpsOperator.Operator.Tests.Running;
 using GitOpsOperator.Operator.Webhooks;
-using GitOpsOperator.TestKit;
-using k8s;
-using Microsoft.Extensions.DependencyInjection;
 using Quartz;
 
 namespace GitOpsOperator.Operator.Tests.Webhooks;

@@ -1,6 +1,3 @@
-using System.Net;
-using GitOpsOperator.Operator.Tests.Running;
-
 namespace GitOpsOperator.Operator.Tests.Webhooks;
 
 /// <summary>Only authenticated webhook requests can trigger a poll.</summary>

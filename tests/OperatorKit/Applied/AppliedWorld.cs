@@ -1,21 +1,18 @@
-using System.Collections.Immutable;
 using System.Text.Json.Nodes;
 using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Drift.Owners;
 using GitOpsOperator.Operator.Configuration;
 using GitOpsOperator.Operator.Requests;
 using GitOpsOperator.Operator.State;
-using GitOpsOperator.Operator.Tests.Deploy;
-using GitOpsOperator.Operator.Tests.Running;
+using GitOpsOperator.OperatorKit.Deploy;
+using GitOpsOperator.OperatorKit.Running;
 using GitOpsOperator.Reconcile.Status;
-using GitOpsOperator.Specs;
-using GitOpsOperator.TestKit;
 using k8s;
 using k8s.Models;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 
-namespace GitOpsOperator.Operator.Tests.Applied;
+namespace GitOpsOperator.OperatorKit.Applied;
 
 /// <summary>An API server with the CRDs, and operators that follow applied objects. No pod runs, so no cluster becomes ready.</summary>
 internal sealed class AppliedWorld(OperatorWorld world) : IAsyncDisposable

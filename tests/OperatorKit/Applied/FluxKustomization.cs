@@ -2,7 +2,7 @@ using System.Text.Json.Nodes;
 using k8s;
 using k8s.Models;
 
-namespace GitOpsOperator.Operator.Tests.Applied;
+namespace GitOpsOperator.OperatorKit.Applied;
 
 /// <summary>Makes the requests of Flux's kustomize-controller for one EtcdCluster, as its source code describes them.</summary>
 internal sealed class FluxKustomization(AppliedWorld world, string name)

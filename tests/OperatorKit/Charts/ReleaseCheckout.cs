@@ -3,12 +3,11 @@ using GitOpsOperator.Specs.Kubernetes;
 using GitOpsOperator.Sync.Charts;
 using GitOpsOperator.Sync.Rendering;
 using GitOpsOperator.Sync.Rendering.Helm;
-using GitOpsOperator.TestKit;
 using GitOpsOperator.TestKit.Charts;
 using GitOpsOperator.TestKit.Git;
-using static GitOpsOperator.Operator.Tests.Rendering.Manifests;
+using static GitOpsOperator.OperatorKit.Rendering.Manifests;
 
-namespace GitOpsOperator.Operator.Tests.HelmPlans;
+namespace GitOpsOperator.OperatorKit.Charts;
 
 /// <summary>A Git checkout with Helm releases, and a server with two versions of a chart that renders its values.</summary>
 internal sealed class ReleaseCheckout(ChartRepositoryServer server) : IAsyncDisposable

@@ -1,10 +1,11 @@
-using GitOpsOperator.TestKit;
-
-namespace GitOpsOperator.Operator.Tests.Deploy;
+namespace GitOpsOperator.OperatorKit.Deploy;
 
 /// <summary>Copies deploy/ and uncomments optional components in kustomization.yaml, as a user would.</summary>
 internal static class DeployCopy
 {
+    /// <summary>The probe timeout that deploy/ configures.</summary>
+    public static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(3);
+
     /// <returns>The folder for <c>kubectl apply -k</c>.</returns>
     public static async Task<string> WithAsync(string folder, string[] components, CancellationToken cancellationToken)
     {

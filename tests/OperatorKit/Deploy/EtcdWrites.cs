@@ -1,12 +1,15 @@
-using GitOpsOperator.Domains.Etcd.Live;
+using GitOpsOperator.Domains.Etcd.Live.Desired;
+using GitOpsOperator.Domains.Etcd.Live.Record;
 using GitOpsOperator.Domains.Etcd.Rendering;
 using GitOpsOperator.Domains.Etcd.Spec;
+using GitOpsOperator.Domains.Etcd.Spec.Backups;
 using GitOpsOperator.Drift.Owners;
-using GitOpsOperator.Reconcile.Members;
+using GitOpsOperator.Reconcile.Members.Certificates;
+using GitOpsOperator.Reconcile.Members.Settings;
 using k8s;
 using k8s.Models;
 
-namespace GitOpsOperator.Operator.Tests.KubernetesValidation;
+namespace GitOpsOperator.OperatorKit.Deploy;
 
 /// <summary>Renders every object that the operator writes for an etcd cluster, both in the steady state and during a change.</summary>
 internal static class EtcdWrites

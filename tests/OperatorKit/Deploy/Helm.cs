@@ -1,6 +1,6 @@
-using GitOpsOperator.TestKit;
+using GitOpsOperator.OperatorKit.Tools;
 
-namespace GitOpsOperator.Operator.Tests.Deploy.Chart;
+namespace GitOpsOperator.OperatorKit.Deploy;
 
 /// <summary>Runs the Helm versions that <c>scripts/binaries.sh</c> downloads. Skips the test if the requested version is missing.</summary>
 internal static class Helm

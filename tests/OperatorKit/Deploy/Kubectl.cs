@@ -1,6 +1,6 @@
-using GitOpsOperator.TestKit;
+using GitOpsOperator.OperatorKit.Tools;
 
-namespace GitOpsOperator.Operator.Tests.Deploy;
+namespace GitOpsOperator.OperatorKit.Deploy;
 
 /// <summary>Runs the kubectl that <c>scripts/binaries.sh</c> downloads.</summary>
 internal static class Kubectl

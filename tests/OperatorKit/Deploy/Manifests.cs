@@ -3,7 +3,7 @@ using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using YamlDotNet.Serialization;
 
-namespace GitOpsOperator.Operator.Tests.Deploy.Chart;
+namespace GitOpsOperator.OperatorKit.Deploy;
 
 /// <summary>Parses and normalizes the output of Kustomize or Helm, so that objects can be compared as text.</summary>
 internal static partial class Manifests

@@ -1,15 +1,17 @@
-using System.Collections.Immutable;
 using GitOpsOperator.Drift.Comparison;
 using GitOpsOperator.Operator.State;
-using GitOpsOperator.Reconcile.Decisions;
+using GitOpsOperator.Reconcile.Decisions.Steps;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Reviews;
+using GitOpsOperator.Reconcile.Reviews.Text;
 using GitOpsOperator.Reconcile.Status;
-using GitOpsOperator.Specs;
+using GitOpsOperator.Reconcile.Status.Health;
+using GitOpsOperator.Reconcile.Status.Text;
+using GitOpsOperator.Specs.Findings;
 using GitOpsOperator.Sync.Forges;
 using Microsoft.Extensions.Time.Testing;
 
-namespace GitOpsOperator.Operator.Tests.Outputs.Page;
+namespace GitOpsOperator.OperatorKit.Page;
 
 /// <summary>A sample operator state with a few clusters that need attention and many healthy clusters.</summary>
 internal sealed class PageSample

@@ -1,17 +1,16 @@
-using System.Collections.Immutable;
 using System.Net;
 using GitOpsOperator.Operator.Outputs.Http;
 using GitOpsOperator.Operator.Outputs.Page;
 using GitOpsOperator.Operator.Outputs.Viewers;
 using GitOpsOperator.Operator.Requests;
-using GitOpsOperator.Operator.Tests.Repositories;
-using GitOpsOperator.Reconcile.Engine;
+using GitOpsOperator.OperatorKit.Toy;
+using GitOpsOperator.Reconcile.Engine.Contract;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.Logging.Abstractions;
 
-namespace GitOpsOperator.Operator.Tests.Outputs.Page;
+namespace GitOpsOperator.OperatorKit.Page;
 
 /// <summary>Serves the operator's web UI from a state that the test provides.</summary>
 internal sealed class ServedPage : IAsyncDisposable

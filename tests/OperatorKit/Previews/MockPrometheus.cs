@@ -2,10 +2,10 @@ using System.Collections.Concurrent;
 using System.Globalization;
 using System.Text.Json;
 using GitOpsOperator.Monitoring.Live.Access;
-using GitOpsOperator.Operator.Tests.Tenants;
+using GitOpsOperator.OperatorKit.Running;
 using Microsoft.AspNetCore.Http;
 
-namespace GitOpsOperator.Operator.Tests.Preview;
+namespace GitOpsOperator.OperatorKit.Previews;
 
 /// <summary>Serves the parts of the Prometheus API that an observation and a preview use.</summary>
 internal sealed class MockPrometheus : IAsyncDisposable

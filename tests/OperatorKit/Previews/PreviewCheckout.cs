@@ -1,13 +1,13 @@
 using System.CommandLine;
 using System.Text.Json.Nodes;
-using GitOpsOperator.Cli;
-using GitOpsOperator.Operator.Tests.Tenants;
+using GitOpsOperator.Cli.Offline;
+using GitOpsOperator.Cli.Parsing;
+using GitOpsOperator.OperatorKit.Running;
 using GitOpsOperator.Specs.Charts;
-using GitOpsOperator.TestKit;
 using GitOpsOperator.TestKit.Git;
 using Microsoft.AspNetCore.Http;
 
-namespace GitOpsOperator.Operator.Tests.Preview;
+namespace GitOpsOperator.OperatorKit.Previews;
 
 /// <summary>A Git checkout on which a test runs <c>preview</c> for the three hours that follow the first hour of samples.</summary>
 internal sealed class PreviewCheckout : IDisposable

@@ -3,9 +3,9 @@ using GitOpsOperator.Domains.Prometheus.Assembling;
 using GitOpsOperator.Domains.Prometheus.Checking;
 using GitOpsOperator.Domains.Prometheus.Live;
 using GitOpsOperator.Domains.Prometheus.Spec;
-using GitOpsOperator.Specs;
+using GitOpsOperator.Specs.Findings;
 
-namespace GitOpsOperator.Operator.Tests.Preview;
+namespace GitOpsOperator.OperatorKit.Previews;
 
 /// <summary>Builds monitoring manifests in the namespace <c>team-a</c>.</summary>
 internal static class PreviewManifests

@@ -1,4 +1,4 @@
-namespace GitOpsOperator.Operator.Tests.Rendering;
+namespace GitOpsOperator.OperatorKit.Rendering;
 
 /// <summary>Small manifests for the rendering tests. Tests refer to their line numbers.</summary>
 internal static class Manifests

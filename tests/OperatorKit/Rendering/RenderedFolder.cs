@@ -1,9 +1,8 @@
-using System.Collections.Immutable;
-using GitOpsOperator.Specs;
+using GitOpsOperator.Specs.Findings;
 using GitOpsOperator.Sync.Files;
 using GitOpsOperator.Sync.Rendering;
 
-namespace GitOpsOperator.Operator.Tests.Rendering;
+namespace GitOpsOperator.OperatorKit.Rendering;
 
 /// <summary>A working copy in a temporary folder, which is rendered with the real Kustomize.</summary>
 internal sealed class RenderedFolder : IDisposable

@@ -4,14 +4,13 @@ using GitOpsOperator.Operator.Hosting;
 using GitOpsOperator.Operator.Outputs.Http;
 using GitOpsOperator.Operator.State;
 using GitOpsOperator.Sandbox.Api;
-using GitOpsOperator.TestKit;
 using k8s;
 using k8s.Models;
 using LibGit2Sharp;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 
-namespace GitOpsOperator.Operator.Tests.Running;
+namespace GitOpsOperator.OperatorKit.Running;
 
 /// <summary>
 /// A test environment with an API server and a repository that defines one cluster. It starts complete operators in the same way as the

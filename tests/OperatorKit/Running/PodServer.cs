@@ -4,7 +4,7 @@ using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
 
-namespace GitOpsOperator.Operator.Tests.Tenants;
+namespace GitOpsOperator.OperatorKit.Running;
 
 /// <summary>An HTTP server that simulates an untrusted program in a team's pod.</summary>
 internal sealed class PodServer(WebApplication app) : IAsyncDisposable

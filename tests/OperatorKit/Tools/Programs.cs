@@ -1,6 +1,6 @@
 using System.Diagnostics;
 
-namespace GitOpsOperator.Operator.Tests;
+namespace GitOpsOperator.OperatorKit.Tools;
 
 /// <summary>Runs a program until it exits or the test is canceled.</summary>
 internal static class Programs

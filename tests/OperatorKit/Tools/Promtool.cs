@@ -1,6 +1,4 @@
-using GitOpsOperator.TestKit;
-
-namespace GitOpsOperator.Operator.Tests;
+namespace GitOpsOperator.OperatorKit.Tools;
 
 /// <summary>Checks metrics and rules with the newest promtool that <c>scripts/binaries.sh prometheus</c> has downloaded.</summary>
 internal static class Promtool

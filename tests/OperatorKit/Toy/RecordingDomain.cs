@@ -1,13 +1,11 @@
 using System.Collections.Concurrent;
-using System.Collections.Immutable;
 using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Engine;
+using GitOpsOperator.Reconcile.Engine.Contract;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Status;
-using GitOpsOperator.Specs;
 
-namespace GitOpsOperator.Operator.Tests.Repositories;
+namespace GitOpsOperator.OperatorKit.Toy;
 
 /// <summary>A fake domain that records the calls that it receives, so that a test can verify which changes reached a cluster.</summary>
 internal sealed class RecordingDomain : IClusterDomain

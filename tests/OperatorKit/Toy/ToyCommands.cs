@@ -1,11 +1,9 @@
-using System.Collections.Immutable;
-using GitOpsOperator.Cli;
-using GitOpsOperator.Operator.Tests.Running;
-using GitOpsOperator.Operator.Tests.Toy;
+using GitOpsOperator.Cli.Parsing;
+using GitOpsOperator.OperatorKit.Running;
 using GitOpsOperator.Reconcile.Commands;
-using GitOpsOperator.Reconcile.Engine;
+using GitOpsOperator.Reconcile.Engine.Contract;
 
-namespace GitOpsOperator.Operator.Tests.Commands;
+namespace GitOpsOperator.OperatorKit.Toy;
 
 /// <summary>Runs commands in the test process with the toy domain, whose clusters converge without any pods.</summary>
 internal sealed class ToyCommands(OperatorWorld world)

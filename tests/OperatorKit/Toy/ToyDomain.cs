@@ -1,16 +1,17 @@
 using System.Collections.Concurrent;
-using System.Collections.Immutable;
 using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Drift.Comparison;
 using GitOpsOperator.Drift.Ledger;
 using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Engine;
+using GitOpsOperator.Reconcile.Decisions.Approvals;
+using GitOpsOperator.Reconcile.Decisions.Steps;
+using GitOpsOperator.Reconcile.Engine.Contract;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Status;
-using GitOpsOperator.Specs;
+using GitOpsOperator.Specs.Findings;
 using GitOpsOperator.Specs.Reading;
 
-namespace GitOpsOperator.Operator.Tests.Toy;
+namespace GitOpsOperator.OperatorKit.Toy;
 
 /// <summary>An in-memory system in which each cluster is only a node count.</summary>
 public sealed class ToySystem : ConcurrentDictionary<ClusterKey, int>
@@ -26,7 +27,7 @@ public sealed class ToyKind : ManifestKind
 
     public override string Name => "ToyCluster";
 
-    public override ImmutableArray<Specs.Rule> Rules => [];
+    public override ImmutableArray<GitOpsOperator.Specs.Findings.Rule> Rules => [];
 
     public override ClusterManifest? Read(Metadata? metadata, Fields spec)
     {

@@ -1,6 +1,4 @@
-using Microsoft.AspNetCore.Http;
-
-namespace GitOpsOperator.Operator.Tests.Preview.Installations;
+namespace GitOpsOperator.Preview.Tests.Installations;
 
 /// <summary>A pod that Kubernetes lists as ready, but whose ports the test serves.</summary>
 /// <param name="Host">The last number of the pod's address.</param>

@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 
-namespace GitOpsOperator.Operator.Tests.Preview.Installations;
+namespace GitOpsOperator.Preview.Tests.Installations;
 
 /// <summary>What a command tells its user about a change.</summary>
 /// <param name="Headline">The verdict and its reason.</param>

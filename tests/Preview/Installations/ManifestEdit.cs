@@ -1,4 +1,4 @@
-namespace GitOpsOperator.Operator.Tests.Preview.Installations;
+namespace GitOpsOperator.Preview.Tests.Installations;
 
 /// <summary>A change of one manifest.</summary>
 /// <param name="Resource">The manifest, as <c>Kind namespace/name</c>.</param>

@@ -1,9 +1,8 @@
 using System.Collections.Immutable;
-using System.Text.Json.Nodes;
 using GitOpsOperator.Sandbox.Api;
 using GitOpsOperator.TestKit.Manifests;
 
-namespace GitOpsOperator.Operator.Tests.Preview.Installations;
+namespace GitOpsOperator.Preview.Tests.Installations;
 
 /// <summary>The manifests of one commit, keyed by <c>Kind namespace/name</c>.</summary>
 internal sealed class ManifestSet(ImmutableSortedDictionary<string, JsonObject> manifests)

@@ -1,15 +1,14 @@
 using System.CommandLine;
-using System.Text.Json.Nodes;
-using GitOpsOperator.Cli;
+using GitOpsOperator.Cli.Parsing;
 using GitOpsOperator.Demo;
 using GitOpsOperator.Demo.Environments;
+using GitOpsOperator.Operator;
 using GitOpsOperator.Sandbox.Launch;
-using GitOpsOperator.TestKit;
 using GitOpsOperator.TestKit.Git;
 using k8s;
 using Microsoft.AspNetCore.Builder;
 
-namespace GitOpsOperator.Operator.Tests.Preview.Installations;
+namespace GitOpsOperator.Preview.Tests.Installations;
 
 /// <summary>
 /// An operator that runs a Prometheus and an Alertmanager in the namespace <c>monitoring</c>, and the pods that they monitor. Changes are

@@ -1,9 +1,8 @@
 using GitOpsOperator.Demo;
 using GitOpsOperator.Demo.Environments;
 using GitOpsOperator.Sandbox.Launch;
-using GitOpsOperator.TestKit;
 
-namespace GitOpsOperator.Operator.Tests.Preview.Installations;
+namespace GitOpsOperator.Preview.Tests.Installations;
 
 /// <summary>
 /// Runs the body of a test inside a new sandbox, by starting the test program there for the same method. The body can then reach pods,

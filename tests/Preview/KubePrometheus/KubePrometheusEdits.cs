@@ -1,8 +1,7 @@
-using GitOpsOperator.Operator.Tests.Preview.Installations;
-using static GitOpsOperator.Operator.Tests.Preview.Installations.ManifestEdit;
-using static GitOpsOperator.Operator.Tests.Preview.KubePrometheus.KubePrometheusStack;
+using static GitOpsOperator.Preview.Tests.Installations.ManifestEdit;
+using static GitOpsOperator.Preview.Tests.KubePrometheus.KubePrometheusStack;
 
-namespace GitOpsOperator.Operator.Tests.Preview.KubePrometheus;
+namespace GitOpsOperator.Preview.Tests.KubePrometheus;
 
 /// <param name="Alerts">The alerts that the plan must name.</param>
 /// <param name="OtherAlerts">A pattern for further alerts that it may name, such as those whose metrics have no series in the test.</param>

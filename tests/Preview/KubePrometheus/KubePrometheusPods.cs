@@ -1,6 +1,4 @@
-using GitOpsOperator.Operator.Tests.Preview.Installations;
-
-namespace GitOpsOperator.Operator.Tests.Preview.KubePrometheus;
+namespace GitOpsOperator.Preview.Tests.KubePrometheus;
 
 /// <summary>The targets of kube-prometheus besides its own servers: a real node-exporter, and samples of the other exporters.</summary>
 internal static class KubePrometheusPods

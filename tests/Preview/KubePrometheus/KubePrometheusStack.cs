@@ -1,8 +1,6 @@
-using GitOpsOperator.Operator.Tests.Preview.Installations;
-using GitOpsOperator.TestKit;
-using static GitOpsOperator.Operator.Tests.Preview.Installations.ManifestEdit;
+using static GitOpsOperator.Preview.Tests.Installations.ManifestEdit;
 
-namespace GitOpsOperator.Operator.Tests.Preview.KubePrometheus;
+namespace GitOpsOperator.Preview.Tests.KubePrometheus;
 
 /// <summary>Reads a checkout of kube-prometheus. Only its servers are changed, so that they run in the sandbox.</summary>
 internal sealed class KubePrometheusStack(string checkout)

@@ -1,10 +1,7 @@
-using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
-using GitOpsOperator.Operator.Tests.Preview.Installations;
 using GitOpsOperator.Sandbox.Launch;
-using GitOpsOperator.TestKit;
 
-namespace GitOpsOperator.Operator.Tests.Preview.KubePrometheus;
+namespace GitOpsOperator.Preview.Tests.KubePrometheus;
 
 /// <summary>Plans edits of the rules and monitors that most Kubernetes clusters run.</summary>
 [Tier(Tier.Long)]

@@ -1,11 +1,9 @@
 using System.Text.RegularExpressions;
-using GitOpsOperator.Domains.Prometheus.Spec;
-using GitOpsOperator.Operator.Tests.Preview.Installations;
 using GitOpsOperator.TestKit.Runs;
-using static GitOpsOperator.Operator.Tests.Preview.Installations.ManifestEdit;
-using static GitOpsOperator.Operator.Tests.Preview.Oracle.ShopManifests;
+using static GitOpsOperator.Preview.Tests.Installations.ManifestEdit;
+using static GitOpsOperator.Preview.Tests.Oracle.ShopManifests;
 
-namespace GitOpsOperator.Operator.Tests.Preview.Oracle;
+namespace GitOpsOperator.Preview.Tests.Oracle;
 
 /// <summary>Compares the verdicts on monitoring changes with the notifications of a real Prometheus and Alertmanager.</summary>
 public sealed class AlertOracleTests

@@ -1,4 +1,4 @@
-namespace GitOpsOperator.Operator.Tests.Preview.Oracle;
+namespace GitOpsOperator.Preview.Tests.Oracle;
 
 /// <summary>A firing alert that arrived at a webhook.</summary>
 /// <param name="Receiver">The last part of the webhook's URL, which stays the same if its receiver is renamed.</param>

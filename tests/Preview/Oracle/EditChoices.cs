@@ -1,6 +1,4 @@
-using GitOpsOperator.Operator.Tests.Preview.Installations;
-
-namespace GitOpsOperator.Operator.Tests.Preview.Oracle;
+namespace GitOpsOperator.Preview.Tests.Oracle;
 
 /// <summary>Builds the edits of the catalogs, and the YAML values that they set.</summary>
 internal static class EditChoices

@@ -1,6 +1,4 @@
-using GitOpsOperator.Operator.Tests.Preview.Installations;
-
-namespace GitOpsOperator.Operator.Tests.Preview.Oracle;
+namespace GitOpsOperator.Preview.Tests.Oracle;
 
 /// <summary>A case with its real effect and its verdict.</summary>
 internal sealed record JudgedCase(OracleCase Case, OracleResult Oracle, Judgement Judgement)

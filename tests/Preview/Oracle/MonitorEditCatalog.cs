@@ -1,9 +1,8 @@
-using GitOpsOperator.Operator.Tests.Preview.Installations;
-using static GitOpsOperator.Operator.Tests.Preview.Installations.ManifestEdit;
-using static GitOpsOperator.Operator.Tests.Preview.Oracle.EditChoices;
-using static GitOpsOperator.Operator.Tests.Preview.Oracle.ShopManifests;
+using static GitOpsOperator.Preview.Tests.Installations.ManifestEdit;
+using static GitOpsOperator.Preview.Tests.Oracle.EditChoices;
+using static GitOpsOperator.Preview.Tests.Oracle.ShopManifests;
 
-namespace GitOpsOperator.Operator.Tests.Preview.Oracle;
+namespace GitOpsOperator.Preview.Tests.Oracle;
 
 /// <summary>
 /// Lists valid edits of the monitors. The intervals stay clear of half the shortest range, at which an alert would come and go.

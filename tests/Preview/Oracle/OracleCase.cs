@@ -1,6 +1,4 @@
-using GitOpsOperator.Operator.Tests.Preview.Installations;
-
-namespace GitOpsOperator.Operator.Tests.Preview.Oracle;
+namespace GitOpsOperator.Preview.Tests.Oracle;
 
 /// <summary>A change of <see cref="ShopManifests"/>. Only the webhook decides whether it is harmful.</summary>
 internal sealed record OracleCase(int Number, params ManifestEdit[] Edits)

@@ -2,13 +2,10 @@ using System.Text.RegularExpressions;
 using GitOpsOperator.Domains.Alertmanager.Assembling;
 using GitOpsOperator.Domains.Alertmanager.Checking;
 using GitOpsOperator.Domains.Alertmanager.Spec;
-using GitOpsOperator.Domains.Prometheus.Spec;
 using GitOpsOperator.Monitoring.References;
-using GitOpsOperator.Operator.Tests.Preview.Installations;
-using GitOpsOperator.Reconcile.Objects;
-using GitOpsOperator.Specs.Configuration;
+using GitOpsOperator.Reconcile.Objects.References;
 
-namespace GitOpsOperator.Operator.Tests.Preview.Oracle;
+namespace GitOpsOperator.Preview.Tests.Oracle;
 
 /// <summary>
 /// Writes the files that the operator renders for a commit, so that servers outside a pod can load them. Only paths and addresses are

@@ -1,9 +1,4 @@
-using System.Text.Json.Nodes;
-using GitOpsOperator.Domains.Prometheus.Spec;
-using GitOpsOperator.Operator.Tests.Preview.Installations;
-using GitOpsOperator.Specs.Configuration;
-
-namespace GitOpsOperator.Operator.Tests.Preview.Oracle;
+namespace GitOpsOperator.Preview.Tests.Oracle;
 
 /// <summary>Runs <c>preview</c> on a change of an installation, with only the URLs of its two servers.</summary>
 internal static class OraclePreview

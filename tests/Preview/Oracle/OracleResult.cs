@@ -1,6 +1,4 @@
-using GitOpsOperator.Operator.Tests.Preview.Installations;
-
-namespace GitOpsOperator.Operator.Tests.Preview.Oracle;
+namespace GitOpsOperator.Preview.Tests.Oracle;
 
 /// <summary>The difference between the webhook's deliveries before and after a change.</summary>
 /// <param name="Lost">The deliveries that stopped, although their rule still exists.</param>

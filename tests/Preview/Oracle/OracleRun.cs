@@ -1,7 +1,4 @@
-using GitOpsOperator.Operator.Tests.Preview.Installations;
-using GitOpsOperator.TestKit;
-
-namespace GitOpsOperator.Operator.Tests.Preview.Oracle;
+namespace GitOpsOperator.Preview.Tests.Oracle;
 
 /// <summary>Asks a command for its verdict on a change of the installation.</summary>
 internal delegate Task<Judgement> ReviewCommand(MonitoringInstallation installation, string name, ManifestSet proposed);

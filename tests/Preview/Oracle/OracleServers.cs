@@ -1,10 +1,7 @@
 using System.Net.Http.Json;
-using System.Text.Json.Nodes;
-using GitOpsOperator.Operator.Tests.Preview.Installations;
 using GitOpsOperator.Sandbox.Launch;
-using GitOpsOperator.TestKit;
 
-namespace GitOpsOperator.Operator.Tests.Preview.Oracle;
+namespace GitOpsOperator.Preview.Tests.Oracle;
 
 /// <summary>
 /// A real Prometheus and Alertmanager that load one commit. They start without data, so no sample or alert from before a change has to

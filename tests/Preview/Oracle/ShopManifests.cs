@@ -1,7 +1,4 @@
-using GitOpsOperator.Operator.Tests.Preview.Installations;
-using GitOpsOperator.TestKit;
-
-namespace GitOpsOperator.Operator.Tests.Preview.Oracle;
+namespace GitOpsOperator.Preview.Tests.Oracle;
 
 /// <summary>
 /// The monitoring of <see cref="ShopPods"/>. Every alert fires, because a webhook cannot show the loss of an alert that is quiet anyway.

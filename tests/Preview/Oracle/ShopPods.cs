@@ -1,7 +1,6 @@
 using System.Globalization;
-using GitOpsOperator.Operator.Tests.Preview.Installations;
 
-namespace GitOpsOperator.Operator.Tests.Preview.Oracle;
+namespace GitOpsOperator.Preview.Tests.Oracle;
 
 /// <summary>The exporters of a shop in which everything fails all the time. Only the staging environment is healthy.</summary>
 internal static class ShopPods

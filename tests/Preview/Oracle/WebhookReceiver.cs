@@ -1,9 +1,6 @@
 using System.Collections.Concurrent;
-using System.Text.Json.Nodes;
-using GitOpsOperator.Operator.Tests.Preview.Installations;
-using Microsoft.AspNetCore.Http;
 
-namespace GitOpsOperator.Operator.Tests.Preview.Oracle;
+namespace GitOpsOperator.Preview.Tests.Oracle;
 
 /// <summary>Records the notifications of several Alertmanagers. The URL <c>/SENDER/RECEIVER</c> tells them apart.</summary>
 internal sealed class WebhookReceiver

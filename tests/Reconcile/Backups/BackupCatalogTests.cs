@@ -1,4 +1,6 @@
-using GitOpsOperator.Reconcile.Backups;
+using GitOpsOperator.Reconcile.Backups.Catalog;
+using GitOpsOperator.Reconcile.Backups.Scheduling;
+using GitOpsOperator.Reconcile.Backups.Settings;
 
 namespace GitOpsOperator.Reconcile.Tests.Backups;
 

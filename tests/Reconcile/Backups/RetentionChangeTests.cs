@@ -1,4 +1,4 @@
-using GitOpsOperator.Reconcile.Backups;
+using GitOpsOperator.Reconcile.Backups.Catalog;
 
 namespace GitOpsOperator.Reconcile.Tests.Backups;
 

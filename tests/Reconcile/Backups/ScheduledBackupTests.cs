@@ -1,5 +1,5 @@
-using GitOpsOperator.Reconcile.Backups;
-using k8s.Models;
+using GitOpsOperator.Reconcile.Backups.Scheduling;
+using GitOpsOperator.Reconcile.Backups.Settings;
 
 namespace GitOpsOperator.Reconcile.Tests.Backups;
 

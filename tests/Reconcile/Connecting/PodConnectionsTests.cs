@@ -1,14 +1,11 @@
-using System.Net;
 using System.Net.Sockets;
 using System.Net.WebSockets;
 using System.Text.Json;
 using GitOpsOperator.Reconcile.Commands;
 using GitOpsOperator.Reconcile.Connecting;
-using k8s;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
-using Microsoft.Extensions.Time.Testing;
 
 namespace GitOpsOperator.Reconcile.Tests.Connecting;
 

@@ -1,14 +1,5 @@
-using System.Net;
 using System.Net.Http.Json;
-using GitOpsOperator.Drift.Cache;
-using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Engine;
-using GitOpsOperator.Reconcile.Objects;
-using GitOpsOperator.Reconcile.Plans;
-using GitOpsOperator.Reconcile.Preflight;
-using k8s;
-using k8s.Models;
-using Microsoft.Extensions.Logging.Abstractions;
+using GitOpsOperator.Reconcile.Engine.Refusals;
 
 namespace GitOpsOperator.Reconcile.Tests.Engine;
 

@@ -1,14 +1,7 @@
 using System.Collections.Concurrent;
-using GitOpsOperator.Drift.Cache;
-using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Engine;
-using GitOpsOperator.Reconcile.Objects;
-using GitOpsOperator.Reconcile.Plans;
-using GitOpsOperator.Reconcile.Reviews;
-using GitOpsOperator.Reconcile.Status;
+using GitOpsOperator.Reconcile.Engine.Loop.Timing;
 using GitOpsOperator.TestKit;
 using Microsoft.Extensions.Logging;
-using Microsoft.Extensions.Logging.Abstractions;
 
 namespace GitOpsOperator.Reconcile.Tests.Engine;
 

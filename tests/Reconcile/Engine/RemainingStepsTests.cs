@@ -1,7 +1,5 @@
-using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Engine;
-using GitOpsOperator.Reconcile.Plans;
-using NumberPass = GitOpsOperator.Reconcile.Engine.Pass<
+using GitOpsOperator.Reconcile.Engine.Loop;
+using NumberPass = GitOpsOperator.Reconcile.Engine.Loop.Pass<
     GitOpsOperator.Reconcile.Tests.NumberDesired,
     GitOpsOperator.Reconcile.Tests.NumberLive,
     GitOpsOperator.Reconcile.Tests.NumberStep

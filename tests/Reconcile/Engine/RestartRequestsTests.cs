@@ -1,7 +1,3 @@
-using GitOpsOperator.Reconcile.Engine;
-using GitOpsOperator.Specs;
-using Microsoft.Extensions.Time.Testing;
-
 namespace GitOpsOperator.Reconcile.Tests.Engine;
 
 /// <summary>A restart request applies only to pods that existed at the time of the request.</summary>

@@ -1,8 +1,4 @@
-using GitOpsOperator.Drift.Cache;
-using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Engine;
-using GitOpsOperator.Reconcile.Objects;
-using Microsoft.Extensions.Logging.Abstractions;
+using GitOpsOperator.Reconcile.Engine.Loop.Timing;
 
 namespace GitOpsOperator.Reconcile.Tests.Engine;
 

@@ -1,8 +1,6 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using System.Text;
-using GitOpsOperator.Reconcile.Members;
-using k8s.Models;
+using GitOpsOperator.Reconcile.Members.Certificates;
 
 namespace GitOpsOperator.Reconcile.Tests.Members;
 

@@ -1,7 +1,3 @@
-using GitOpsOperator.Reconcile.Objects;
-using k8s;
-using k8s.Models;
-
 namespace GitOpsOperator.Reconcile.Tests.Objects;
 
 public sealed class ApplyPatchTests

@@ -1,12 +1,6 @@
-using System.Collections.Immutable;
-using System.Net;
-using GitOpsOperator.Drift.Comparison;
-using GitOpsOperator.Drift.Owners;
-using GitOpsOperator.Reconcile.Objects;
+using GitOpsOperator.Drift.Comparison.Adoption;
+using GitOpsOperator.Reconcile.Objects.Drifts;
 using GitOpsOperator.TestKit.Drift;
-using k8s;
-using k8s.Models;
-using Microsoft.Extensions.Time.Testing;
 
 namespace GitOpsOperator.Reconcile.Tests.Objects;
 

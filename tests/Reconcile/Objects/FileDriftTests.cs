@@ -1,7 +1,4 @@
-using System.Text;
-using GitOpsOperator.Reconcile.Objects;
-using k8s;
-using k8s.Models;
+using GitOpsOperator.Reconcile.Objects.Drifts;
 
 namespace GitOpsOperator.Reconcile.Tests.Objects;
 

@@ -1,8 +1,6 @@
-using System.Net;
 using GitOpsOperator.Monitoring.Migration;
 using GitOpsOperator.Reconcile.Commands;
 using GitOpsOperator.TestKit;
-using k8s;
 
 namespace GitOpsOperator.Reconcile.Tests.Objects;
 

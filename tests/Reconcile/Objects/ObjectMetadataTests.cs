@@ -1,18 +1,9 @@
-using System.Net;
-using GitOpsOperator.Drift.Cache;
-using GitOpsOperator.Drift.Owners;
-using GitOpsOperator.Reconcile.Backups;
-using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Engine;
-using GitOpsOperator.Reconcile.Objects;
-using GitOpsOperator.Reconcile.Plans;
-using GitOpsOperator.Reconcile.Status;
+using GitOpsOperator.Reconcile.Backups.Scheduling;
+using GitOpsOperator.Reconcile.Engine.Loop.Timing;
 using GitOpsOperator.Sandbox.Api;
 using GitOpsOperator.Specs;
+using GitOpsOperator.Specs.Values;
 using GitOpsOperator.TestKit;
-using k8s;
-using k8s.Models;
-using Microsoft.Extensions.Logging.Abstractions;
 
 namespace GitOpsOperator.Reconcile.Tests.Objects;
 

@@ -1,12 +1,4 @@
-using System.Net;
-using GitOpsOperator.Drift.Cache;
-using GitOpsOperator.Drift.Comparison;
-using GitOpsOperator.Drift.Owners;
-using GitOpsOperator.Reconcile.Objects;
 using GitOpsOperator.Sandbox.Api;
-using k8s;
-using k8s.Models;
-using Microsoft.Extensions.Logging.Abstractions;
 
 namespace GitOpsOperator.Reconcile.Tests.Objects;
 

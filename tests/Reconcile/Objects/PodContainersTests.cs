@@ -1,6 +1,4 @@
-using GitOpsOperator.Drift.Owners;
-using GitOpsOperator.Reconcile.Objects;
-using k8s.Models;
+using GitOpsOperator.Reconcile.Objects.Pods;
 
 namespace GitOpsOperator.Reconcile.Tests.Objects;
 

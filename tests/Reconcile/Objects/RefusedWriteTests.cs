@@ -1,6 +1,3 @@
-using System.Net;
-using GitOpsOperator.Reconcile.Objects;
-using GitOpsOperator.Reconcile.Status;
 using k8s.Autorest;
 
 namespace GitOpsOperator.Reconcile.Tests.Objects;

@@ -1,4 +1,4 @@
-using GitOpsOperator.Reconcile.Objects;
+using GitOpsOperator.Reconcile.Objects.Pods;
 
 namespace GitOpsOperator.Reconcile.Tests.Objects;
 

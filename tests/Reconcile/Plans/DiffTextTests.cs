@@ -1,6 +1,3 @@
-using System.Text;
-using GitOpsOperator.Reconcile.Plans;
-
 namespace GitOpsOperator.Reconcile.Tests.Plans;
 
 public sealed class DiffTextTests

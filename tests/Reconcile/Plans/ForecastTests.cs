@@ -1,7 +1,4 @@
-using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Plans;
-
-namespace GitOpsOperator.Reconcile.Tests;
+namespace GitOpsOperator.Reconcile.Tests.Plans;
 
 public sealed class ForecastTests
 {

@@ -1,5 +1,5 @@
-using GitOpsOperator.Reconcile.Engine;
-using GitOpsOperator.Reconcile.Tests.ModelChecks;
+using GitOpsOperator.Reconcile.Engine.Loop.Recording;
+using GitOpsOperator.TestKit.ModelChecks;
 
 namespace GitOpsOperator.Reconcile.Tests.Plans;
 

@@ -1,7 +1,6 @@
-using GitOpsOperator.Reconcile.Plans;
-using static GitOpsOperator.Reconcile.Tests.SamplePlans;
+using static GitOpsOperator.Reconcile.Tests.Plans.SamplePlans;
 
-namespace GitOpsOperator.Reconcile.Tests;
+namespace GitOpsOperator.Reconcile.Tests.Plans;
 
 public sealed class PlanDraftTests
 {

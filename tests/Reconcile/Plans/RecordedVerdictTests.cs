@@ -1,5 +1,4 @@
-using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Tests.ModelChecks;
+using GitOpsOperator.TestKit.ModelChecks;
 
 namespace GitOpsOperator.Reconcile.Tests.Plans;
 

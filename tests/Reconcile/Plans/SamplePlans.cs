@@ -1,8 +1,4 @@
-using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Plans;
-using GitOpsOperator.Specs;
-
-namespace GitOpsOperator.Reconcile.Tests;
+namespace GitOpsOperator.Reconcile.Tests.Plans;
 
 internal static class SamplePlans
 {

@@ -1,8 +1,3 @@
-using GitOpsOperator.Drift.Comparison;
-using GitOpsOperator.Drift.Owners;
-using GitOpsOperator.Reconcile.Objects;
-using k8s;
-using k8s.Models;
 using static GitOpsOperator.Reconcile.Tests.Preflight.AdmissionSession;
 
 namespace GitOpsOperator.Reconcile.Tests.Preflight;

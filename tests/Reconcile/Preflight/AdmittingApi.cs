@@ -1,5 +1,3 @@
-using k8s;
-
 namespace GitOpsOperator.Reconcile.Tests.Preflight;
 
 /// <summary>An API server whose writes pass through <see cref="MutatingPolicy"/>. The server starts on first use.</summary>

@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using System.Text.Json.Nodes;
 using GitOpsOperator.Sandbox.Api;
-using k8s;
 
 namespace GitOpsOperator.Reconcile.Tests.Preflight;
 

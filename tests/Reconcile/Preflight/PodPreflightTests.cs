@@ -1,11 +1,8 @@
-using System.Net;
 using System.Net.Http.Json;
-using GitOpsOperator.Reconcile.Objects;
-using GitOpsOperator.Reconcile.Preflight;
+using GitOpsOperator.Reconcile.Objects.Caching;
+using GitOpsOperator.Reconcile.Objects.References;
+using GitOpsOperator.Reconcile.Preflight.Restarts;
 using GitOpsOperator.Specs.Kubernetes;
-using k8s;
-using k8s.Models;
-using Microsoft.Extensions.Time.Testing;
 
 namespace GitOpsOperator.Reconcile.Tests.Preflight;
 

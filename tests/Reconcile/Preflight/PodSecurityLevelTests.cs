@@ -1,7 +1,3 @@
-using GitOpsOperator.Reconcile.Preflight;
-using k8s;
-using k8s.Models;
-
 namespace GitOpsOperator.Reconcile.Tests.Preflight;
 
 public sealed class PodSecurityLevelTests

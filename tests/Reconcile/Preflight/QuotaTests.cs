@@ -1,12 +1,8 @@
-using System.Net;
-using GitOpsOperator.Drift.Owners;
-using GitOpsOperator.Reconcile.Objects;
-using GitOpsOperator.Reconcile.Plans;
-using GitOpsOperator.Reconcile.Preflight;
+using GitOpsOperator.Reconcile.Objects.Caching;
+using GitOpsOperator.Reconcile.Objects.References;
+using GitOpsOperator.Reconcile.Preflight.Quotas;
+using GitOpsOperator.Reconcile.Preflight.Restarts;
 using GitOpsOperator.TestKit.Drift;
-using k8s;
-using k8s.Models;
-using Microsoft.Extensions.Time.Testing;
 
 namespace GitOpsOperator.Reconcile.Tests.Preflight;
 

@@ -1,9 +1,4 @@
-using System.Net;
-using GitOpsOperator.Drift.Owners;
-using GitOpsOperator.Reconcile.Preflight;
 using GitOpsOperator.TestKit.Drift;
-using k8s;
-using k8s.Models;
 
 namespace GitOpsOperator.Reconcile.Tests.Preflight;
 

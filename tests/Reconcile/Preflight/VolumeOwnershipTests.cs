@@ -1,6 +1,4 @@
-using GitOpsOperator.Reconcile.Preflight;
-using k8s;
-using k8s.Models;
+using GitOpsOperator.Reconcile.Preflight.Restarts;
 
 namespace GitOpsOperator.Reconcile.Tests.Preflight;
 

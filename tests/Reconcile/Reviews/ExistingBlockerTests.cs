@@ -1,8 +1,5 @@
-using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Plans;
-using GitOpsOperator.Reconcile.Reviews;
 using GitOpsOperator.Specs;
-using static GitOpsOperator.Reconcile.Tests.SamplePlans;
+using static GitOpsOperator.Reconcile.Tests.Plans.SamplePlans;
 
 namespace GitOpsOperator.Reconcile.Tests.Reviews;
 

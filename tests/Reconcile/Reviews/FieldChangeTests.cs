@@ -1,6 +1,3 @@
-using System.Collections.Immutable;
-using GitOpsOperator.Reconcile.Reviews;
-
 namespace GitOpsOperator.Reconcile.Tests.Reviews;
 
 public sealed class FieldChangeTests

@@ -1,8 +1,7 @@
-using System.Text;
 using GitOpsOperator.Monitoring.Live.Access;
-using GitOpsOperator.Reconcile.Objects;
-using GitOpsOperator.Reconcile.Status;
-using GitOpsOperator.Specs;
+using GitOpsOperator.Reconcile.Objects.Pods;
+using GitOpsOperator.Reconcile.Status.Text;
+using GitOpsOperator.Specs.Text;
 using GitOpsOperator.TestKit.Runs;
 
 namespace GitOpsOperator.Reconcile.Tests.Reviews;

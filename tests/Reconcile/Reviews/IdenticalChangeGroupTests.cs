@@ -1,5 +1,4 @@
-using GitOpsOperator.Reconcile.Plans;
-using GitOpsOperator.Reconcile.Reviews;
+using GitOpsOperator.Reconcile.Reviews.Text;
 
 namespace GitOpsOperator.Reconcile.Tests.Reviews;
 

@@ -1,8 +1,7 @@
 using GitOpsOperator.Preview;
-using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Plans;
-using GitOpsOperator.Reconcile.Reviews;
-using static GitOpsOperator.Reconcile.Tests.SamplePlans;
+using GitOpsOperator.Preview.Impact;
+using GitOpsOperator.Reconcile.Reviews.Text;
+using static GitOpsOperator.Reconcile.Tests.Plans.SamplePlans;
 
 namespace GitOpsOperator.Reconcile.Tests.Reviews;
 
@@ -207,7 +206,10 @@ public sealed class VerdictRulesTests
     {
         var review = CreateReview(Change) with
         {
-            Findings = [new(Specs.FindingSeverity.Warning, new("a.yaml", 1, 1), "", "no effect", "deletion-policy")],
+            Findings =
+            [
+                new(GitOpsOperator.Specs.Findings.FindingSeverity.Warning, new("a.yaml", 1, 1), "", "no effect", "deletion-policy"),
+            ],
         };
 
         Assert.Matches("^Safe: .*No cluster is deleted", ReviewMessages.DescribeVerdict(review));

@@ -1,7 +1,4 @@
-using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Status;
-using GitOpsOperator.Specs;
-using Microsoft.Extensions.Time.Testing;
+using GitOpsOperator.Reconcile.Status.Health;
 
 namespace GitOpsOperator.Reconcile.Tests.Status;
 

@@ -1,7 +1,5 @@
 using System.Collections;
-using GitOpsOperator.Drift.Comparison;
-using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Status;
+using GitOpsOperator.Reconcile.Status.Health;
 
 namespace GitOpsOperator.Reconcile.Tests.Status;
 

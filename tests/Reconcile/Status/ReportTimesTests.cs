@@ -1,7 +1,3 @@
-using System.Collections.Immutable;
-using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Status;
-
 namespace GitOpsOperator.Reconcile.Tests.Status;
 
 /// <summary>

@@ -1,9 +1,4 @@
-using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Plans;
-using GitOpsOperator.Reconcile.Reviews;
-using GitOpsOperator.Reconcile.Status;
-using GitOpsOperator.Specs;
-using Microsoft.Extensions.Time.Testing;
+using GitOpsOperator.Reconcile.Reviews.Text;
 
 namespace GitOpsOperator.Reconcile.Tests.Status;
 

@@ -1,7 +1,3 @@
-using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Status;
-using k8s.Models;
-
 namespace GitOpsOperator.Reconcile.Tests.Status;
 
 public sealed class WaitFactsTests

@@ -1,8 +1,4 @@
-using System.Text;
 using GitOpsOperator.Sandbox.Api;
-using GitOpsOperator.TestKit;
-using k8s;
-using k8s.Models;
 
 [assembly: AssemblyFixture(typeof(GitOpsOperator.Sandbox.Tests.Api.InProcessApi))]
 [assembly: AssemblyFixture(typeof(GitOpsOperator.Sandbox.Tests.Api.RealApi))]

@@ -1,5 +1,3 @@
-using k8s;
-using k8s.Models;
 using static GitOpsOperator.Sandbox.Tests.Api.Samples;
 
 namespace GitOpsOperator.Sandbox.Tests.Api;

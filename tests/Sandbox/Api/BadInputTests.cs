@@ -1,11 +1,8 @@
 using System.Net.Http.Headers;
-using System.Text;
 using System.Text.Json.Nodes;
 using GitOpsOperator.Sandbox.Api;
 using GitOpsOperator.Sandbox.Api.Definitions;
 using GitOpsOperator.Sandbox.Api.Fields;
-using k8s;
-using k8s.Models;
 
 namespace GitOpsOperator.Sandbox.Tests.Api;
 

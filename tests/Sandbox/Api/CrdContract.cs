@@ -1,8 +1,5 @@
-using System.Net;
 using System.Text.Json;
-using k8s;
 using k8s.Autorest;
-using k8s.Models;
 using static GitOpsOperator.Sandbox.Tests.Api.Samples;
 
 namespace GitOpsOperator.Sandbox.Tests.Api;

@@ -1,7 +1,5 @@
 using GitOpsOperator.Sandbox.Api;
 using GitOpsOperator.Sandbox.Api.Http;
-using k8s;
-using k8s.Models;
 using Microsoft.AspNetCore.Http;
 using static GitOpsOperator.Sandbox.Tests.Api.Samples;
 

@@ -1,6 +1,4 @@
-using System.Diagnostics;
 using GitOpsOperator.Sandbox.Tests.Node;
-using GitOpsOperator.TestKit;
 
 namespace GitOpsOperator.Sandbox.Tests.Api;
 

@@ -1,7 +1,5 @@
 using System.Net.Http.Headers;
 using System.Text.Json.Nodes;
-using k8s;
-using k8s.Models;
 using static GitOpsOperator.Sandbox.Tests.Api.Samples;
 
 namespace GitOpsOperator.Sandbox.Tests.Api;

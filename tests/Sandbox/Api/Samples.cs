@@ -1,7 +1,4 @@
-using GitOpsOperator.TestKit;
-using k8s;
 using k8s.Autorest;
-using k8s.Models;
 
 namespace GitOpsOperator.Sandbox.Tests.Api;
 

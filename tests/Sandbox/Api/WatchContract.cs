@@ -1,6 +1,4 @@
 using System.Collections.Concurrent;
-using k8s;
-using k8s.Models;
 using static GitOpsOperator.Sandbox.Tests.Api.Samples;
 
 namespace GitOpsOperator.Sandbox.Tests.Api;

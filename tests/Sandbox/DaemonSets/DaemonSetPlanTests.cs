@@ -1,6 +1,4 @@
 using GitOpsOperator.Sandbox.Controllers.DaemonSets;
-using GitOpsOperator.Sandbox.Controllers.StatefulSets;
-using k8s.Models;
 
 namespace GitOpsOperator.Sandbox.Tests.DaemonSets;
 

@@ -1,8 +1,5 @@
-using System.Net;
 using GitOpsOperator.Sandbox.Dns;
 using GitOpsOperator.Sandbox.Watches;
-using k8s;
-using k8s.Models;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace GitOpsOperator.Sandbox.Tests.Dns;

@@ -1,4 +1,3 @@
-using System.Net;
 using System.Net.Sockets;
 using GitOpsOperator.Sandbox.Dns;
 using Microsoft.Extensions.Logging.Abstractions;

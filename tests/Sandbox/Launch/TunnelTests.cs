@@ -1,8 +1,6 @@
-using System.Net;
 using System.Net.Sockets;
 using System.Security.Cryptography;
 using GitOpsOperator.Sandbox.Launch;
-using GitOpsOperator.TestKit;
 
 namespace GitOpsOperator.Sandbox.Tests.Launch;
 

@@ -1,7 +1,3 @@
-using System.Diagnostics;
-using k8s;
-using k8s.Models;
-
 namespace GitOpsOperator.Sandbox.Tests.Node;
 
 [Tier(Tier.Long)]

@@ -1,7 +1,3 @@
-using GitOpsOperator.Sandbox.Controllers.StatefulSets;
-using k8s;
-using k8s.Models;
-
 namespace GitOpsOperator.Sandbox.Tests.Node;
 
 /// <summary>

@@ -1,9 +1,4 @@
-using System.Diagnostics;
-using GitOpsOperator.Sandbox.Controllers.StatefulSets;
 using GitOpsOperator.Sandbox.Tests.Api;
-using GitOpsOperator.TestKit;
-using k8s;
-using k8s.Models;
 
 namespace GitOpsOperator.Sandbox.Tests.Node;
 

@@ -1,6 +1,5 @@
 using GitOpsOperator.Sandbox.Binaries;
 using GitOpsOperator.Sandbox.Node;
-using k8s.Models;
 
 namespace GitOpsOperator.Sandbox.Tests.Node;
 

@@ -1,8 +1,3 @@
-using System.Diagnostics;
-using GitOpsOperator.Sandbox.Controllers.StatefulSets;
-using k8s;
-using k8s.Models;
-
 namespace GitOpsOperator.Sandbox.Tests.Node;
 
 /// <summary>Tests the node's general pod handling, with shell scripts as containers.</summary>

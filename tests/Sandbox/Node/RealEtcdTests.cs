@@ -1,7 +1,4 @@
-using GitOpsOperator.Sandbox.Controllers.StatefulSets;
 using GitOpsOperator.Sandbox.Node;
-using k8s;
-using k8s.Models;
 
 namespace GitOpsOperator.Sandbox.Tests.Node;
 

@@ -1,9 +1,5 @@
-using System.Text;
 using GitOpsOperator.Sandbox.Cli;
 using GitOpsOperator.Sandbox.Launch;
-using GitOpsOperator.TestKit;
-using GitOpsOperator.Tests;
-using k8s;
 using k8s.Autorest;
 
 [assembly: AssemblyFixture(typeof(GitOpsOperator.Sandbox.Tests.Node.SandboxFixture))]

@@ -1,6 +1,3 @@
-using GitOpsOperator.Sandbox.Controllers.StatefulSets;
-using k8s;
-
 namespace GitOpsOperator.Sandbox.Tests.Node;
 
 /// <summary>Runs a real etcd member on a disk where each sync call takes 1.5 seconds. Each etcd write needs one sync call.</summary>

@@ -1,8 +1,5 @@
 using System.Globalization;
-using GitOpsOperator.Sandbox.Controllers.StatefulSets;
 using GitOpsOperator.Sandbox.Node;
-using k8s;
-using k8s.Models;
 
 namespace GitOpsOperator.Sandbox.Tests.Node;
 

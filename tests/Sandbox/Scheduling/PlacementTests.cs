@@ -1,6 +1,4 @@
 using GitOpsOperator.Sandbox.Controllers.Scheduling;
-using k8s;
-using k8s.Models;
 
 namespace GitOpsOperator.Sandbox.Tests.Scheduling;
 

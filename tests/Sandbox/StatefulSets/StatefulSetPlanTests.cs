@@ -1,6 +1,4 @@
-using GitOpsOperator.Sandbox.Controllers.StatefulSets;
 using GitOpsOperator.Sandbox.Watches;
-using k8s.Models;
 
 namespace GitOpsOperator.Sandbox.Tests.StatefulSets;
 

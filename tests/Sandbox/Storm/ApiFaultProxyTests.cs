@@ -1,5 +1,3 @@
-using System.Diagnostics;
-using System.Net;
 using System.Net.Sockets;
 using GitOpsOperator.Sandbox.Launch;
 using GitOpsOperator.Sandbox.Storm;

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Globalization;
 using GitOpsOperator.Sandbox.Node;
 using GitOpsOperator.Sandbox.Storm;

@@ -1,6 +1,6 @@
 using GitOpsOperator.Specs.Configuration;
 
-namespace GitOpsOperator.Specs.Tests;
+namespace GitOpsOperator.Specs.Tests.Configuration;
 
 /// <summary>Tests that a program's native configuration keeps its meaning when it is parsed and written again.</summary>
 public sealed class ConfigParserTests

@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 using System.Text;
 using GitOpsOperator.Specs.Reading;
 
-namespace GitOpsOperator.Specs.Tests;
+namespace GitOpsOperator.Specs.Tests.Findings;
 
 /// <summary>If a commit changes one of ten thousand files, only that file must be checked against the repository's policy.</summary>
 public sealed class PolicyCachingTests

@@ -1,4 +1,4 @@
-namespace GitOpsOperator.Specs.Tests;
+namespace GitOpsOperator.Specs.Tests.Findings;
 
 /// <summary>
 /// A manifest that violates the repository's policy is rejected with a finding. Its cluster keeps the last accepted state.

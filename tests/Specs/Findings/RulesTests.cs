@@ -1,9 +1,9 @@
 using System.Text.RegularExpressions;
 using GitOpsOperator.Domains.Etcd.Spec;
-using GitOpsOperator.Domains.Prometheus.Spec;
+using GitOpsOperator.Domains.Prometheus.Spec.Validation;
 using GitOpsOperator.Monitoring.Spec;
 
-namespace GitOpsOperator.Specs.Tests;
+namespace GitOpsOperator.Specs.Tests.Findings;
 
 public sealed partial class RulesTests
 {
@@ -23,7 +23,7 @@ public sealed partial class RulesTests
         {
             typeof(ManifestRules),
             typeof(EtcdValidationRules),
-            typeof(Reconcile.Members.MemberRules),
+            typeof(GitOpsOperator.Reconcile.Members.Settings.MemberRules),
             typeof(PrometheusValidationRules),
             typeof(ServerValidationRules),
         }

@@ -1,6 +1,6 @@
 using GitOpsOperator.Specs.Kubernetes;
 
-namespace GitOpsOperator.Specs.Tests;
+namespace GitOpsOperator.Specs.Tests.Kubernetes;
 
 /// <summary>
 /// Tests each control of the baseline Pod Security Standard in etcd and Prometheus manifests. A violation is an error unless the
@@ -130,7 +130,7 @@ public sealed class PodPrivilegeTests
         {
             yield return (
                 $"""
-                {Tests.SpecManifests.Minimal("orders").TrimEnd('\n')}
+                {GitOpsOperator.TestKit.Manifests.SpecManifests.Minimal("orders").TrimEnd('\n')}
                   podTemplate:
                     spec:
                       enableServiceLinks: false
@@ -143,5 +143,7 @@ public sealed class PodPrivilegeTests
     }
 
     private static DesiredState Read(string text, ManifestPolicy policy) =>
-        new ManifestReader(ManifestKinds.All, policy: policy).Read([Tests.SpecManifests.File("clusters/input.yaml", text)]);
+        new ManifestReader(ManifestKinds.All, policy: policy).Read([
+            GitOpsOperator.TestKit.Manifests.SpecManifests.File("clusters/input.yaml", text),
+        ]);
 }

@@ -1,6 +1,6 @@
 using GitOpsOperator.Domains.Etcd.Spec;
 
-namespace GitOpsOperator.Specs.Tests;
+namespace GitOpsOperator.Specs.Tests.Manifests;
 
 /// <summary>Validates the examples, because new users copy them.</summary>
 public sealed class ExamplesTests

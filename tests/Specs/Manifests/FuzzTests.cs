@@ -1,7 +1,7 @@
 using System.Text;
 using GitOpsOperator.TestKit.Runs;
 
-namespace GitOpsOperator.Specs.Tests;
+namespace GitOpsOperator.Specs.Tests.Manifests;
 
 /// <summary>
 /// Corrupts valid manifests at random. The reader must not throw, report a location outside the file, or accept a manifest for which it

@@ -1,6 +1,6 @@
 using System.Text;
 
-namespace GitOpsOperator.Specs.Tests;
+namespace GitOpsOperator.Specs.Tests.Manifests;
 
 /// <summary>
 /// Each folder in <c>golden</c> is one test case, with a manifest in <c>input.yaml</c> and the reader's output in <c>expected.txt</c>.

@@ -1,6 +1,6 @@
 using System.Text;
 
-namespace GitOpsOperator.Specs.Tests;
+namespace GitOpsOperator.Specs.Tests.Manifests;
 
 /// <summary>
 /// Any user with push access can commit arbitrary content. The reader must reject excessive input cheaply and with a one-line error.

@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using GitOpsOperator.Specs.Reading;
 
-namespace GitOpsOperator.Specs.Tests;
+namespace GitOpsOperator.Specs.Tests.Manifests;
 
 public sealed class ManifestReaderTests
 {

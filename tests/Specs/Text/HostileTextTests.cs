@@ -1,10 +1,12 @@
 using GitOpsOperator.Specs.Configuration;
 using GitOpsOperator.Specs.Kubernetes;
 using GitOpsOperator.Specs.Reading;
+using GitOpsOperator.Specs.Text;
+using GitOpsOperator.Specs.Values;
 using GitOpsOperator.Specs.Yaml;
 using GitOpsOperator.TestKit.Runs;
 
-namespace GitOpsOperator.Specs.Tests;
+namespace GitOpsOperator.Specs.Tests.Text;
 
 /// <summary>Tests manifests, configurations, templates and values that are crafted to slow down or crash the operator.</summary>
 [Tier(Tier.Test)]

@@ -1,4 +1,6 @@
-namespace GitOpsOperator.Specs.Tests;
+using GitOpsOperator.Specs.Text;
+
+namespace GitOpsOperator.Specs.Tests.Text;
 
 /// <summary>
 /// CI runners execute commands that appear in the log. Their manuals describe the syntax under "Workflow commands" and "Logging commands".

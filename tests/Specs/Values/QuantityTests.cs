@@ -1,7 +1,8 @@
 using System.Numerics;
 using System.Text.Json;
+using GitOpsOperator.Specs.Values;
 
-namespace GitOpsOperator.Specs.Tests;
+namespace GitOpsOperator.Specs.Tests.Values;
 
 /// <summary>
 /// The cases follow https://kubernetes.io/docs/reference/kubernetes-api/common-definitions/quantity/ and the Kubernetes documentation of

@@ -1,6 +1,6 @@
 using System.Text;
 
-namespace GitOpsOperator.Specs.Tests;
+namespace GitOpsOperator.Specs.Tests.Yaml;
 
 public sealed class EncodingTests
 {

@@ -2,7 +2,7 @@ using System.Text.Json.Nodes;
 using GitOpsOperator.Specs.Kubernetes;
 using GitOpsOperator.Specs.Yaml;
 
-namespace GitOpsOperator.Specs.Tests;
+namespace GitOpsOperator.Specs.Tests.Yaml;
 
 /// <summary>Tests YAML that kubectl reads differently from YamlDotNet. The expected values are those of <c>kubectl --local</c>.</summary>
 public sealed class KubectlYamlTests

@@ -1,4 +1,4 @@
-namespace GitOpsOperator.Specs.Tests;
+namespace GitOpsOperator.Specs.Tests.Yaml;
 
 /// <summary>
 /// Tests YAML quirks that users and tools produce. The reader must either parse them as kubectl does, or reject them and report the cause.

@@ -1,5 +1,4 @@
 using GitOpsOperator.Sync.Backoffs;
-using Microsoft.Extensions.Time.Testing;
 
 namespace GitOpsOperator.Sync.Tests.Backoffs;
 

@@ -1,9 +1,5 @@
 using GitOpsOperator.Specs.Processes;
 using GitOpsOperator.Sync.Budgets;
-using GitOpsOperator.Sync.Git;
-using GitOpsOperator.Sync.Git.Mirror;
-using GitOpsOperator.Sync.Git.Network;
-using GitOpsOperator.TestKit.Git;
 
 namespace GitOpsOperator.Sync.Tests.Budgets;
 

@@ -1,8 +1,5 @@
 using System.Formats.Tar;
 using System.IO.Compression;
-using System.Text;
-using GitOpsOperator.Sync.Charts;
-using GitOpsOperator.TestKit.Charts;
 
 namespace GitOpsOperator.Sync.Tests.Charts;
 

@@ -1,6 +1,3 @@
-using System.Text;
-using GitOpsOperator.TestKit.Charts;
-
 namespace GitOpsOperator.Sync.Tests.Charts;
 
 public sealed class ChartDependencyTests : ChartTestBase

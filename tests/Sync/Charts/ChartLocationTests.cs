@@ -1,5 +1,3 @@
-using GitOpsOperator.Sync.Charts;
-
 namespace GitOpsOperator.Sync.Tests.Charts;
 
 public sealed class ChartLocationTests

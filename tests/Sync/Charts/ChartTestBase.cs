@@ -1,8 +1,3 @@
-using System.Text;
-using GitOpsOperator.Sync.Charts;
-using GitOpsOperator.TestKit.Charts;
-using Microsoft.Extensions.Time.Testing;
-
 namespace GitOpsOperator.Sync.Tests.Charts;
 
 /// <summary>Provides two servers with different origins, a cache folder and a password file.</summary>

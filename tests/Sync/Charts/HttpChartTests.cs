@@ -1,9 +1,4 @@
 using System.IO.Compression;
-using System.Text;
-using GitOpsOperator.Sync.Charts;
-using GitOpsOperator.TestKit;
-using GitOpsOperator.TestKit.Charts;
-using GitOpsOperator.TestKit.Git;
 
 namespace GitOpsOperator.Sync.Tests.Charts;
 

@@ -1,5 +1,3 @@
-using GitOpsOperator.Sync.Charts;
-using GitOpsOperator.TestKit;
 using Microsoft.AspNetCore.Http;
 
 namespace GitOpsOperator.Sync.Tests.Charts;

@@ -1,6 +1,3 @@
-using System.Text;
-using GitOpsOperator.Sync.Charts;
-using GitOpsOperator.TestKit.Charts;
 using Microsoft.AspNetCore.Http;
 
 namespace GitOpsOperator.Sync.Tests.Charts;

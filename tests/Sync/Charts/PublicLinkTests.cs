@@ -1,8 +1,3 @@
-using System.Net;
-using System.Net.Sockets;
-using GitOpsOperator.Sync.Charts;
-using GitOpsOperator.TestKit.Charts;
-using GitOpsOperator.TestKit.Git;
 using Microsoft.AspNetCore.Http;
 
 namespace GitOpsOperator.Sync.Tests.Charts;

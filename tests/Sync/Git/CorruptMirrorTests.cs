@@ -1,11 +1,4 @@
-using GitOpsOperator.Sync.Files;
-using GitOpsOperator.Sync.Git;
-using GitOpsOperator.Sync.Git.Mirror;
-using GitOpsOperator.Sync.Git.Network;
-using GitOpsOperator.TestKit.Git;
-using Microsoft.Extensions.Time.Testing;
-
-namespace GitOpsOperator.Sync.Tests;
+namespace GitOpsOperator.Sync.Tests.Git;
 
 /// <summary>A mirror is only a copy, so the operator must rebuild it after any corruption and keep the accepted revision.</summary>
 [Tier(Tier.Long)]

@@ -1,17 +1,9 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using System.Security.Cryptography;
-using System.Text;
-using GitOpsOperator.Sandbox.Git;
-using GitOpsOperator.Sync.Git;
-using GitOpsOperator.Sync.Git.Mirror;
-using GitOpsOperator.Sync.Git.Network;
 using GitOpsOperator.Sync.Git.Status;
-using GitOpsOperator.TestKit;
-using GitOpsOperator.TestKit.Git;
-using Microsoft.Extensions.Time.Testing;
 
-namespace GitOpsOperator.Sync.Tests;
+namespace GitOpsOperator.Sync.Tests.Git;
 
 public sealed class CredentialTests : IDisposable
 {

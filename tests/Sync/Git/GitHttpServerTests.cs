@@ -1,12 +1,4 @@
-using System.Diagnostics;
-using System.Net;
-using System.Net.Sockets;
-using System.Text;
-using GitOpsOperator.Sandbox.Git;
-using GitOpsOperator.TestKit;
-using GitOpsOperator.TestKit.Git;
-
-namespace GitOpsOperator.Sync.Tests;
+namespace GitOpsOperator.Sync.Tests.Git;
 
 [Tier(Tier.Long)]
 public sealed class GitHttpServerTests : IDisposable

@@ -1,11 +1,6 @@
-using System.Diagnostics;
 using GitOpsOperator.Specs.Processes;
-using GitOpsOperator.Sync.Git;
-using GitOpsOperator.Sync.Git.Mirror;
-using GitOpsOperator.Sync.Git.Network;
-using GitOpsOperator.TestKit.Git;
 
-namespace GitOpsOperator.Sync.Tests;
+namespace GitOpsOperator.Sync.Tests.Git;
 
 /// <summary>Tests how the operator locates the Git executable, isolates it from the host and classifies its errors.</summary>
 public sealed class GitProgramTests : IDisposable

@@ -1,14 +1,7 @@
-using System.Diagnostics;
-using System.Text;
-using GitOpsOperator.Sync.Git;
-using GitOpsOperator.Sync.Git.Mirror;
-using GitOpsOperator.Sync.Git.Network;
-using GitOpsOperator.TestKit.Git;
-using Microsoft.Extensions.Time.Testing;
 using Org.BouncyCastle.Bcpg;
 using Org.BouncyCastle.Bcpg.OpenPgp;
 
-namespace GitOpsOperator.Sync.Tests;
+namespace GitOpsOperator.Sync.Tests.Git;
 
 /// <summary>The equivalent of <see cref="SignatureTests"/> for commits that are signed with GnuPG.</summary>
 [Tier(Tier.Long)]

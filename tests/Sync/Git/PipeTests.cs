@@ -1,9 +1,6 @@
 using System.Runtime;
-using GitOpsOperator.Sync.Git.Mirror;
-using GitOpsOperator.Sync.Git.Network;
-using GitOpsOperator.TestKit.Git;
 
-namespace GitOpsOperator.Sync.Tests;
+namespace GitOpsOperator.Sync.Tests.Git;
 
 /// <summary>Runs in isolation, because a garbage collection caused by another test would close any leaked pipes.</summary>
 [Collection(nameof(PipeTests))]

@@ -1,12 +1,4 @@
-using System.Diagnostics;
-using GitOpsOperator.Sandbox.Git;
-using GitOpsOperator.Sync.Files;
-using GitOpsOperator.Sync.Git;
-using GitOpsOperator.Sync.Git.Mirror;
-using GitOpsOperator.Sync.Git.Network;
-using GitOpsOperator.TestKit.Git;
-
-namespace GitOpsOperator.Sync.Tests;
+namespace GitOpsOperator.Sync.Tests.Git;
 
 [Tier(Tier.Long)]
 public sealed class PollTests : IDisposable

@@ -1,13 +1,7 @@
 using System.Security.Cryptography;
 using System.Text.RegularExpressions;
-using GitOpsOperator.Sandbox.Git;
-using GitOpsOperator.Sync.Git;
-using GitOpsOperator.Sync.Git.Mirror;
-using GitOpsOperator.Sync.Git.Network;
-using GitOpsOperator.TestKit;
-using GitOpsOperator.TestKit.Git;
 
-namespace GitOpsOperator.Sync.Tests;
+namespace GitOpsOperator.Sync.Tests.Git;
 
 /// <summary>Runs the code that replaces Linux system calls on macOS.</summary>
 [Tier(Tier.Test)]

@@ -1,17 +1,8 @@
-using System.Net;
-using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using System.Text;
-using GitOpsOperator.Sandbox.Git;
 using GitOpsOperator.Sync.Forges;
-using GitOpsOperator.Sync.Git;
-using GitOpsOperator.Sync.Git.Mirror;
-using GitOpsOperator.Sync.Git.Network;
-using GitOpsOperator.TestKit;
-using GitOpsOperator.TestKit.Git;
 
-namespace GitOpsOperator.Sync.Tests;
+namespace GitOpsOperator.Sync.Tests.Git;
 
 /// <summary>Tests proxy selection, which is the same for Git and for the Git provider's API.</summary>
 public sealed class ProxyTests

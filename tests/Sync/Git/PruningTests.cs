@@ -1,10 +1,4 @@
-using GitOpsOperator.Sandbox.Git;
-using GitOpsOperator.Sync.Files;
-using GitOpsOperator.Sync.Git.Mirror;
-using GitOpsOperator.Sync.Git.Network;
-using GitOpsOperator.TestKit.Git;
-
-namespace GitOpsOperator.Sync.Tests;
+namespace GitOpsOperator.Sync.Tests.Git;
 
 /// <summary>A mirror's disk usage must depend only on the tracked branch and the open pull requests.</summary>
 [Tier(Tier.Long)]

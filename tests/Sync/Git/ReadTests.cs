@@ -1,12 +1,8 @@
-using GitOpsOperator.Specs;
-using GitOpsOperator.Sync.Files;
-using GitOpsOperator.Sync.Git;
-using GitOpsOperator.Sync.Git.Mirror;
-using GitOpsOperator.Sync.Git.Network;
-using GitOpsOperator.TestKit.Git;
+using GitOpsOperator.Specs.Findings;
+using GitOpsOperator.Specs.Manifests;
 using LibGit2Sharp;
 
-namespace GitOpsOperator.Sync.Tests;
+namespace GitOpsOperator.Sync.Tests.Git;
 
 public sealed class ReadTests : IDisposable
 {

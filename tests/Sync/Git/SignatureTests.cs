@@ -1,12 +1,8 @@
 using System.Globalization;
-using GitOpsOperator.Sync.Git;
-using GitOpsOperator.Sync.Git.Mirror;
-using GitOpsOperator.Sync.Git.Network;
 using GitOpsOperator.Sync.Git.Signatures;
-using GitOpsOperator.TestKit.Git;
 using LibGit2Sharp;
 
-namespace GitOpsOperator.Sync.Tests;
+namespace GitOpsOperator.Sync.Tests.Git;
 
 /// <summary>Tests which revisions the mirror accepts if signatures are required. Git signs the commits with SSH keys.</summary>
 [Tier(Tier.Long)]

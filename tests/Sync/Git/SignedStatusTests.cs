@@ -1,11 +1,7 @@
 using System.Collections.Immutable;
-using GitOpsOperator.Sandbox.Git;
-using GitOpsOperator.Sync.Git;
-using GitOpsOperator.Sync.Git.Network;
 using GitOpsOperator.Sync.Git.Status;
-using GitOpsOperator.TestKit.Git;
 
-namespace GitOpsOperator.Sync.Tests;
+namespace GitOpsOperator.Sync.Tests.Git;
 
 /// <summary>Pushes status commits to a server that accepts only signed commits. The server verifies the signatures with Git.</summary>
 public sealed class SignedStatusTests : IDisposable

@@ -1,11 +1,4 @@
-using GitOpsOperator.Sandbox.Git;
-using GitOpsOperator.Sync.Git;
-using GitOpsOperator.Sync.Git.Mirror;
-using GitOpsOperator.Sync.Git.Network;
-using GitOpsOperator.TestKit.Git;
-using Microsoft.Extensions.Time.Testing;
-
-namespace GitOpsOperator.Sync.Tests;
+namespace GitOpsOperator.Sync.Tests.Git;
 
 /// <summary>
 /// The <c>timeout</c> option limits the time without any data. It must not abort a long transfer that is making progress.

@@ -1,12 +1,7 @@
 using System.Collections.Immutable;
-using GitOpsOperator.Sandbox.Git;
-using GitOpsOperator.Sync.Git;
-using GitOpsOperator.Sync.Git.Network;
 using GitOpsOperator.Sync.Git.Status;
-using GitOpsOperator.TestKit.Git;
-using Microsoft.Extensions.Time.Testing;
 
-namespace GitOpsOperator.Sync.Tests;
+namespace GitOpsOperator.Sync.Tests.Git;
 
 [Tier(Tier.Long)]
 public sealed class StatusBranchTests : IDisposable

@@ -1,10 +1,7 @@
 using System.Collections.Immutable;
-using GitOpsOperator.Sync.Git;
-using GitOpsOperator.Sync.Git.Network;
 using GitOpsOperator.Sync.Git.Status;
-using GitOpsOperator.TestKit.Git;
 
-namespace GitOpsOperator.Sync.Tests;
+namespace GitOpsOperator.Sync.Tests.Git;
 
 /// <summary>
 /// The status must eventually be written after any corruption of the status branch or its local copy. Failures are returned as results

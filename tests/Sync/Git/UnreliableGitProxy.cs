@@ -1,7 +1,4 @@
-using System.Net;
-using System.Net.Sockets;
-
-namespace GitOpsOperator.Sync.Tests;
+namespace GitOpsOperator.Sync.Tests.Git;
 
 /// <summary>A proxy to a Git server for use with <see cref="StubServer"/>. It can slow down or truncate responses.</summary>
 internal sealed class UnreliableGitProxy(Uri server)

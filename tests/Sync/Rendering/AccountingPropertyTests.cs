@@ -1,7 +1,6 @@
-using System.Text;
-using static GitOpsOperator.Operator.Tests.Rendering.Manifests;
+using static GitOpsOperator.OperatorKit.Rendering.Manifests;
 
-namespace GitOpsOperator.Operator.Tests.Rendering;
+namespace GitOpsOperator.Sync.Tests.Rendering;
 
 /// <summary>Each manifest of a random layout is either read as its tool deploys it, or named in a finding.</summary>
 [Tier(Tier.Test)]

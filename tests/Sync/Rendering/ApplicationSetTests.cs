@@ -1,6 +1,6 @@
-using static GitOpsOperator.Operator.Tests.Rendering.Manifests;
+using static GitOpsOperator.OperatorKit.Rendering.Manifests;
 
-namespace GitOpsOperator.Operator.Tests.Rendering;
+namespace GitOpsOperator.Sync.Tests.Rendering;
 
 [Tier(Tier.Check)]
 public sealed class ApplicationSetTests : IDisposable

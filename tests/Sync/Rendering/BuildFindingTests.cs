@@ -1,7 +1,7 @@
-using GitOpsOperator.Specs;
-using static GitOpsOperator.Operator.Tests.Rendering.Manifests;
+using GitOpsOperator.Specs.Findings;
+using static GitOpsOperator.OperatorKit.Rendering.Manifests;
 
-namespace GitOpsOperator.Operator.Tests.Rendering;
+namespace GitOpsOperator.Sync.Tests.Rendering;
 
 /// <summary>Findings about built manifests point to the base or patch that the user has to edit.</summary>
 [Tier(Tier.Test)]

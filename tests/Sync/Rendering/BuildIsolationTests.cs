@@ -1,13 +1,9 @@
-using System.Diagnostics;
-using System.Net;
-using System.Net.Sockets;
-using System.Text;
+using GitOpsOperator.Operator;
 using GitOpsOperator.Specs.Processes;
-using GitOpsOperator.Sync.Git;
 using GitOpsOperator.Sync.Rendering.Kustomize;
-using static GitOpsOperator.Operator.Tests.Rendering.Manifests;
+using static GitOpsOperator.OperatorKit.Rendering.Manifests;
 
-namespace GitOpsOperator.Operator.Tests.Rendering;
+namespace GitOpsOperator.Sync.Tests.Rendering;
 
 /// <summary>A build uses no network, plugin or file outside the repository, stays within its limits, and reveals no Secret.</summary>
 [Tier(Tier.Long)]

@@ -1,6 +1,6 @@
-using static GitOpsOperator.Operator.Tests.Rendering.Manifests;
+using static GitOpsOperator.OperatorKit.Rendering.Manifests;
 
-namespace GitOpsOperator.Operator.Tests.Rendering;
+namespace GitOpsOperator.Sync.Tests.Rendering;
 
 /// <summary>The operator explains where it differs from Flux and Argo CD, and its advice works.</summary>
 [Tier(Tier.Test)]

@@ -1,6 +1,6 @@
-using static GitOpsOperator.Operator.Tests.Rendering.Manifests;
+using static GitOpsOperator.OperatorKit.Rendering.Manifests;
 
-namespace GitOpsOperator.Operator.Tests.Rendering;
+namespace GitOpsOperator.Sync.Tests.Rendering;
 
 /// <summary>The operator renders Flux Kustomizations that point to the same repository, and applies their settings.</summary>
 [Tier(Tier.Test)]

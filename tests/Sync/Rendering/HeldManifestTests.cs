@@ -1,7 +1,7 @@
-using GitOpsOperator.Specs;
-using static GitOpsOperator.Operator.Tests.Rendering.Manifests;
+using GitOpsOperator.Specs.Findings;
+using static GitOpsOperator.OperatorKit.Rendering.Manifests;
 
-namespace GitOpsOperator.Operator.Tests.Rendering;
+namespace GitOpsOperator.Sync.Tests.Rendering;
 
 /// <summary>Tests that a manifest is invalid, but not removed, if Flux or Kustomize would not apply it as the operator reads it.</summary>
 [Tier(Tier.Test)]

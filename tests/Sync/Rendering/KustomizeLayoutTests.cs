@@ -1,6 +1,6 @@
-using static GitOpsOperator.Operator.Tests.Rendering.Manifests;
+using static GitOpsOperator.OperatorKit.Rendering.Manifests;
 
-namespace GitOpsOperator.Operator.Tests.Rendering;
+namespace GitOpsOperator.Sync.Tests.Rendering;
 
 /// <summary>For common Kustomize layouts, the operator renders the same manifests as <c>kustomize build</c>.</summary>
 [Tier(Tier.Test)]

@@ -1,7 +1,8 @@
+using GitOpsOperator.Operator;
 using GitOpsOperator.TestKit.Runs;
-using static GitOpsOperator.Operator.Tests.Rendering.Manifests;
+using static GitOpsOperator.OperatorKit.Rendering.Manifests;
 
-namespace GitOpsOperator.Operator.Tests.Rendering;
+namespace GitOpsOperator.Sync.Tests.Rendering;
 
 /// <summary>
 /// The code that prepares a build must not throw for randomly damaged kustomizations, Flux manifests or Argo CD manifests.

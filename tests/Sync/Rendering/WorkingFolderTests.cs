@@ -1,10 +1,6 @@
-using GitOpsOperator.Specs;
-using GitOpsOperator.Sync.Files;
-using GitOpsOperator.Sync.Git.Mirror;
-using GitOpsOperator.Sync.Git.Network;
+using GitOpsOperator.Specs.Manifests;
 using GitOpsOperator.Sync.Rendering;
 using GitOpsOperator.Sync.Rendering.Inputs;
-using GitOpsOperator.TestKit.Git;
 
 namespace GitOpsOperator.Sync.Tests.Rendering;
 

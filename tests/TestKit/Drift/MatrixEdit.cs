@@ -1,5 +1,3 @@
-using System.Text.Json.Nodes;
-
 namespace GitOpsOperator.TestKit.Drift;
 
 public enum EditOperation

@@ -1,7 +1,6 @@
 using System.Net;
-using System.Text;
 using System.Threading.Channels;
-using GitOpsOperator.Drift.Cache;
+using GitOpsOperator.Drift.Cache.Api;
 using k8s;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
@@ -10,7 +9,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 
-namespace GitOpsOperator.Drift.Tests.Cache;
+namespace GitOpsOperator.TestKit.Drift;
 
 /// <summary>A loopback HTTP server for which the test writes every response. The test can interrupt a response at any point.</summary>
 internal sealed class ScriptedApi : IAsyncDisposable

@@ -1,11 +1,14 @@
 using GitOpsOperator.Domains.Etcd.Live;
+using GitOpsOperator.Domains.Etcd.Live.Facts;
 using GitOpsOperator.Domains.Etcd.Planning;
+using GitOpsOperator.Domains.Etcd.Planning.Backups;
+using GitOpsOperator.Domains.Etcd.Planning.Forecasting;
 using GitOpsOperator.Domains.Etcd.Steps;
 using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Engine;
-using GitOpsOperator.Reconcile.Tests.ModelChecks;
+using GitOpsOperator.Reconcile.Engine.Loop.Recording;
+using GitOpsOperator.TestKit.ModelChecks;
 
-namespace GitOpsOperator.Domains.Etcd.Tests.ModelChecks;
+namespace GitOpsOperator.TestKit.Etcd;
 
 /// <summary>
 /// Compares the plans of etcd clusters with the steps that the operator ran. A change starts when the operator accepts a manifest. Plans

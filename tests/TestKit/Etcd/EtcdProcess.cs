@@ -1,8 +1,7 @@
 using System.Diagnostics;
 using System.Runtime.InteropServices;
-using System.Text;
 using GitOpsOperator.Domains.Etcd.Live.Access;
-using GitOpsOperator.Reconcile.Members;
+using GitOpsOperator.Reconcile.Members.Certificates;
 
 namespace GitOpsOperator.TestKit.Etcd;
 

@@ -1,15 +1,20 @@
-using System.Globalization;
 using GitOpsOperator.Domains.Etcd.Live;
+using GitOpsOperator.Domains.Etcd.Live.Desired;
+using GitOpsOperator.Domains.Etcd.Live.Facts;
+using GitOpsOperator.Domains.Etcd.Live.Record;
 using GitOpsOperator.Domains.Etcd.Planning;
 using GitOpsOperator.Domains.Etcd.Rendering;
 using GitOpsOperator.Domains.Etcd.Spec;
+using GitOpsOperator.Domains.Etcd.Spec.Backups;
 using GitOpsOperator.Domains.Etcd.Steps;
+using GitOpsOperator.Domains.Etcd.Steps.Model;
 using GitOpsOperator.Drift.Owners;
 using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Members;
-using GitOpsOperator.Specs;
+using GitOpsOperator.Reconcile.Members.Settings;
+using GitOpsOperator.Specs.Manifests;
+using GitOpsOperator.Specs.Values;
 
-namespace GitOpsOperator.Domains.Etcd.Tests.Planning;
+namespace GitOpsOperator.TestKit.Etcd;
 
 /// <summary>
 /// Builds cluster states for planner tests. Running clusters are produced by applying the planner's steps to the model, starting from an

@@ -1,6 +1,7 @@
 using GitOpsOperator.Domains.Etcd.Live;
+using GitOpsOperator.Domains.Etcd.Live.Facts;
 
-namespace GitOpsOperator.Domains.Etcd.Tests.Planning;
+namespace GitOpsOperator.TestKit.Etcd;
 
 /// <summary>
 /// Rejects states that the observer could never produce. Derived values must be consistent with their inputs, or a test would verify an

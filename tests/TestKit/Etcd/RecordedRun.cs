@@ -1,14 +1,18 @@
 using GitOpsOperator.Domains.Etcd.Faults;
 using GitOpsOperator.Domains.Etcd.Live;
+using GitOpsOperator.Domains.Etcd.Live.Desired;
+using GitOpsOperator.Domains.Etcd.Live.Facts;
+using GitOpsOperator.Domains.Etcd.Live.Record;
 using GitOpsOperator.Domains.Etcd.Planning;
 using GitOpsOperator.Domains.Etcd.Rendering;
 using GitOpsOperator.Domains.Etcd.Steps;
+using GitOpsOperator.Domains.Etcd.Steps.Model;
 using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Engine;
-using GitOpsOperator.Reconcile.Members;
-using GitOpsOperator.Reconcile.Tests.ModelChecks;
+using GitOpsOperator.Reconcile.Engine.Loop.Recording;
+using GitOpsOperator.Reconcile.Members.Settings;
+using GitOpsOperator.TestKit.ModelChecks;
 
-namespace GitOpsOperator.Domains.Etcd.Tests.ModelChecks;
+namespace GitOpsOperator.TestKit.Etcd;
 
 /// <summary>
 /// Checks a recording of a real cluster against the planner and the model. The planner must make the recorded decision from the recorded

@@ -1,12 +1,12 @@
-using System.Globalization;
-using GitOpsOperator.Domains.Etcd.Live;
+using GitOpsOperator.Domains.Etcd.Live.Desired;
+using GitOpsOperator.Domains.Etcd.Live.Record;
 using GitOpsOperator.Domains.Etcd.Planning;
 using GitOpsOperator.Domains.Etcd.Rendering;
 using GitOpsOperator.Domains.Etcd.Steps;
 using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Engine;
+using GitOpsOperator.Reconcile.Engine.Loop.Recording;
 
-namespace GitOpsOperator.Domains.Etcd.Tests.ModelChecks;
+namespace GitOpsOperator.TestKit.Etcd;
 
 /// <summary>
 /// Checks the invariants of every recorded run, independently of faults and of the model. The operator records its intent before it removes

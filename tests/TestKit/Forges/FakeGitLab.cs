@@ -1,6 +1,4 @@
-using System.Globalization;
 using System.Security.Cryptography.X509Certificates;
-using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using GitOpsOperator.TestKit.GitHub;
 using Microsoft.AspNetCore.Http;

@@ -1,4 +1,3 @@
-using System.Text.Json.Nodes;
 using GitOpsOperator.TestKit.GitHub;
 
 namespace GitOpsOperator.TestKit.Forges;

@@ -1,5 +1,3 @@
-using System.Text.Json.Nodes;
-
 namespace GitOpsOperator.TestKit.Forges;
 
 /// <summary>A pipeline in <see cref="FakeGitLab"/>.</summary>

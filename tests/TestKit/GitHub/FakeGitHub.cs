@@ -1,8 +1,5 @@
 using System.Collections.Concurrent;
-using System.Globalization;
 using System.Security.Cryptography;
-using System.Text;
-using System.Text.Json.Nodes;
 using GitOpsOperator.TestKit.Forges;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;

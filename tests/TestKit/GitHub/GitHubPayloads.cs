@@ -1,5 +1,3 @@
-using System.Text.Json.Nodes;
-
 namespace GitOpsOperator.TestKit.GitHub;
 
 /// <summary>Builds API objects from the examples in GitHub's published description.</summary>

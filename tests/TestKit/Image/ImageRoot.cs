@@ -1,5 +1,3 @@
-using GitOpsOperator.Demo;
-
 namespace GitOpsOperator.TestKit.Image;
 
 /// <summary>

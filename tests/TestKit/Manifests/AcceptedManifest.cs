@@ -1,5 +1,4 @@
-using System.Text.Json.Nodes;
-using GitOpsOperator.Specs;
+using GitOpsOperator.Specs.Manifests;
 
 namespace GitOpsOperator.TestKit.Manifests;
 

@@ -1,4 +1,3 @@
-using System.Text.Json.Nodes;
 using GitOpsOperator.Domains.Etcd.Spec;
 
 namespace GitOpsOperator.TestKit.Manifests;

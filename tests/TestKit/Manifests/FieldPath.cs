@@ -1,9 +1,8 @@
 using System.Collections.Immutable;
-using System.Globalization;
-using System.Text.Json.Nodes;
+using GitOpsOperator.Specs.Findings;
 using GitOpsOperator.Specs.Kubernetes;
 
-namespace GitOpsOperator.Specs.Tests;
+namespace GitOpsOperator.TestKit.Manifests;
 
 /// <summary>A field, together with its path from <c>spec</c>.</summary>
 internal sealed record FieldPath(FieldTable Table, ImmutableArray<FieldDefinition> Steps)

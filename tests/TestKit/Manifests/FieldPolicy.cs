@@ -1,4 +1,3 @@
-using System.Text;
 using GitOpsOperator.Specs.Kubernetes;
 
 namespace GitOpsOperator.TestKit.Manifests;

@@ -1,4 +1,4 @@
-namespace GitOpsOperator.Reconcile.Tests;
+namespace GitOpsOperator.TestKit.Manifests;
 
 /// <summary>
 /// Locates golden files in the checkout. The compiler's source paths cannot be used, because deterministic builds rewrite them.

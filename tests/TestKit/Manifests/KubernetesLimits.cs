@@ -1,7 +1,7 @@
 using System.Text.RegularExpressions;
 using k8s.Models;
 
-namespace GitOpsOperator.Reconcile.Tests;
+namespace GitOpsOperator.TestKit.Manifests;
 
 /// <summary>
 /// Checks rendered objects against the name and size limits of Kubernetes. If an object exceeds a limit, the API server rejects it or its

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.Text.Json.Nodes;
 using GitOpsOperator.Specs.Kubernetes;
 
 namespace GitOpsOperator.TestKit.Manifests;

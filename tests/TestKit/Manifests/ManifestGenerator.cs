@@ -1,8 +1,7 @@
 using System.Collections.Immutable;
-using System.Text;
-using System.Text.Json.Nodes;
-using GitOpsOperator.Specs;
+using GitOpsOperator.Specs.Findings;
 using GitOpsOperator.Specs.Kubernetes;
+using GitOpsOperator.Specs.Manifests;
 
 namespace GitOpsOperator.TestKit.Manifests;
 

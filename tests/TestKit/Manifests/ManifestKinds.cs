@@ -2,8 +2,10 @@ using System.Collections.Immutable;
 using GitOpsOperator.Domains.Etcd;
 using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Domains.Prometheus.Spec;
+using GitOpsOperator.Specs.Findings;
+using GitOpsOperator.Specs.Manifests;
 
-namespace GitOpsOperator.Specs.Tests;
+namespace GitOpsOperator.TestKit.Manifests;
 
 /// <summary>The manifest kinds of all domains, for tests of shared behavior.</summary>
 internal static class ManifestKinds

@@ -1,5 +1,3 @@
-using System.Text.Json;
-
 namespace GitOpsOperator.TestKit.Manifests;
 
 /// <summary>

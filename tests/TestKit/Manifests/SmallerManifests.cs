@@ -1,5 +1,3 @@
-using System.Text.Json.Nodes;
-
 namespace GitOpsOperator.TestKit.Manifests;
 
 /// <summary>Shrinks a failing manifest so that the cause of the failure is easier to find.</summary>

@@ -1,8 +1,9 @@
 using System.Security.Cryptography;
-using System.Text;
 using GitOpsOperator.Domains.Etcd.Spec;
+using GitOpsOperator.Specs.Findings;
+using GitOpsOperator.Specs.Manifests;
 
-namespace GitOpsOperator.Specs.Tests;
+namespace GitOpsOperator.TestKit.Manifests;
 
 /// <summary>Sample manifests, and helpers that turn manifests into source files.</summary>
 internal static class SpecManifests

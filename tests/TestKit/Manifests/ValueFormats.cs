@@ -1,4 +1,3 @@
-using System.Text.Json.Nodes;
 using GitOpsOperator.Specs.Kubernetes;
 
 namespace GitOpsOperator.TestKit.Manifests;

@@ -1,9 +1,8 @@
-using System.Text.Json.Nodes;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Reviews;
 using GitOpsOperator.TestKit.Manifests;
 
-namespace GitOpsOperator.Reconcile.Tests.ModelChecks;
+namespace GitOpsOperator.TestKit.ModelChecks;
 
 /// <summary>
 /// Changes the fields of a manifest alone and in pairs, and runs each change whose verdict is <c>Safe</c>. The change must complete, harm
@@ -182,7 +181,8 @@ internal abstract class FieldPairCheck<TDesired, TState>(string baseFields)
 
         var plan = await PlanAsync(start, after.Desired);
         var verdict = GetVerdict(plan, PlanFindings.None);
-        var violation = plan.Effects.FirstOrDefault(effect => !TestKit.VerdictAgreement.StatesLoss(effect))?.Step is { } silentStep
+        var violation = plan.Effects.FirstOrDefault(effect => !GitOpsOperator.TestKit.VerdictAgreement.StatesLoss(effect))?.Step
+            is { } silentStep
             ? $"{silentStep.Kind} states no loss"
             : null;
         if (verdict == ReviewVerdict.Safe)

@@ -1,6 +1,4 @@
-using System.Text.Json.Nodes;
-
-namespace GitOpsOperator.Reconcile.Tests.ModelChecks;
+namespace GitOpsOperator.TestKit.ModelChecks;
 
 /// <summary>Edits the fields of a manifest.</summary>
 internal static class ManifestPatch

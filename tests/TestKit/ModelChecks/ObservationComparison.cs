@@ -1,6 +1,6 @@
-using GitOpsOperator.Reconcile.Engine;
+using GitOpsOperator.Reconcile.Engine.Loop.Recording;
 
-namespace GitOpsOperator.Reconcile.Tests.ModelChecks;
+namespace GitOpsOperator.TestKit.ModelChecks;
 
 /// <summary>
 /// Compares each part of a real cluster's observation with the values that the model predicts. Parts are compared separately, because

@@ -1,4 +1,4 @@
-namespace GitOpsOperator.Reconcile.Tests.ModelChecks;
+namespace GitOpsOperator.TestKit.ModelChecks;
 
 /// <summary>
 /// Checks that operators followed their plans. The operator must run the steps that were planned at the start of a change, in the planned

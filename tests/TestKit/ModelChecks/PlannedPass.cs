@@ -1,6 +1,6 @@
-using GitOpsOperator.Reconcile.Engine;
+using GitOpsOperator.Reconcile.Engine.Loop.Recording;
 
-namespace GitOpsOperator.Reconcile.Tests.ModelChecks;
+namespace GitOpsOperator.TestKit.ModelChecks;
 
 /// <summary>The parts of a reconcile pass that are needed to compare it with a plan.</summary>
 /// <param name="Change">An identifier of the desired state. A different value starts a new change.</param>

@@ -1,6 +1,6 @@
 using GitOpsOperator.Reconcile.Decisions;
 
-namespace GitOpsOperator.Reconcile.Tests.ModelChecks;
+namespace GitOpsOperator.TestKit.ModelChecks;
 
 /// <summary>The parts of a recorded reconcile pass that are needed to check the verdict of a plan.</summary>
 /// <param name="Manifest">An identifier of the manifest and its approvals. A different value marks a new commit.</param>

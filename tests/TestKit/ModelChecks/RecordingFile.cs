@@ -1,9 +1,8 @@
-using System.Text.Json;
-using GitOpsOperator.Reconcile.Engine;
-using GitOpsOperator.Specs;
+using GitOpsOperator.Reconcile.Engine.Loop.Recording;
+using GitOpsOperator.Specs.Manifests;
 using Microsoft.Extensions.Logging.Abstractions;
 
-namespace GitOpsOperator.Reconcile.Tests.ModelChecks;
+namespace GitOpsOperator.TestKit.ModelChecks;
 
 /// <summary>Reads and writes files of recorded reconcile passes.</summary>
 internal static class RecordingFile

@@ -1,7 +1,7 @@
 using GitOpsOperator.Reconcile.Decisions;
 using GitOpsOperator.Reconcile.Plans;
 
-namespace GitOpsOperator.Reconcile.Tests.ModelChecks;
+namespace GitOpsOperator.TestKit.ModelChecks;
 
 /// <summary>The outcome of a simulated run in which no fault, commit or user action followed the plan.</summary>
 /// <param name="Status">The operator's last status, for use in failure messages.</param>

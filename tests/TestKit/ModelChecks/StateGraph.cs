@@ -1,4 +1,4 @@
-namespace GitOpsOperator.Reconcile.Tests.ModelChecks;
+namespace GitOpsOperator.TestKit.ModelChecks;
 
 /// <summary>
 /// The graph of states that a model check has reached. It stores the first path to each state, and the transitions that involve no fault.

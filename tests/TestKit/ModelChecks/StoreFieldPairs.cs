@@ -1,9 +1,8 @@
-using System.Text.Json.Nodes;
-using GitOpsOperator.Reconcile.Backups;
+using GitOpsOperator.Reconcile.Backups.Catalog;
 using GitOpsOperator.Reconcile.Decisions;
 using GitOpsOperator.TestKit.Manifests;
 
-namespace GitOpsOperator.Reconcile.Tests.ModelChecks;
+namespace GitOpsOperator.TestKit.ModelChecks;
 
 /// <summary>The fields, clients and backups that an EtcdCluster and a Valkey have in common.</summary>
 internal abstract class StoreFieldPairs<TDesired, TState>(string baseFields) : FieldPairCheck<TDesired, TState>(baseFields)

@@ -1,5 +1,3 @@
-using GitOpsOperator.Demo;
-
 namespace GitOpsOperator.TestKit.Runs;
 
 /// <summary>Runs the commands <c>snapshot</c> and <c>backups</c> for one cluster.</summary>

@@ -1,4 +1,3 @@
-using GitOpsOperator.Demo;
 using GitOpsOperator.Demo.Environments;
 
 namespace GitOpsOperator.TestKit.Runs;

@@ -1,7 +1,7 @@
 using GitOpsOperator.Domains.Etcd.Planning;
-using GitOpsOperator.Domains.Etcd.Tests.ModelChecks;
-using GitOpsOperator.Reconcile.Engine;
-using GitOpsOperator.Reconcile.Tests.ModelChecks;
+using GitOpsOperator.Reconcile.Engine.Loop.Recording;
+using GitOpsOperator.TestKit.Etcd;
+using GitOpsOperator.TestKit.ModelChecks;
 
 namespace GitOpsOperator.TestKit.Runs;
 

@@ -1,5 +1,3 @@
-using GitOpsOperator.Demo;
-
 namespace GitOpsOperator.TestKit.Runs;
 
 /// <summary>Commits manifests of the etcd cluster <c>orders</c>. Each method returns the ID of its commit.</summary>

@@ -1,4 +1,3 @@
-using GitOpsOperator.Demo;
 using GitOpsOperator.Demo.Environments;
 using GitOpsOperator.Sandbox.History;
 using GitOpsOperator.TestKit.GitHub;

@@ -1,4 +1,3 @@
-using System.Globalization;
 using GitOpsOperator.Demo.Environments;
 using GitOpsOperator.Sandbox.Api;
 using GitOpsOperator.Sandbox.Launch;

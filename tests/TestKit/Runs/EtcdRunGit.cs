@@ -1,5 +1,3 @@
-using GitOpsOperator.Demo;
-
 namespace GitOpsOperator.TestKit.Runs;
 
 /// <summary>Commits manifests and waits for the status branch. Methods that commit return the ID of the commit.</summary>

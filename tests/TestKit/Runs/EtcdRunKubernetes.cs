@@ -1,5 +1,3 @@
-using GitOpsOperator.Demo;
-
 namespace GitOpsOperator.TestKit.Runs;
 
 /// <summary>Reads and changes Kubernetes objects as the administrator.</summary>

@@ -1,5 +1,3 @@
-using GitOpsOperator.Demo;
-
 namespace GitOpsOperator.TestKit.Runs;
 
 /// <summary>Runs the operator's commands and reads its log.</summary>

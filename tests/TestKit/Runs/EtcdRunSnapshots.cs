@@ -1,6 +1,3 @@
-using System.Text.Json;
-using GitOpsOperator.Demo;
-
 namespace GitOpsOperator.TestKit.Runs;
 
 /// <summary>Takes, inspects and restores snapshots.</summary>

@@ -1,8 +1,5 @@
 using System.Security.Cryptography.X509Certificates;
-using System.Text;
-using System.Text.Json;
-using GitOpsOperator.Demo;
-using GitOpsOperator.Domains.Etcd.Live;
+using GitOpsOperator.Domains.Etcd.Live.Facts;
 
 namespace GitOpsOperator.TestKit.Runs;
 

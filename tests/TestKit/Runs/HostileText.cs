@@ -1,5 +1,3 @@
-using System.Text;
-
 namespace GitOpsOperator.TestKit.Runs;
 
 /// <summary>

@@ -1,4 +1,3 @@
-using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using GitOpsOperator.Demo.Environments;
 using GitOpsOperator.Sandbox.Api.Access;

@@ -1,7 +1,7 @@
-using GitOpsOperator.Domains.Prometheus.Tests.ModelChecks;
 using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Engine;
-using GitOpsOperator.Reconcile.Tests.ModelChecks;
+using GitOpsOperator.Reconcile.Engine.Loop.Recording;
+using GitOpsOperator.TestKit.ModelChecks;
+using GitOpsOperator.TestKit.Servers;
 
 namespace GitOpsOperator.TestKit.Runs;
 

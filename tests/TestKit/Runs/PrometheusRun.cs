@@ -1,5 +1,3 @@
-using System.Text.Json;
-using GitOpsOperator.Demo;
 using GitOpsOperator.Demo.Environments;
 using GitOpsOperator.Specs.Kubernetes;
 

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using GitOpsOperator.Demo;
 using GitOpsOperator.Demo.Environments;
 
 namespace GitOpsOperator.TestKit.Runs;

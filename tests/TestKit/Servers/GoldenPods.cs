@@ -1,9 +1,8 @@
 using System.Text.Encodings.Web;
-using System.Text.Json;
-using GitOpsOperator.Reconcile.Tests;
+using GitOpsOperator.TestKit.Manifests;
 using k8s;
 
-namespace GitOpsOperator.Monitoring.Tests;
+namespace GitOpsOperator.TestKit.Servers;
 
 /// <summary>Manifests with golden files of their rendered objects. Set <c>UPDATE_GOLDEN=1</c> to rewrite the files.</summary>
 internal sealed class GoldenPods(string domain)

@@ -3,14 +3,16 @@ using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Drift.Comparison;
 using GitOpsOperator.Drift.Owners;
 using GitOpsOperator.Monitoring.Live.Access;
-using GitOpsOperator.Reconcile.Objects;
+using GitOpsOperator.Monitoring.Steps.Comparison;
+using GitOpsOperator.Monitoring.Steps.Execution;
+using GitOpsOperator.Reconcile.Objects.Drifts;
+using GitOpsOperator.Reconcile.Objects.Writing;
 using GitOpsOperator.Sandbox.Controllers.StatefulSets;
-using GitOpsOperator.TestKit;
 using GitOpsOperator.TestKit.Drift;
 using k8s;
 using k8s.Models;
 
-namespace GitOpsOperator.Monitoring.Tests;
+namespace GitOpsOperator.TestKit.Servers;
 
 /// <summary>
 /// An API server without controllers, for tests of the observer and the drift detection. Each write returns after the watch cache has

@@ -1,19 +1,19 @@
 using System.Collections.Immutable;
-using GitOpsOperator.Reconcile.Engine;
-using GitOpsOperator.Reconcile.Tests.ModelChecks;
+using GitOpsOperator.Reconcile.Engine.Loop.Recording;
+using GitOpsOperator.TestKit.ModelChecks;
 
-namespace GitOpsOperator.Domains.Prometheus.Tests.ModelChecks;
+namespace GitOpsOperator.TestKit.Servers;
 
 /// <summary>
 /// Compares the recorded reconcile passes of a real Prometheus with the model's prediction for each pass. A briefly unresponsive process
 /// does not count as a disagreement.
 /// </summary>
-internal sealed class RecordedPrometheus(IReadOnlyList<RecordedPass<Monitoring.Planning.ServerFacts>> passes)
+internal sealed class RecordedPrometheus(IReadOnlyList<RecordedPass<GitOpsOperator.Monitoring.Planning.ServerFacts>> passes)
 {
     private static readonly ImmutableSortedSet<string> Nothing = [PassParts.Nothing];
 
     public static async Task<RecordedPrometheus> ReadAsync(string path, CancellationToken cancellationToken) =>
-        new(await RecordingFile.ReadAsync<Monitoring.Planning.ServerFacts>(path, "prometheus", cancellationToken));
+        new(await RecordingFile.ReadAsync<GitOpsOperator.Monitoring.Planning.ServerFacts>(path, "prometheus", cancellationToken));
 
     public int Transitions => Math.Max(0, passes.Count - 1);
 

@@ -1,7 +1,8 @@
-using System.Text.Json.Nodes;
+using GitOpsOperator.Monitoring.Steps.Comparison;
+using GitOpsOperator.Monitoring.Steps.Execution;
 using GitOpsOperator.TestKit.Drift;
 
-namespace GitOpsOperator.Monitoring.Tests;
+namespace GitOpsOperator.TestKit.Servers;
 
 /// <summary>Edits or deletes every object of a Prometheus or Alertmanager, and compares the drift report with the raw objects.</summary>
 internal sealed class ServerDriftMatrix(ObservedCluster cluster, Func<Task<(ServerComparison Context, ServerRendering Rendering)>> observe)

@@ -1,7 +1,6 @@
 using System.Net;
-using GitOpsOperator.TestKit;
 
-namespace GitOpsOperator.Monitoring.Tests;
+namespace GitOpsOperator.TestKit.Servers;
 
 /// <summary>Simulates a server in a pod that can return arbitrary responses.</summary>
 internal sealed class StubHttpServer : IAsyncDisposable

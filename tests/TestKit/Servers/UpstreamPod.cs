@@ -2,7 +2,7 @@ using k8s;
 using k8s.Models;
 using YamlDotNet.Serialization;
 
-namespace GitOpsOperator.Monitoring.Tests;
+namespace GitOpsOperator.TestKit.Servers;
 
 /// <summary>Compares a pod template with the template of prometheus-operator. List order is ignored.</summary>
 internal static class UpstreamPod

@@ -1,5 +1,3 @@
-using System.Globalization;
-
 namespace GitOpsOperator.TestKit.Tiers;
 
 /// <summary>Reduces a large combination matrix if <c>TEST_SAMPLE</c> holds a seed, as it does in <c>make test-long</c>.</summary>

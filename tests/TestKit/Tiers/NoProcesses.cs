@@ -1,8 +1,7 @@
 using System.ComponentModel;
-using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 
-namespace GitOpsOperator.Tests;
+namespace GitOpsOperator.TestKit.Tiers;
 
 /// <summary>
 /// Forbids processes in <c>make check</c>. With TEST_NO_PROCESSES=1 the kernel refuses execve to this test program, so a test of the check
@@ -20,7 +19,6 @@ internal static class NoProcesses
     /// </summary>
     internal static bool Demanded => Environment.GetEnvironmentVariable("TEST_NO_PROCESSES") == "1";
 
-    [ModuleInitializer]
     internal static void Forbid()
     {
         if (!Demanded)

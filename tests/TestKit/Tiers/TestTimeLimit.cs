@@ -1,11 +1,8 @@
 using System.Collections.Concurrent;
-using System.Globalization;
 using System.Reflection;
 using Xunit.v3;
 
-[assembly: GitOpsOperator.Tests.TestTimeLimit]
-
-namespace GitOpsOperator.Tests;
+namespace GitOpsOperator.TestKit.Tiers;
 
 /// <summary>
 /// Cancels a test that hangs. The test then fails with the stack trace of its wait, and the other tests continue. Every wait must observe

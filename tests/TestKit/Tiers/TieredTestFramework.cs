@@ -10,6 +10,15 @@ namespace GitOpsOperator.TestKit.Tiers;
 /// </summary>
 public sealed class TieredTestFramework : XunitTestFramework
 {
+    /// <summary>Prepares the test process, and thereby its children, before the first fixture starts.</summary>
+    static TieredTestFramework()
+    {
+        // Default images name real registries. A test of the lookup sets imageLookup.enabled, and lists only its own server.
+        Environment.SetEnvironmentVariable("GITOPS_OPERATOR_IMAGE_LOOKUP", "false");
+        Binaries.AddToolsToPath();
+        NoProcesses.Forbid();
+    }
+
     /// <summary>Returns the most specific tier of a test case, and rejects traits that would hide the case from the tier filters.</summary>
     /// <param name="traits">The traits of the test case, including those of its theory row.</param>
     public static string ResolveTier(Type testClass, MethodInfo method, IReadOnlyDictionary<string, HashSet<string>> traits)

@@ -2,9 +2,7 @@ using System.Reflection;
 using Xunit.Sdk;
 using Xunit.v3;
 
-[assembly: TestCollectionOrderer(typeof(GitOpsOperator.Tests.WaitingTestsFirst))]
-
-namespace GitOpsOperator.Tests;
+namespace GitOpsOperator.TestKit.Tiers;
 
 /// <summary>
 /// Starts the classes that declare a tier first. They are the slowest and mostly wait for processes, so the in-process tests can use the
@@ -23,6 +21,6 @@ internal sealed class WaitingTestsFirst : ITestCollectionOrderer
         where TCollection : ITestCollection =>
         collection
             .TestCollectionDisplayName.Split(' ')
-            .Select(typeof(WaitingTestsFirst).Assembly.GetType)
+            .Select(Assembly.GetEntryAssembly()!.GetType)
             .FirstOrDefault(type => type is not null);
 }

@@ -1,8 +1,4 @@
-using GitOpsOperator.Domains.Alertmanager.Configuration;
-using GitOpsOperator.Domains.Alertmanager.Spec;
 using GitOpsOperator.Monitoring.Selection;
-using GitOpsOperator.Reconcile.Objects;
-using GitOpsOperator.Specs.Kubernetes;
 
 namespace GitOpsOperator.Domains.Alertmanager.Assembling;
 

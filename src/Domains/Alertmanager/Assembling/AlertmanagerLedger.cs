@@ -1,5 +1,3 @@
-using GitOpsOperator.Domains.Alertmanager.Configuration;
-using GitOpsOperator.Domains.Alertmanager.Spec;
 using GitOpsOperator.Monitoring.References;
 using GitOpsOperator.Monitoring.Selection;
 

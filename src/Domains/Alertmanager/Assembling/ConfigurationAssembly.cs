@@ -1,10 +1,6 @@
 using GitOpsOperator.Domains.Alertmanager.Checking;
-using GitOpsOperator.Domains.Alertmanager.Configuration;
-using GitOpsOperator.Domains.Alertmanager.Live;
-using GitOpsOperator.Domains.Alertmanager.Spec;
 using GitOpsOperator.Monitoring.Checking;
 using GitOpsOperator.Monitoring.References;
-using GitOpsOperator.Monitoring.Spec;
 
 namespace GitOpsOperator.Domains.Alertmanager.Assembling;
 

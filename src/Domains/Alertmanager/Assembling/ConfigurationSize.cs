@@ -1,6 +1,5 @@
 using System.Text;
-using GitOpsOperator.Domains.Alertmanager.Configuration;
-using GitOpsOperator.Specs.Configuration;
+using GitOpsOperator.Monitoring.Rendering.Containers;
 
 namespace GitOpsOperator.Domains.Alertmanager.Assembling;
 

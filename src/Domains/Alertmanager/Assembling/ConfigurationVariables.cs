@@ -1,9 +1,3 @@
-using GitOpsOperator.Domains.Alertmanager.Configuration;
-using GitOpsOperator.Domains.Alertmanager.Spec;
-using GitOpsOperator.Monitoring.Spec;
-using GitOpsOperator.Reconcile.Objects;
-using GitOpsOperator.Specs.Configuration;
-
 namespace GitOpsOperator.Domains.Alertmanager.Assembling;
 
 /// <summary>Expands the <c>$(NAME)</c> variables of the <c>config-reloader</c> container in an Alertmanager configuration.</summary>

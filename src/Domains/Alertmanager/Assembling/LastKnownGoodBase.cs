@@ -1,6 +1,3 @@
-using GitOpsOperator.Domains.Alertmanager.Configuration;
-using GitOpsOperator.Specs.Configuration;
-
 namespace GitOpsOperator.Domains.Alertmanager.Assembling;
 
 /// <summary>

@@ -1,10 +1,3 @@
-using GitOpsOperator.Domains.Alertmanager.Configuration;
-using GitOpsOperator.Domains.Alertmanager.Live;
-using GitOpsOperator.Domains.Alertmanager.Spec;
-using GitOpsOperator.Reconcile.Objects;
-using GitOpsOperator.Specs.Configuration;
-using GitOpsOperator.Specs.Kubernetes;
-
 namespace GitOpsOperator.Domains.Alertmanager.Assembling;
 
 /// <summary>

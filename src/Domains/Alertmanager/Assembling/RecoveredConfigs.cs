@@ -1,8 +1,3 @@
-using GitOpsOperator.Domains.Alertmanager.Configuration;
-using GitOpsOperator.Domains.Alertmanager.Spec;
-using GitOpsOperator.Reconcile.Objects;
-using GitOpsOperator.Specs.Configuration;
-
 namespace GitOpsOperator.Domains.Alertmanager.Assembling;
 
 /// <summary>Recovers AlertmanagerConfigs from the last known good configuration, which is parsed only if a resource is needed.</summary>

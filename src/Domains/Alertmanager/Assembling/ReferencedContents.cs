@@ -1,7 +1,6 @@
 using System.Net;
-using GitOpsOperator.Domains.Alertmanager.Configuration;
 using GitOpsOperator.Monitoring.References;
-using GitOpsOperator.Reconcile.Objects;
+using GitOpsOperator.Reconcile.Objects.Writing;
 
 namespace GitOpsOperator.Domains.Alertmanager.Assembling;
 

@@ -1,8 +1,5 @@
-using GitOpsOperator.Domains.Alertmanager.Configuration;
 using GitOpsOperator.Domains.Alertmanager.Live.Access;
-using GitOpsOperator.Domains.Alertmanager.Spec;
-using GitOpsOperator.Monitoring.Live.Access;
-using GitOpsOperator.Reconcile.Objects;
+using GitOpsOperator.Monitoring.Rendering.Containers;
 
 namespace GitOpsOperator.Domains.Alertmanager.Assembling;
 

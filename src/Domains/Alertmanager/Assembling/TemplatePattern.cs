@@ -1,6 +1,3 @@
-using System.Text.RegularExpressions;
-using GitOpsOperator.Domains.Alertmanager.Configuration;
-
 namespace GitOpsOperator.Domains.Alertmanager.Assembling;
 
 /// <summary>An entry of <c>templates</c>. Alertmanager resolves a relative pattern against the folder of the configuration file.</summary>

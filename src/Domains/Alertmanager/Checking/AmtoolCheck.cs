@@ -1,6 +1,4 @@
 using System.Collections.Concurrent;
-using GitOpsOperator.Domains.Alertmanager.Configuration;
-using GitOpsOperator.Domains.Alertmanager.Spec;
 using GitOpsOperator.Monitoring.Checking;
 
 namespace GitOpsOperator.Domains.Alertmanager.Checking;

@@ -1,6 +1,4 @@
 using System.Text;
-using GitOpsOperator.Specs.Configuration;
-using GitOpsOperator.Specs.Yaml;
 using YamlDotNet.Core;
 using YamlDotNet.Core.Events;
 

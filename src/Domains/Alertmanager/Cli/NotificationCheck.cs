@@ -1,11 +1,10 @@
 using System.CommandLine;
 using GitOpsOperator.Domains.Alertmanager.Assembling;
 using GitOpsOperator.Domains.Alertmanager.Checking;
-using GitOpsOperator.Domains.Alertmanager.Spec;
 using GitOpsOperator.Monitoring.Checking;
 using GitOpsOperator.Monitoring.Reporting;
-using GitOpsOperator.Monitoring.Spec;
-using GitOpsOperator.Reconcile.Engine;
+using GitOpsOperator.Reconcile.Engine.Contract;
+using GitOpsOperator.Specs.Findings;
 
 namespace GitOpsOperator.Domains.Alertmanager.Cli;
 

@@ -1,7 +1,3 @@
-using GitOpsOperator.Domains.Alertmanager.Spec;
-using GitOpsOperator.Specs.Configuration;
-using GitOpsOperator.Specs.Kubernetes;
-
 namespace GitOpsOperator.Domains.Alertmanager.Configuration;
 
 /// <summary>

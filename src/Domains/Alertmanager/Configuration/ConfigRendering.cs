@@ -1,9 +1,3 @@
-using System.Text.RegularExpressions;
-using GitOpsOperator.Domains.Alertmanager.Spec;
-using GitOpsOperator.Reconcile.Objects;
-using GitOpsOperator.Specs.Configuration;
-using GitOpsOperator.Specs.Kubernetes;
-
 namespace GitOpsOperator.Domains.Alertmanager.Configuration;
 
 /// <summary>

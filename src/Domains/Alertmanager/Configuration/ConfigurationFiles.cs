@@ -1,8 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
-using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Specs.Configuration;
-using GitOpsOperator.Specs.Kubernetes;
+using GitOpsOperator.Reconcile.Decisions.Approvals;
 
 namespace GitOpsOperator.Domains.Alertmanager.Configuration;
 

@@ -1,6 +1,3 @@
-using GitOpsOperator.Specs.Configuration;
-using GitOpsOperator.Specs.Kubernetes;
-
 namespace GitOpsOperator.Domains.Alertmanager.Configuration;
 
 /// <summary>

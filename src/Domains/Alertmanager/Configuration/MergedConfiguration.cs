@@ -1,6 +1,3 @@
-using GitOpsOperator.Domains.Alertmanager.Spec;
-using GitOpsOperator.Specs.Configuration;
-
 namespace GitOpsOperator.Domains.Alertmanager.Configuration;
 
 /// <summary>

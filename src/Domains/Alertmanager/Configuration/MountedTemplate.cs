@@ -1,5 +1,3 @@
-using GitOpsOperator.Reconcile.Objects;
-
 namespace GitOpsOperator.Domains.Alertmanager.Configuration;
 
 /// <summary>A template file that Alertmanager loads from a user's ConfigMap or Secret instead of from the operator's Secret.</summary>

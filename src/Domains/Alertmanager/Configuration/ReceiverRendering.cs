@@ -1,8 +1,4 @@
 using System.Collections.Frozen;
-using System.Text.RegularExpressions;
-using GitOpsOperator.Domains.Alertmanager.Spec;
-using GitOpsOperator.Specs.Configuration;
-using GitOpsOperator.Specs.Kubernetes;
 
 namespace GitOpsOperator.Domains.Alertmanager.Configuration;
 

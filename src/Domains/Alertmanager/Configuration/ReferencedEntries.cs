@@ -1,6 +1,3 @@
-using GitOpsOperator.Reconcile.Objects;
-using GitOpsOperator.Specs.Kubernetes;
-
 namespace GitOpsOperator.Domains.Alertmanager.Configuration;
 
 /// <summary>

@@ -1,5 +1,4 @@
-using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Specs.Configuration;
+using GitOpsOperator.Reconcile.Decisions.Approvals;
 
 namespace GitOpsOperator.Domains.Alertmanager.Configuration;
 

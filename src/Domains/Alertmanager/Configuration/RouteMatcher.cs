@@ -1,7 +1,3 @@
-using System.Text.RegularExpressions;
-using GitOpsOperator.Preview;
-using GitOpsOperator.Specs.Configuration;
-
 namespace GitOpsOperator.Domains.Alertmanager.Configuration;
 
 /// <summary>One label matcher of a route or an inhibition rule. The syntax follows pkg/labels/parse.go in Alertmanager.</summary>

@@ -1,5 +1,4 @@
-using GitOpsOperator.Preview;
-using GitOpsOperator.Specs.Configuration;
+using GitOpsOperator.Preview.Impact;
 using static GitOpsOperator.Domains.Alertmanager.Configuration.RouteTargets;
 
 namespace GitOpsOperator.Domains.Alertmanager.Configuration;

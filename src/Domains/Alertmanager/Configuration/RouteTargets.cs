@@ -1,9 +1,5 @@
 using System.Text.Json;
-using System.Text.RegularExpressions;
-using GitOpsOperator.Domains.Alertmanager.Spec;
-using GitOpsOperator.Preview;
-using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Specs.Configuration;
+using GitOpsOperator.Reconcile.Decisions.Approvals;
 
 namespace GitOpsOperator.Domains.Alertmanager.Configuration;
 

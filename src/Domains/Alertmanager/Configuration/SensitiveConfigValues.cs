@@ -1,6 +1,4 @@
-using System.Text.RegularExpressions;
-using GitOpsOperator.Reconcile.Objects;
-using GitOpsOperator.Specs.Configuration;
+using GitOpsOperator.Reconcile.Objects.Pods;
 
 namespace GitOpsOperator.Domains.Alertmanager.Configuration;
 

@@ -1,5 +1,4 @@
 using System.Collections.Frozen;
-using GitOpsOperator.Domains.Alertmanager.Spec;
 
 namespace GitOpsOperator.Domains.Alertmanager.Configuration;
 

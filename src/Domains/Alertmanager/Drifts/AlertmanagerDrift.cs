@@ -1,4 +1,5 @@
 using GitOpsOperator.Monitoring.Live.Observing;
+using GitOpsOperator.Monitoring.Steps.Comparison;
 
 namespace GitOpsOperator.Domains.Alertmanager.Drifts;
 

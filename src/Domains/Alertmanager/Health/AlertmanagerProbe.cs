@@ -1,8 +1,6 @@
-using GitOpsOperator.Domains.Alertmanager.Live;
 using GitOpsOperator.Domains.Alertmanager.Live.Access;
 using GitOpsOperator.Monitoring.Health;
-using GitOpsOperator.Monitoring.Live.Access;
-using GitOpsOperator.Reconcile.Status;
+using GitOpsOperator.Reconcile.Status.Health;
 
 namespace GitOpsOperator.Domains.Alertmanager.Health;
 

@@ -1,4 +1,3 @@
-using GitOpsOperator.Domains.Alertmanager.Configuration;
 using GitOpsOperator.Monitoring.Live.Observing;
 using k8s.Models;
 

@@ -1,6 +1,4 @@
-using GitOpsOperator.Domains.Alertmanager.Spec;
 using GitOpsOperator.Drift.Owners;
-using GitOpsOperator.Specs.Kubernetes;
 
 namespace GitOpsOperator.Domains.Alertmanager.Live;
 

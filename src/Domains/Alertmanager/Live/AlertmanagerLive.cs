@@ -1,6 +1,3 @@
-using GitOpsOperator.Domains.Alertmanager.Configuration;
-using GitOpsOperator.Domains.Alertmanager.Spec;
-
 namespace GitOpsOperator.Domains.Alertmanager.Live;
 
 /// <summary>The observed state of one Alertmanager at a point in time. An Alertmanager is modeled as a single shard.</summary>

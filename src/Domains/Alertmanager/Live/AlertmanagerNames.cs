@@ -1,6 +1,5 @@
 using System.Text.Json.Serialization;
-using GitOpsOperator.Domains.Alertmanager.Spec;
-using GitOpsOperator.Reconcile.Objects;
+using GitOpsOperator.Monitoring.Rendering;
 using k8s.Models;
 
 namespace GitOpsOperator.Domains.Alertmanager.Live;

@@ -1,10 +1,8 @@
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using GitOpsOperator.Domains.Alertmanager.Configuration;
-using GitOpsOperator.Domains.Alertmanager.Spec;
 using GitOpsOperator.Monitoring.References;
-using GitOpsOperator.Specs.Kubernetes;
+using GitOpsOperator.Specs.Values;
 using k8s.Models;
 
 namespace GitOpsOperator.Domains.Alertmanager.Live;

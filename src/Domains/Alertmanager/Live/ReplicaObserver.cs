@@ -1,6 +1,5 @@
 using GitOpsOperator.Domains.Alertmanager.Live.Access;
 using GitOpsOperator.Drift.Cache;
-using GitOpsOperator.Monitoring.Live.Access;
 using GitOpsOperator.Monitoring.Live.Observing;
 using k8s.Models;
 

@@ -1,13 +1,10 @@
 using System.Net;
-using GitOpsOperator.Domains.Alertmanager.Configuration;
-using GitOpsOperator.Domains.Alertmanager.Live;
 using GitOpsOperator.Domains.Alertmanager.Rendering;
-using GitOpsOperator.Domains.Alertmanager.Spec;
 using GitOpsOperator.Domains.Alertmanager.Steps;
 using GitOpsOperator.Monitoring.Migration;
 using GitOpsOperator.Reconcile.Commands;
-using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Objects;
+using GitOpsOperator.Reconcile.Decisions.Approvals;
+using GitOpsOperator.Reconcile.Objects.Writing;
 using k8s;
 using k8s.Autorest;
 using k8s.Models;

@@ -1,7 +1,5 @@
-using GitOpsOperator.Domains.Alertmanager.Live;
 using GitOpsOperator.Monitoring.Health;
 using GitOpsOperator.Reconcile.Plans;
-using GitOpsOperator.Specs.Configuration;
 
 namespace GitOpsOperator.Domains.Alertmanager.Planning;
 

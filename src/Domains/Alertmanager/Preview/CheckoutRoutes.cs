@@ -1,12 +1,8 @@
 using System.CommandLine;
 using System.Text.Json;
-using GitOpsOperator.Domains.Alertmanager.Configuration;
-using GitOpsOperator.Domains.Alertmanager.Spec;
 using GitOpsOperator.Monitoring.Checking;
-using GitOpsOperator.Monitoring.Live.Access;
 using GitOpsOperator.Monitoring.Preview;
-using GitOpsOperator.Preview;
-using GitOpsOperator.Specs.Configuration;
+using GitOpsOperator.Preview.Checkouts;
 
 namespace GitOpsOperator.Domains.Alertmanager.Preview;
 

@@ -1,12 +1,7 @@
 using System.Net;
-using GitOpsOperator.Domains.Alertmanager.Configuration;
-using GitOpsOperator.Domains.Alertmanager.Live;
-using GitOpsOperator.Domains.Alertmanager.Spec;
 using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Drift.Owners;
-using GitOpsOperator.Preview;
-using GitOpsOperator.Reconcile.Objects;
-using GitOpsOperator.Specs.Configuration;
+using GitOpsOperator.Reconcile.Objects.Writing;
 using GitOpsOperator.Specs.Reading;
 using k8s;
 using k8s.Autorest;

@@ -1,4 +1,3 @@
-using GitOpsOperator.Specs.Yaml;
 using static GitOpsOperator.Domains.Alertmanager.Configuration.RouteTargets;
 using static GitOpsOperator.Domains.Alertmanager.Preview.NotificationSettings;
 

@@ -1,6 +1,3 @@
-using GitOpsOperator.Domains.Alertmanager.Configuration;
-using GitOpsOperator.Preview;
-using GitOpsOperator.Specs.Configuration;
 using static GitOpsOperator.Domains.Alertmanager.Configuration.RouteTargets;
 
 namespace GitOpsOperator.Domains.Alertmanager.Preview;

@@ -1,14 +1,10 @@
 using System.CommandLine;
 using GitOpsOperator.Domains.Alertmanager.Assembling;
 using GitOpsOperator.Domains.Alertmanager.Checking;
-using GitOpsOperator.Domains.Alertmanager.Configuration;
-using GitOpsOperator.Domains.Alertmanager.Spec;
 using GitOpsOperator.Monitoring.Checking;
-using GitOpsOperator.Preview;
 using GitOpsOperator.Reconcile.Commands;
-using GitOpsOperator.Reconcile.Engine;
-using GitOpsOperator.Reconcile.Objects;
-using GitOpsOperator.Specs.Configuration;
+using GitOpsOperator.Reconcile.Engine.Contract;
+using GitOpsOperator.Specs.Text;
 
 namespace GitOpsOperator.Domains.Alertmanager.Preview;
 

@@ -1,7 +1,5 @@
-using GitOpsOperator.Domains.Alertmanager.Configuration;
-using GitOpsOperator.Domains.Alertmanager.Spec;
-using GitOpsOperator.Preview;
-using GitOpsOperator.Specs.Configuration;
+using GitOpsOperator.Preview.Checkouts;
+using GitOpsOperator.Preview.Impact;
 
 namespace GitOpsOperator.Domains.Alertmanager.Preview;
 

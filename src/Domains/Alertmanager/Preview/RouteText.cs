@@ -1,5 +1,4 @@
-using GitOpsOperator.Domains.Alertmanager.Configuration;
-using GitOpsOperator.Domains.Alertmanager.Spec;
+using GitOpsOperator.Specs.Text;
 
 namespace GitOpsOperator.Domains.Alertmanager.Preview;
 

@@ -1,6 +1,4 @@
-using GitOpsOperator.Domains.Alertmanager.Configuration;
-using GitOpsOperator.Preview;
-using GitOpsOperator.Reconcile.Decisions;
+using GitOpsOperator.Reconcile.Decisions.Approvals;
 
 namespace GitOpsOperator.Domains.Alertmanager.Preview;
 

@@ -1,7 +1,5 @@
 using System.IO.Enumeration;
-using GitOpsOperator.Domains.Alertmanager.Configuration;
-using GitOpsOperator.Preview;
-using GitOpsOperator.Specs.Configuration;
+using GitOpsOperator.Preview.Checkouts;
 
 namespace GitOpsOperator.Domains.Alertmanager.Preview;
 

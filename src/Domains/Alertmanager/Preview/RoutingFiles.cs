@@ -1,11 +1,6 @@
-using System.Text.RegularExpressions;
-using GitOpsOperator.Domains.Alertmanager.Configuration;
-using GitOpsOperator.Domains.Alertmanager.Spec;
 using GitOpsOperator.Monitoring.Preview;
-using GitOpsOperator.Preview;
-using GitOpsOperator.Reconcile.Objects;
-using GitOpsOperator.Specs.Configuration;
-using GitOpsOperator.Specs.Yaml;
+using GitOpsOperator.Preview.Checkouts;
+using GitOpsOperator.Specs.Findings;
 
 namespace GitOpsOperator.Domains.Alertmanager.Preview;
 

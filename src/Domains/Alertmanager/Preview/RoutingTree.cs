@@ -1,6 +1,5 @@
-using GitOpsOperator.Domains.Alertmanager.Configuration;
-using GitOpsOperator.Preview;
-using GitOpsOperator.Reconcile.Decisions;
+using GitOpsOperator.Preview.Impact;
+using GitOpsOperator.Reconcile.Decisions.Approvals;
 
 namespace GitOpsOperator.Domains.Alertmanager.Preview;
 

@@ -1,11 +1,9 @@
-using System.Text.RegularExpressions;
 using GitOpsOperator.Domains.Alertmanager.Checking;
-using GitOpsOperator.Domains.Alertmanager.Configuration;
-using GitOpsOperator.Domains.Alertmanager.Spec;
 using GitOpsOperator.Monitoring.Checking;
 using GitOpsOperator.Monitoring.Preview;
-using GitOpsOperator.Preview;
+using GitOpsOperator.Preview.Checkouts;
 using GitOpsOperator.Specs.Charts;
+using GitOpsOperator.Specs.Findings;
 
 namespace GitOpsOperator.Domains.Alertmanager.Preview;
 

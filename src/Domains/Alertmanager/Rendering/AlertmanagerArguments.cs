@@ -1,10 +1,7 @@
-using GitOpsOperator.Domains.Alertmanager.Configuration;
-using GitOpsOperator.Domains.Alertmanager.Live;
 using GitOpsOperator.Domains.Alertmanager.Live.Access;
-using GitOpsOperator.Domains.Alertmanager.Spec;
-using GitOpsOperator.Drift.Comparison;
-using GitOpsOperator.Monitoring.Spec;
-using GitOpsOperator.Specs.Kubernetes;
+using GitOpsOperator.Drift.Comparison.Adoption;
+using GitOpsOperator.Monitoring.Rendering;
+using GitOpsOperator.Monitoring.Rendering.Containers;
 
 namespace GitOpsOperator.Domains.Alertmanager.Rendering;
 

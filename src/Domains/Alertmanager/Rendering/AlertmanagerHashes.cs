@@ -1,4 +1,4 @@
-using GitOpsOperator.Domains.Alertmanager.Live;
+using GitOpsOperator.Monitoring.Rendering;
 
 namespace GitOpsOperator.Domains.Alertmanager.Rendering;
 

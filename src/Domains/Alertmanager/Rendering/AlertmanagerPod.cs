@@ -1,8 +1,7 @@
-using GitOpsOperator.Domains.Alertmanager.Configuration;
-using GitOpsOperator.Domains.Alertmanager.Live;
 using GitOpsOperator.Domains.Alertmanager.Live.Access;
-using GitOpsOperator.Domains.Alertmanager.Spec;
-using GitOpsOperator.Monitoring.Spec;
+using GitOpsOperator.Monitoring.Rendering;
+using GitOpsOperator.Monitoring.Rendering.Containers;
+using GitOpsOperator.Monitoring.Spec.Pods;
 using k8s.Models;
 
 namespace GitOpsOperator.Domains.Alertmanager.Rendering;

@@ -1,10 +1,8 @@
 using System.Text;
-using GitOpsOperator.Domains.Alertmanager.Configuration;
-using GitOpsOperator.Domains.Alertmanager.Live;
-using GitOpsOperator.Domains.Alertmanager.Spec;
 using GitOpsOperator.Drift.Owners;
 using GitOpsOperator.Monitoring.References;
-using GitOpsOperator.Monitoring.Spec;
+using GitOpsOperator.Monitoring.Rendering;
+using GitOpsOperator.Monitoring.Spec.Pods;
 using k8s.Models;
 
 namespace GitOpsOperator.Domains.Alertmanager.Rendering;

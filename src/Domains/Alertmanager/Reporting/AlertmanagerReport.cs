@@ -1,11 +1,11 @@
-using GitOpsOperator.Domains.Alertmanager.Live;
 using GitOpsOperator.Domains.Alertmanager.Rendering;
 using GitOpsOperator.Domains.Alertmanager.Steps;
-using GitOpsOperator.Monitoring.Live.Access;
 using GitOpsOperator.Monitoring.Reporting;
-using GitOpsOperator.Monitoring.Spec;
+using GitOpsOperator.Monitoring.Spec.Pods;
+using GitOpsOperator.Monitoring.Steps.Comparison;
 using GitOpsOperator.Reconcile.Decisions;
 using GitOpsOperator.Reconcile.Status;
+using GitOpsOperator.Reconcile.Status.Health;
 
 namespace GitOpsOperator.Domains.Alertmanager.Reporting;
 

@@ -1,4 +1,4 @@
-using GitOpsOperator.Specs.Kubernetes;
+using GitOpsOperator.Monitoring.Rendering.Containers;
 using GitOpsOperator.Specs.Reading;
 
 namespace GitOpsOperator.Domains.Alertmanager.Spec;

@@ -1,6 +1,3 @@
-using System.Text.RegularExpressions;
-using GitOpsOperator.Specs.Kubernetes;
-
 namespace GitOpsOperator.Domains.Alertmanager.Spec;
 
 /// <summary>

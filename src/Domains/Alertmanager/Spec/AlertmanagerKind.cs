@@ -1,8 +1,7 @@
-using GitOpsOperator.Monitoring.Spec;
-using GitOpsOperator.Reconcile.Members;
-using GitOpsOperator.Specs.Kubernetes;
+using GitOpsOperator.Monitoring.Spec.Pods;
+using GitOpsOperator.Reconcile.Members.Settings;
+using GitOpsOperator.Specs.Findings;
 using GitOpsOperator.Specs.Reading;
-using GitOpsOperator.Specs.Yaml;
 
 namespace GitOpsOperator.Domains.Alertmanager.Spec;
 

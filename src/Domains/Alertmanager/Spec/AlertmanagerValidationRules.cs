@@ -1,3 +1,5 @@
+using GitOpsOperator.Specs.Findings;
+
 namespace GitOpsOperator.Domains.Alertmanager.Spec;
 
 /// <summary>The validation rules that are specific to Alertmanager and AlertmanagerConfig manifests.</summary>

@@ -1,6 +1,4 @@
-using GitOpsOperator.Specs.Kubernetes;
 using GitOpsOperator.Specs.Reading;
-using GitOpsOperator.Specs.Yaml;
 
 namespace GitOpsOperator.Domains.Alertmanager.Spec;
 

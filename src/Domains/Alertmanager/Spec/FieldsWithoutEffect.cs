@@ -1,5 +1,4 @@
-using System.Text.RegularExpressions;
-using GitOpsOperator.Specs.Kubernetes;
+using GitOpsOperator.Monitoring.Rendering.Containers;
 
 namespace GitOpsOperator.Domains.Alertmanager.Spec;
 

@@ -1,7 +1,5 @@
 using System.Net;
 using System.Text;
-using GitOpsOperator.Monitoring.Spec;
-using GitOpsOperator.Specs.Kubernetes;
 using GitOpsOperator.Specs.Reading;
 
 namespace GitOpsOperator.Domains.Alertmanager.Spec;

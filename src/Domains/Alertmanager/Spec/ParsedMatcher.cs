@@ -1,6 +1,3 @@
-using System.Text.RegularExpressions;
-using GitOpsOperator.Specs.Yaml;
-
 namespace GitOpsOperator.Domains.Alertmanager.Spec;
 
 /// <summary>A route's matcher as the validators compare it, from an AlertmanagerConfig or from Alertmanager's native format.</summary>

@@ -1,6 +1,3 @@
-using GitOpsOperator.Monitoring.Spec;
-using GitOpsOperator.Specs.Yaml;
-
 namespace GitOpsOperator.Domains.Alertmanager.Spec;
 
 /// <summary>

@@ -1,5 +1,5 @@
-using GitOpsOperator.Monitoring.Spec;
-using GitOpsOperator.Specs.Yaml;
+using GitOpsOperator.Specs.Findings;
+using GitOpsOperator.Specs.Values;
 
 namespace GitOpsOperator.Domains.Alertmanager.Spec;
 

@@ -1,6 +1,5 @@
-using GitOpsOperator.Specs.Kubernetes;
+using GitOpsOperator.Monitoring.Rendering.Containers;
 using GitOpsOperator.Specs.Reading;
-using GitOpsOperator.Specs.Yaml;
 
 namespace GitOpsOperator.Domains.Alertmanager.Spec;
 

@@ -1,6 +1,7 @@
-using GitOpsOperator.Domains.Alertmanager.Live;
 using GitOpsOperator.Domains.Alertmanager.Rendering;
+using GitOpsOperator.Monitoring.Steps.Comparison;
 using GitOpsOperator.Reconcile.Decisions;
+using GitOpsOperator.Reconcile.Decisions.Approvals;
 
 namespace GitOpsOperator.Domains.Alertmanager.Steps;
 

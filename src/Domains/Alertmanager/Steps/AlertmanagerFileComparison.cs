@@ -1,6 +1,4 @@
-using GitOpsOperator.Domains.Alertmanager.Configuration;
-using GitOpsOperator.Domains.Alertmanager.Live;
-using GitOpsOperator.Domains.Alertmanager.Spec;
+using GitOpsOperator.Monitoring.Steps.Comparison;
 
 namespace GitOpsOperator.Domains.Alertmanager.Steps;
 

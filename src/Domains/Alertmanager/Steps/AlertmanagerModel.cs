@@ -1,4 +1,3 @@
-using GitOpsOperator.Domains.Alertmanager.Live;
 using GitOpsOperator.Domains.Alertmanager.Rendering;
 
 namespace GitOpsOperator.Domains.Alertmanager.Steps;

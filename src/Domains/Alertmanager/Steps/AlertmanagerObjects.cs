@@ -1,7 +1,7 @@
-using GitOpsOperator.Domains.Alertmanager.Configuration;
-using GitOpsOperator.Domains.Alertmanager.Live;
 using GitOpsOperator.Domains.Alertmanager.Rendering;
-using GitOpsOperator.Drift.Comparison;
+using GitOpsOperator.Drift.Comparison.Adoption;
+using GitOpsOperator.Monitoring.Rendering;
+using GitOpsOperator.Monitoring.Steps.Execution;
 using k8s.Models;
 
 namespace GitOpsOperator.Domains.Alertmanager.Steps;

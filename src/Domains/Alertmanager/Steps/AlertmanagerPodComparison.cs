@@ -1,5 +1,5 @@
-using GitOpsOperator.Domains.Alertmanager.Live;
 using GitOpsOperator.Domains.Alertmanager.Rendering;
+using GitOpsOperator.Monitoring.Steps.Comparison;
 
 namespace GitOpsOperator.Domains.Alertmanager.Steps;
 

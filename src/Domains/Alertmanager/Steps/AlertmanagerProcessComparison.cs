@@ -1,4 +1,4 @@
-using GitOpsOperator.Domains.Alertmanager.Live;
+using GitOpsOperator.Monitoring.Steps.Comparison;
 
 namespace GitOpsOperator.Domains.Alertmanager.Steps;
 

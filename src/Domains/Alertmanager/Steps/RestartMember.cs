@@ -1,6 +1,5 @@
-using GitOpsOperator.Domains.Alertmanager.Live;
-using GitOpsOperator.Monitoring.Live.Access;
-using GitOpsOperator.Reconcile.Decisions;
+using GitOpsOperator.Monitoring.Steps.Execution;
+using GitOpsOperator.Reconcile.Decisions.Steps;
 
 namespace GitOpsOperator.Domains.Alertmanager.Steps;
 

@@ -1,8 +1,9 @@
 using System.Text.Json;
-using GitOpsOperator.Domains.Alertmanager.Live;
-using GitOpsOperator.Monitoring.Live.Access;
-using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Objects;
+using GitOpsOperator.Monitoring.Rendering;
+using GitOpsOperator.Monitoring.Steps.Execution;
+using GitOpsOperator.Reconcile.Decisions.Approvals;
+using GitOpsOperator.Reconcile.Decisions.Steps;
+using GitOpsOperator.Reconcile.Objects.Writing;
 
 namespace GitOpsOperator.Domains.Alertmanager.Steps;
 

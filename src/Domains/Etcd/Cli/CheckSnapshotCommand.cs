@@ -1,7 +1,6 @@
 using System.CommandLine;
 using System.Text;
-using GitOpsOperator.Domains.Etcd.Planning;
-using GitOpsOperator.Domains.Etcd.Spec;
+using GitOpsOperator.Domains.Etcd.Planning.Rollout;
 using GitOpsOperator.Reconcile.Commands;
 
 namespace GitOpsOperator.Domains.Etcd.Cli;

@@ -1,7 +1,5 @@
 using System.CommandLine;
-using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Live.Access;
-using GitOpsOperator.Domains.Etcd.Rendering;
 using GitOpsOperator.Reconcile.Commands;
 
 namespace GitOpsOperator.Domains.Etcd.Cli;

@@ -1,6 +1,4 @@
-using GitOpsOperator.Domains.Etcd.Live;
-using GitOpsOperator.Reconcile.Backups;
-using k8s.Models;
+using GitOpsOperator.Reconcile.Backups.Catalog;
 
 namespace GitOpsOperator.Domains.Etcd.Cli;
 

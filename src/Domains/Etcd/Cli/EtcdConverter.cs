@@ -1,6 +1,6 @@
 using GitOpsOperator.Domains.Etcd.Migration;
-using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Reconcile.Commands;
+using GitOpsOperator.Specs.Findings;
 
 namespace GitOpsOperator.Domains.Etcd.Cli;
 

@@ -1,11 +1,7 @@
-using GitOpsOperator.Domains.Etcd.Live;
-using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Drift.Comparison;
-using GitOpsOperator.Reconcile.Members;
-using k8s.Models;
 
-namespace GitOpsOperator.Domains.Etcd.Rendering;
+namespace GitOpsOperator.Domains.Etcd.Drifts;
 
 /// <summary>Reports certificate Secrets that were deleted or edited. The entries name keys, and never contain their values.</summary>
 internal static class CertificateDrift

@@ -1,11 +1,8 @@
 using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
-using GitOpsOperator.Domains.Etcd.Live;
-using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Drift.Comparison;
-using k8s.Models;
 
-namespace GitOpsOperator.Domains.Etcd.Rendering;
+namespace GitOpsOperator.Domains.Etcd.Drifts;
 
 /// <summary>Remembers the causes of one cluster's differences that its objects do not show. The data is lost on restart.</summary>
 internal sealed class DriftMemory

@@ -1,8 +1,6 @@
-using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Drift.Comparison;
-using GitOpsOperator.Reconcile.Members;
 
-namespace GitOpsOperator.Domains.Etcd.Rendering;
+namespace GitOpsOperator.Domains.Etcd.Drifts;
 
 internal static class EtcdDesiredChanges
 {

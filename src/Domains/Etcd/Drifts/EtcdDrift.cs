@@ -1,11 +1,10 @@
 using System.Collections.Concurrent;
-using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Drift.Comparison;
 using GitOpsOperator.Drift.Owners;
-using GitOpsOperator.Reconcile.Objects;
+using GitOpsOperator.Reconcile.Objects.Drifts;
 
-namespace GitOpsOperator.Domains.Etcd.Rendering;
+namespace GitOpsOperator.Domains.Etcd.Drifts;
 
 /// <summary>Combines the engine's comparison of the objects with the checks of etcd's processes, certificates and users.</summary>
 internal sealed class EtcdDrift(KubernetesView view, DriftDetector detector)

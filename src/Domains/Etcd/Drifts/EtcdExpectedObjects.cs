@@ -1,11 +1,9 @@
-using GitOpsOperator.Domains.Etcd.Live;
+using GitOpsOperator.Domains.Etcd.Live.Observing;
 using GitOpsOperator.Drift.Comparison;
 using GitOpsOperator.Drift.Owners;
-using GitOpsOperator.Reconcile.Members;
-using GitOpsOperator.Reconcile.Objects;
-using k8s.Models;
+using GitOpsOperator.Reconcile.Objects.Drifts;
 
-namespace GitOpsOperator.Domains.Etcd.Rendering;
+namespace GitOpsOperator.Domains.Etcd.Drifts;
 
 /// <summary>Lists the objects of a running etcd cluster. Each member is rendered from the manifest that applies to that member.</summary>
 internal sealed class EtcdExpectedObjects(EtcdTarget acceptedTarget, EtcdLive live, EtcdHashes hashes)

@@ -1,8 +1,8 @@
-using GitOpsOperator.Domains.Etcd.Spec;
-using GitOpsOperator.Drift.Comparison;
-using GitOpsOperator.Reconcile.Objects;
+using GitOpsOperator.Domains.Etcd.Spec.Options;
+using GitOpsOperator.Drift.Comparison.Adoption;
+using GitOpsOperator.Reconcile.Objects.Drifts;
 
-namespace GitOpsOperator.Domains.Etcd.Rendering;
+namespace GitOpsOperator.Domains.Etcd.Drifts;
 
 /// <summary>The manifest fields that can keep a manual edit of a member's StatefulSet.</summary>
 internal static class EtcdWorkloadFields

@@ -1,7 +1,4 @@
-using GitOpsOperator.Domains.Etcd.Live;
-using GitOpsOperator.Domains.Etcd.Spec;
-
-namespace GitOpsOperator.Domains.Etcd.Rendering;
+namespace GitOpsOperator.Domains.Etcd.Drifts;
 
 /// <summary>Decides which members should have their Kubernetes objects, for both the planner and the drift detector.</summary>
 internal static class MemberExpectation

@@ -1,8 +1,6 @@
-using GitOpsOperator.Domains.Etcd.Live;
-using GitOpsOperator.Domains.Etcd.Spec;
-using GitOpsOperator.Reconcile.Members;
+using GitOpsOperator.Domains.Etcd.Live.Observing;
 
-namespace GitOpsOperator.Domains.Etcd.Rendering;
+namespace GitOpsOperator.Domains.Etcd.Drifts;
 
 /// <summary>Decides whether a member needs a restart to match the desired state.</summary>
 internal static class OutdatedMember

@@ -1,8 +1,7 @@
-using GitOpsOperator.Domains.Etcd.Live;
-using GitOpsOperator.Domains.Etcd.Spec;
-using GitOpsOperator.Reconcile.Objects;
+using GitOpsOperator.Domains.Etcd.Spec.Options;
+using GitOpsOperator.Reconcile.Objects.Pods;
 
-namespace GitOpsOperator.Domains.Etcd.Rendering;
+namespace GitOpsOperator.Domains.Etcd.Drifts;
 
 /// <summary>The groups of pending settings that a repair may apply outside the maintenance window.</summary>
 [Flags]

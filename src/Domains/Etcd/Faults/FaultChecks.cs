@@ -1,8 +1,4 @@
-using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Planning;
-using GitOpsOperator.Domains.Etcd.Rendering;
-using GitOpsOperator.Domains.Etcd.Spec;
-using GitOpsOperator.Domains.Etcd.Steps;
 using GitOpsOperator.Reconcile.Decisions;
 using GitOpsOperator.Reconcile.Plans;
 

@@ -1,4 +1,5 @@
 using GitOpsOperator.Reconcile.Plans;
+using GitOpsOperator.Specs.Text;
 
 namespace GitOpsOperator.Domains.Etcd.Faults;
 

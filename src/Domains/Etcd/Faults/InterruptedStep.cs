@@ -1,6 +1,3 @@
-using GitOpsOperator.Domains.Etcd.Live;
-using GitOpsOperator.Domains.Etcd.Steps;
-
 namespace GitOpsOperator.Domains.Etcd.Faults;
 
 /// <summary>Lists the intermediate states that remain if the operator is killed between the API calls of a step.</summary>

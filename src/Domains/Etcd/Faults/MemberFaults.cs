@@ -1,5 +1,4 @@
-using GitOpsOperator.Domains.Etcd.Live;
-using static GitOpsOperator.Domains.Etcd.Live.UnresponsiveMember;
+using static GitOpsOperator.Domains.Etcd.Live.Facts.UnresponsiveMember;
 
 namespace GitOpsOperator.Domains.Etcd.Faults;
 

@@ -1,6 +1,6 @@
 using System.Numerics;
-using GitOpsOperator.Domains.Etcd.Spec;
-using GitOpsOperator.Reconcile.Backups;
+using GitOpsOperator.Reconcile.Backups.Settings;
+using GitOpsOperator.Specs.Findings;
 using GitOpsOperator.Specs.Reading;
 using GitOpsOperator.Specs.Yaml;
 

@@ -1,4 +1,5 @@
-using GitOpsOperator.Domains.Etcd.Spec;
+using GitOpsOperator.Domains.Etcd.Spec.Options;
+using GitOpsOperator.Specs.Findings;
 
 namespace GitOpsOperator.Domains.Etcd.Migration;
 

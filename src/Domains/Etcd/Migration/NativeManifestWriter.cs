@@ -1,5 +1,4 @@
 using System.Text.Json;
-using GitOpsOperator.Domains.Etcd.Spec;
 using YamlDotNet.Serialization;
 
 namespace GitOpsOperator.Domains.Etcd.Migration;

@@ -1,4 +1,4 @@
-using GitOpsOperator.Domains.Etcd.Spec;
+using GitOpsOperator.Specs.Findings;
 using GitOpsOperator.Specs.Kubernetes;
 using GitOpsOperator.Specs.Reading;
 using GitOpsOperator.Specs.Yaml;

@@ -1,6 +1,5 @@
-using GitOpsOperator.Domains.Etcd.Live;
-using GitOpsOperator.Domains.Etcd.Spec;
-using GitOpsOperator.Reconcile.Decisions;
+using GitOpsOperator.Domains.Etcd.Spec.Backups;
+using GitOpsOperator.Reconcile.Decisions.Approvals;
 using static System.FormattableString;
 
 namespace GitOpsOperator.Domains.Etcd.Planning;

@@ -1,4 +1,13 @@
-using GitOpsOperator.Domains.Etcd.Steps;
+using GitOpsOperator.Domains.Etcd.Planning.Acceptance;
+using GitOpsOperator.Domains.Etcd.Planning.Backups;
+using GitOpsOperator.Domains.Etcd.Planning.Import;
+using GitOpsOperator.Domains.Etcd.Planning.Lifecycle;
+using GitOpsOperator.Domains.Etcd.Planning.Maintenance;
+using GitOpsOperator.Domains.Etcd.Planning.Membership;
+using GitOpsOperator.Domains.Etcd.Planning.Ownership;
+using GitOpsOperator.Domains.Etcd.Planning.Recovery;
+using GitOpsOperator.Domains.Etcd.Planning.Rollout;
+using GitOpsOperator.Domains.Etcd.Planning.Security;
 using GitOpsOperator.Reconcile.Decisions;
 using static GitOpsOperator.Domains.Etcd.Planning.RuleTraits;
 

@@ -1,6 +1,4 @@
-using GitOpsOperator.Domains.Etcd.Live;
-using k8s.Models;
-using static GitOpsOperator.Reconcile.Objects.RenderedHash;
+using static GitOpsOperator.Reconcile.Objects.Writing.RenderedHash;
 
 namespace GitOpsOperator.Domains.Etcd.Rendering;
 

@@ -1,8 +1,4 @@
-using GitOpsOperator.Domains.Etcd.Live;
-using GitOpsOperator.Domains.Etcd.Spec;
-using GitOpsOperator.Reconcile.Members;
 using GitOpsOperator.Specs.Reading;
-using k8s.Models;
 
 namespace GitOpsOperator.Domains.Etcd.Rendering;
 

@@ -1,8 +1,5 @@
-using GitOpsOperator.Domains.Etcd.Live;
-using GitOpsOperator.Domains.Etcd.Spec;
+using GitOpsOperator.Domains.Etcd.Spec.Backups;
 using GitOpsOperator.Reconcile.Backups;
-using GitOpsOperator.Reconcile.Members;
-using k8s.Models;
 
 namespace GitOpsOperator.Domains.Etcd.Rendering;
 

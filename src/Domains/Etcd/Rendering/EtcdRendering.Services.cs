@@ -1,8 +1,5 @@
-using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Drift.Owners;
-using GitOpsOperator.Reconcile.Members;
-using k8s.Models;
-using static GitOpsOperator.Reconcile.Objects.RenderedHash;
+using static GitOpsOperator.Reconcile.Objects.Writing.RenderedHash;
 
 namespace GitOpsOperator.Domains.Etcd.Rendering;
 

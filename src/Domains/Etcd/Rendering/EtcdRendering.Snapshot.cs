@@ -1,9 +1,9 @@
 using System.Text.Json;
-using GitOpsOperator.Domains.Etcd.Live;
-using GitOpsOperator.Domains.Etcd.Spec;
+using GitOpsOperator.Domains.Etcd.Spec.Pods;
 using GitOpsOperator.Reconcile.Backups;
-using GitOpsOperator.Reconcile.Members;
-using k8s.Models;
+using GitOpsOperator.Reconcile.Backups.Catalog;
+using GitOpsOperator.Reconcile.Backups.Scheduling;
+using GitOpsOperator.Specs.Values;
 
 namespace GitOpsOperator.Domains.Etcd.Rendering;
 

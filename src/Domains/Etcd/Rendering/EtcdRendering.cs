@@ -1,12 +1,9 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using GitOpsOperator.Domains.Etcd.Live;
-using GitOpsOperator.Domains.Etcd.Spec;
+using GitOpsOperator.Domains.Etcd.Spec.Pods;
 using GitOpsOperator.Drift.Owners;
-using GitOpsOperator.Reconcile.Members;
-using GitOpsOperator.Reconcile.Objects;
-using k8s.Models;
-using static GitOpsOperator.Reconcile.Objects.RenderedHash;
+using GitOpsOperator.Reconcile.Objects.Writing;
+using static GitOpsOperator.Reconcile.Objects.Writing.RenderedHash;
 
 namespace GitOpsOperator.Domains.Etcd.Rendering;
 

@@ -1,6 +1,3 @@
-using GitOpsOperator.Domains.Etcd.Spec;
-using GitOpsOperator.Reconcile.Members;
-
 namespace GitOpsOperator.Domains.Etcd.Rendering;
 
 /// <summary>

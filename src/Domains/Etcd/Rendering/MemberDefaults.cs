@@ -1,6 +1,4 @@
-using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Drift.Owners;
-using k8s.Models;
 
 namespace GitOpsOperator.Domains.Etcd.Rendering;
 

@@ -1,6 +1,6 @@
-using GitOpsOperator.Domains.Etcd.Live;
-using GitOpsOperator.Domains.Etcd.Spec;
-using GitOpsOperator.Reconcile.Members;
+using GitOpsOperator.Domains.Etcd.Drifts;
+using GitOpsOperator.Domains.Etcd.Live.Observing;
+using GitOpsOperator.Domains.Etcd.Spec.Pods;
 
 namespace GitOpsOperator.Domains.Etcd.Rendering;
 

@@ -1,6 +1,4 @@
 using GitOpsOperator.Drift.Owners;
-using GitOpsOperator.Reconcile.Members;
-using k8s.Models;
 
 namespace GitOpsOperator.Domains.Etcd.Rendering;
 

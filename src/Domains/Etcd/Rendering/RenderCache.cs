@@ -1,5 +1,4 @@
-using GitOpsOperator.Domains.Etcd.Live;
-using GitOpsOperator.Reconcile.Objects;
+using GitOpsOperator.Reconcile.Objects.Caching;
 
 namespace GitOpsOperator.Domains.Etcd.Rendering;
 

@@ -1,3 +1,5 @@
+using GitOpsOperator.Specs.Values;
+
 namespace GitOpsOperator.Domains.Etcd.Rendering;
 
 /// <param name="Image">The operator's own image.</param>

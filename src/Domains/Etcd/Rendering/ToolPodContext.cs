@@ -1,7 +1,5 @@
-using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Drift.Owners;
-using k8s.Models;
 
 namespace GitOpsOperator.Domains.Etcd.Rendering;
 

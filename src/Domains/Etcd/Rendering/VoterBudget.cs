@@ -1,4 +1,4 @@
-using GitOpsOperator.Domains.Etcd.Live;
+using GitOpsOperator.Domains.Etcd.Drifts;
 
 namespace GitOpsOperator.Domains.Etcd.Rendering;
 

@@ -1,7 +1,10 @@
-using GitOpsOperator.Domains.Etcd.Live;
+using GitOpsOperator.Domains.Etcd.Live.Timers;
 using GitOpsOperator.Domains.Etcd.Planning;
-using GitOpsOperator.Reconcile.Backups;
+using GitOpsOperator.Domains.Etcd.Planning.Backups;
+using GitOpsOperator.Reconcile.Backups.Catalog;
+using GitOpsOperator.Reconcile.Backups.Scheduling;
 using GitOpsOperator.Reconcile.Status;
+using GitOpsOperator.Specs.Text;
 
 namespace GitOpsOperator.Domains.Etcd.Reporting;
 

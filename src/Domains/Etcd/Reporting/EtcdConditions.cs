@@ -1,9 +1,11 @@
-using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Planning;
-using GitOpsOperator.Domains.Etcd.Steps;
-using GitOpsOperator.Reconcile.Backups;
+using GitOpsOperator.Domains.Etcd.Planning.Import;
+using GitOpsOperator.Domains.Etcd.Planning.Lifecycle;
+using GitOpsOperator.Domains.Etcd.Planning.Rollout;
+using GitOpsOperator.Reconcile.Backups.Catalog;
 using GitOpsOperator.Reconcile.Decisions;
 using GitOpsOperator.Reconcile.Status;
+using GitOpsOperator.Specs.Text;
 
 namespace GitOpsOperator.Domains.Etcd.Reporting;
 

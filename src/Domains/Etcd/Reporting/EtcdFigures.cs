@@ -1,5 +1,5 @@
-using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Reconcile.Status;
+using GitOpsOperator.Reconcile.Status.Text;
 
 namespace GitOpsOperator.Domains.Etcd.Reporting;
 

@@ -1,6 +1,6 @@
-using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Planning;
 using GitOpsOperator.Reconcile.Status;
+using GitOpsOperator.Specs.Text;
 
 namespace GitOpsOperator.Domains.Etcd.Reporting;
 

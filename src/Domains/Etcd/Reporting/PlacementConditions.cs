@@ -1,4 +1,5 @@
 using GitOpsOperator.Domains.Etcd.Planning;
+using GitOpsOperator.Domains.Etcd.Planning.Membership;
 using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Reconcile.Status;
 

@@ -1,5 +1,6 @@
-using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Planning;
+using GitOpsOperator.Domains.Etcd.Planning.Lifecycle;
+using GitOpsOperator.Domains.Etcd.Planning.Ownership;
 using GitOpsOperator.Reconcile.Status;
 
 namespace GitOpsOperator.Domains.Etcd.Reporting;

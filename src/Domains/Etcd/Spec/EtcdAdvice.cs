@@ -1,6 +1,6 @@
+using GitOpsOperator.Domains.Etcd.Spec.Pods;
 using GitOpsOperator.Drift.Owners;
-using GitOpsOperator.Reconcile.Backups;
-using GitOpsOperator.Reconcile.Members;
+using GitOpsOperator.Reconcile.Backups.Settings;
 using GitOpsOperator.Specs.Reading;
 using GitOpsOperator.Specs.Yaml;
 

@@ -1,5 +1,8 @@
-using GitOpsOperator.Reconcile.Backups;
-using GitOpsOperator.Reconcile.Members;
+using GitOpsOperator.Domains.Etcd.Spec.Backups;
+using GitOpsOperator.Domains.Etcd.Spec.Options;
+using GitOpsOperator.Domains.Etcd.Spec.Pods;
+using GitOpsOperator.Reconcile.Backups.Settings;
+using GitOpsOperator.Specs.Findings;
 using GitOpsOperator.Specs.Kubernetes;
 using GitOpsOperator.Specs.Reading;
 

@@ -1,4 +1,5 @@
-using GitOpsOperator.Reconcile.Backups;
+using GitOpsOperator.Domains.Etcd.Spec.Options;
+using GitOpsOperator.Reconcile.Backups.Settings;
 using GitOpsOperator.Specs.Kubernetes;
 using GitOpsOperator.Specs.Yaml;
 

@@ -1,3 +1,4 @@
+using GitOpsOperator.Domains.Etcd.Spec.Backups;
 using GitOpsOperator.Specs.Kubernetes;
 
 namespace GitOpsOperator.Domains.Etcd.Spec;

@@ -1,5 +1,6 @@
 using GitOpsOperator.Specs.Reading;
-using static GitOpsOperator.Domains.Etcd.Spec.EtcdVolumeSizing;
+using GitOpsOperator.Specs.Values;
+using static GitOpsOperator.Domains.Etcd.Spec.Pods.EtcdVolumeSizing;
 
 namespace GitOpsOperator.Domains.Etcd.Spec;
 

@@ -1,6 +1,9 @@
 using System.Text.Json.Serialization;
-using GitOpsOperator.Reconcile.Backups;
-using GitOpsOperator.Reconcile.Members;
+using GitOpsOperator.Domains.Etcd.Spec.Backups;
+using GitOpsOperator.Domains.Etcd.Spec.Options;
+using GitOpsOperator.Domains.Etcd.Spec.Pods;
+using GitOpsOperator.Reconcile.Backups.Settings;
+using GitOpsOperator.Specs.Values;
 
 namespace GitOpsOperator.Domains.Etcd.Spec;
 

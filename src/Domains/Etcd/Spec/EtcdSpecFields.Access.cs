@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using GitOpsOperator.Specs.Values;
 
 namespace GitOpsOperator.Domains.Etcd.Spec;
 

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
-using GitOpsOperator.Reconcile.Backups;
+using GitOpsOperator.Domains.Etcd.Spec.Backups;
+using GitOpsOperator.Reconcile.Backups.Settings;
 
 namespace GitOpsOperator.Domains.Etcd.Spec;
 

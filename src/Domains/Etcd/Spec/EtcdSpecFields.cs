@@ -1,7 +1,8 @@
 using System.Runtime.CompilerServices;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using GitOpsOperator.Reconcile.Members;
+using GitOpsOperator.Domains.Etcd.Spec.Options;
+using GitOpsOperator.Specs.Values;
 
 namespace GitOpsOperator.Domains.Etcd.Spec;
 

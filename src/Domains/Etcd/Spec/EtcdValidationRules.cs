@@ -1,4 +1,4 @@
-using GitOpsOperator.Reconcile.Members;
+using GitOpsOperator.Specs.Findings;
 
 namespace GitOpsOperator.Domains.Etcd.Spec;
 

@@ -1,6 +1,4 @@
-using GitOpsOperator.Domains.Etcd.Live;
-using GitOpsOperator.Domains.Etcd.Rendering;
-using GitOpsOperator.Reconcile.Preflight;
+using GitOpsOperator.Reconcile.Preflight.Restarts;
 
 namespace GitOpsOperator.Domains.Etcd.Steps;
 

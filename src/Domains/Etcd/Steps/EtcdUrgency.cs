@@ -1,5 +1,4 @@
-using GitOpsOperator.Domains.Etcd.Live;
-using GitOpsOperator.Reconcile.Engine;
+using GitOpsOperator.Reconcile.Engine.Loop;
 
 namespace GitOpsOperator.Domains.Etcd.Steps;
 

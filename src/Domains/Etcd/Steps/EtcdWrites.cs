@@ -1,7 +1,5 @@
-using GitOpsOperator.Domains.Etcd.Live;
-using GitOpsOperator.Domains.Etcd.Rendering;
-using GitOpsOperator.Reconcile.Preflight;
-using k8s.Models;
+using GitOpsOperator.Domains.Etcd.Steps.Certificates;
+using GitOpsOperator.Reconcile.Preflight.Admission;
 
 namespace GitOpsOperator.Domains.Etcd.Steps;
 

@@ -1,9 +1,7 @@
 using GitOpsOperator.Domains.Prometheus.Checking;
-using GitOpsOperator.Domains.Prometheus.Configuration;
-using GitOpsOperator.Domains.Prometheus.Live;
-using GitOpsOperator.Domains.Prometheus.Spec;
 using GitOpsOperator.Monitoring.Checking;
 using GitOpsOperator.Monitoring.References;
+using GitOpsOperator.Reconcile.Objects.Caching;
 
 namespace GitOpsOperator.Domains.Prometheus.Assembling;
 

@@ -1,6 +1,5 @@
 using GitOpsOperator.Domains.Prometheus.Checking;
-using GitOpsOperator.Domains.Prometheus.Configuration;
-using GitOpsOperator.Domains.Prometheus.Live;
+using GitOpsOperator.Domains.Prometheus.Configuration.Jobs;
 using GitOpsOperator.Monitoring.Checking;
 
 namespace GitOpsOperator.Domains.Prometheus.Assembling;

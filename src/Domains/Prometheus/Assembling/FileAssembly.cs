@@ -1,12 +1,11 @@
 using System.Text;
 using GitOpsOperator.Domains.Prometheus.Checking;
-using GitOpsOperator.Domains.Prometheus.Configuration;
-using GitOpsOperator.Domains.Prometheus.Live;
-using GitOpsOperator.Domains.Prometheus.Spec;
+using GitOpsOperator.Domains.Prometheus.Configuration.Jobs;
+using GitOpsOperator.Domains.Prometheus.Configuration.Rules;
 using GitOpsOperator.Monitoring.Checking;
 using GitOpsOperator.Monitoring.References;
 using GitOpsOperator.Monitoring.Selection;
-using GitOpsOperator.Specs.Kubernetes;
+using GitOpsOperator.Specs.Text;
 
 namespace GitOpsOperator.Domains.Prometheus.Assembling;
 

@@ -1,6 +1,5 @@
 using System.Text;
-using GitOpsOperator.Domains.Prometheus.Configuration;
-using GitOpsOperator.Domains.Prometheus.Live;
+using GitOpsOperator.Monitoring.Rendering.Containers;
 
 namespace GitOpsOperator.Domains.Prometheus.Assembling;
 

@@ -1,9 +1,6 @@
 using GitOpsOperator.Domains.Prometheus.Checking;
-using GitOpsOperator.Domains.Prometheus.Live;
-using GitOpsOperator.Domains.Prometheus.Spec;
 using GitOpsOperator.Monitoring.References;
 using GitOpsOperator.Monitoring.Spec;
-using GitOpsOperator.Specs.Kubernetes;
 
 namespace GitOpsOperator.Domains.Prometheus.Assembling;
 

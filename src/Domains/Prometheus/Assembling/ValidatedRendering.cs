@@ -1,5 +1,5 @@
 using GitOpsOperator.Domains.Prometheus.Checking;
-using GitOpsOperator.Domains.Prometheus.Configuration;
+using GitOpsOperator.Domains.Prometheus.Configuration.Jobs;
 using GitOpsOperator.Monitoring.Checking;
 using GitOpsOperator.Monitoring.References;
 using GitOpsOperator.Monitoring.Selection;

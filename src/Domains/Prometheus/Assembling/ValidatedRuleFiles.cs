@@ -1,8 +1,6 @@
 using System.Text;
 using GitOpsOperator.Domains.Prometheus.Checking;
-using GitOpsOperator.Domains.Prometheus.Configuration;
-using GitOpsOperator.Domains.Prometheus.Live;
-using GitOpsOperator.Domains.Prometheus.Spec;
+using GitOpsOperator.Domains.Prometheus.Configuration.Rules;
 using GitOpsOperator.Monitoring.Checking;
 using GitOpsOperator.Monitoring.Selection;
 

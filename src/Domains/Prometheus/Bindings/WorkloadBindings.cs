@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using GitOpsOperator.Domains.Prometheus.Spec;
 using GitOpsOperator.Drift.Comparison;
 
 namespace GitOpsOperator.Domains.Prometheus.Bindings;

@@ -1,6 +1,4 @@
 using System.Collections.Concurrent;
-using GitOpsOperator.Domains.Prometheus.Live;
-using GitOpsOperator.Domains.Prometheus.Spec;
 using GitOpsOperator.Monitoring.Checking;
 
 namespace GitOpsOperator.Domains.Prometheus.Checking;

@@ -1,5 +1,3 @@
-using System.Text.RegularExpressions;
-
 namespace GitOpsOperator.Domains.Prometheus.Checking;
 
 internal static partial class PromtoolError

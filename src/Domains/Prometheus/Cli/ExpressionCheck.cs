@@ -1,9 +1,10 @@
 using GitOpsOperator.Domains.Prometheus.Checking;
-using GitOpsOperator.Domains.Prometheus.Configuration;
-using GitOpsOperator.Domains.Prometheus.Spec;
+using GitOpsOperator.Domains.Prometheus.Configuration.Rules;
+using GitOpsOperator.Domains.Prometheus.Spec.Validation;
 using GitOpsOperator.Monitoring.Checking;
-using GitOpsOperator.Reconcile.Engine;
-using GitOpsOperator.Specs.Kubernetes;
+using GitOpsOperator.Reconcile.Engine.Contract;
+using GitOpsOperator.Specs.Findings;
+using GitOpsOperator.Specs.Text;
 
 namespace GitOpsOperator.Domains.Prometheus.Cli;
 

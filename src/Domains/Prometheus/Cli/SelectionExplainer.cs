@@ -2,10 +2,8 @@ using System.CommandLine;
 using GitOpsOperator.Domains.Prometheus.Assembling;
 using GitOpsOperator.Domains.Prometheus.Checking;
 using GitOpsOperator.Domains.Prometheus.Preview;
-using GitOpsOperator.Domains.Prometheus.Spec;
 using GitOpsOperator.Monitoring.Reporting;
-using GitOpsOperator.Preview;
-using GitOpsOperator.Reconcile.Engine;
+using GitOpsOperator.Reconcile.Engine.Contract;
 
 namespace GitOpsOperator.Domains.Prometheus.Cli;
 

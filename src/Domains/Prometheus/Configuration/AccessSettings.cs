@@ -1,5 +1,3 @@
-using GitOpsOperator.Specs.Kubernetes;
-
 namespace GitOpsOperator.Domains.Prometheus.Configuration;
 
 /// <summary>Renders the authentication and proxy settings of Prometheus' HTTP clients. Credentials come from Secrets.</summary>

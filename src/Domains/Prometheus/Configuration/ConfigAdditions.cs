@@ -1,5 +1,3 @@
-using GitOpsOperator.Specs.Kubernetes;
-
 namespace GitOpsOperator.Domains.Prometheus.Configuration;
 
 /// <summary>Copies manifest fields into a configuration if the Prometheus version supports them.</summary>

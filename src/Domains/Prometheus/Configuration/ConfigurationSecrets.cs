@@ -1,7 +1,6 @@
 using System.Buffers;
 using System.Collections.Frozen;
-using System.Text.RegularExpressions;
-using GitOpsOperator.Domains.Prometheus.Spec;
+using GitOpsOperator.Reconcile.Objects.Pods;
 
 namespace GitOpsOperator.Domains.Prometheus.Configuration;
 

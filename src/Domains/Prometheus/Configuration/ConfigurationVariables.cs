@@ -1,4 +1,4 @@
-using GitOpsOperator.Domains.Prometheus.Spec;
+using GitOpsOperator.Domains.Prometheus.Configuration.Jobs;
 using GitOpsOperator.Monitoring.Spec;
 
 namespace GitOpsOperator.Domains.Prometheus.Configuration;

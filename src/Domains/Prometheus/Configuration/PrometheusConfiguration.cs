@@ -1,4 +1,5 @@
-using GitOpsOperator.Domains.Prometheus.Spec;
+using GitOpsOperator.Domains.Prometheus.Configuration.Jobs;
+using GitOpsOperator.Domains.Prometheus.Configuration.Sections;
 
 namespace GitOpsOperator.Domains.Prometheus.Configuration;
 

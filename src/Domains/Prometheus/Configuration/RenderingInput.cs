@@ -1,6 +1,3 @@
-using GitOpsOperator.Domains.Prometheus.Spec;
-using GitOpsOperator.Specs.Kubernetes;
-
 namespace GitOpsOperator.Domains.Prometheus.Configuration;
 
 /// <summary>All inputs to the configuration of one Prometheus. The same input always produces the same text.</summary>

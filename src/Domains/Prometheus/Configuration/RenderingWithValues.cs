@@ -1,10 +1,10 @@
 using System.Net;
 using System.Security.Cryptography;
-using GitOpsOperator.Domains.Prometheus.Live.Access;
-using GitOpsOperator.Domains.Prometheus.Spec;
-using GitOpsOperator.Monitoring.Live.Access;
 using GitOpsOperator.Monitoring.References;
+using GitOpsOperator.Monitoring.Rendering.Containers;
 using GitOpsOperator.Monitoring.Selection;
+using GitOpsOperator.Reconcile.Objects.References;
+using GitOpsOperator.Reconcile.Objects.Writing;
 
 namespace GitOpsOperator.Domains.Prometheus.Configuration;
 

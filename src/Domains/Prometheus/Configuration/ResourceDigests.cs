@@ -1,7 +1,6 @@
 using System.Runtime.CompilerServices;
-using GitOpsOperator.Domains.Prometheus.Live;
-using GitOpsOperator.Domains.Prometheus.Live.Access;
-using GitOpsOperator.Domains.Prometheus.Spec;
+using GitOpsOperator.Domains.Prometheus.Configuration.Jobs;
+using GitOpsOperator.Domains.Prometheus.Configuration.Rules;
 
 namespace GitOpsOperator.Domains.Prometheus.Configuration;
 

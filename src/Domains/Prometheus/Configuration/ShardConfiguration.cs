@@ -1,5 +1,4 @@
-using GitOpsOperator.Domains.Prometheus.Spec;
-using GitOpsOperator.Specs.Kubernetes;
+using GitOpsOperator.Domains.Prometheus.Configuration.Sections;
 
 namespace GitOpsOperator.Domains.Prometheus.Configuration;
 

@@ -1,4 +1,4 @@
-using GitOpsOperator.Domains.Prometheus.Spec;
+using GitOpsOperator.Domains.Prometheus.Configuration.Jobs;
 
 namespace GitOpsOperator.Domains.Prometheus.Configuration;
 

@@ -1,6 +1,3 @@
-using GitOpsOperator.Domains.Prometheus.Spec;
-using GitOpsOperator.Specs.Kubernetes;
-
 namespace GitOpsOperator.Domains.Prometheus.Configuration;
 
 /// <summary>Specifies when Prometheus compacts its two-hour blocks.</summary>

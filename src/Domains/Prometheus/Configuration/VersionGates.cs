@@ -1,5 +1,3 @@
-using GitOpsOperator.Domains.Prometheus.Spec;
-
 namespace GitOpsOperator.Domains.Prometheus.Configuration;
 
 /// <summary>

@@ -1,10 +1,6 @@
 using System.Runtime.CompilerServices;
-using GitOpsOperator.Domains.Prometheus.Configuration;
-using GitOpsOperator.Domains.Prometheus.Live;
-using GitOpsOperator.Domains.Prometheus.Live.Access;
 using GitOpsOperator.Monitoring.Health;
-using GitOpsOperator.Monitoring.Live.Access;
-using GitOpsOperator.Reconcile.Status;
+using GitOpsOperator.Reconcile.Status.Health;
 
 namespace GitOpsOperator.Domains.Prometheus.Health;
 

@@ -1,7 +1,5 @@
-using GitOpsOperator.Domains.Prometheus.Configuration;
-using GitOpsOperator.Domains.Prometheus.Live.Access;
 using GitOpsOperator.Monitoring.Health;
-using GitOpsOperator.Reconcile.Status;
+using GitOpsOperator.Reconcile.Status.Health;
 
 namespace GitOpsOperator.Domains.Prometheus.Health;
 

@@ -1,4 +1,3 @@
-using System.Text.RegularExpressions;
 using GitOpsOperator.Monitoring.Health;
 
 namespace GitOpsOperator.Domains.Prometheus.Health;

@@ -1,11 +1,6 @@
 using System.Collections.Concurrent;
-using GitOpsOperator.Domains.Prometheus.Configuration;
-using GitOpsOperator.Domains.Prometheus.Live;
-using GitOpsOperator.Domains.Prometheus.Live.Access;
-using GitOpsOperator.Domains.Prometheus.Spec;
 using GitOpsOperator.Monitoring.Health;
-using GitOpsOperator.Monitoring.Live.Access;
-using GitOpsOperator.Reconcile.Status;
+using GitOpsOperator.Reconcile.Status.Health;
 
 namespace GitOpsOperator.Domains.Prometheus.Health;
 

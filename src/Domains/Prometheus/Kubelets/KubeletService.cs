@@ -1,6 +1,7 @@
 using System.Net;
 using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Drift.Owners;
+using GitOpsOperator.Reconcile.Objects.Writing;
 using k8s;
 using k8s.Autorest;
 using k8s.Models;

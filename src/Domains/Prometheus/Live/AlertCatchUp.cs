@@ -1,5 +1,3 @@
-using GitOpsOperator.Domains.Prometheus.Live.Access;
-
 namespace GitOpsOperator.Domains.Prometheus.Live;
 
 /// <summary>

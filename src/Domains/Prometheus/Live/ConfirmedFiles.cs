@@ -1,7 +1,7 @@
 using System.IO.Compression;
 using System.Text.Json;
 using System.Text.Json.Serialization;
-using GitOpsOperator.Specs.Kubernetes;
+using GitOpsOperator.Reconcile.Objects.Caching;
 using k8s.Models;
 
 namespace GitOpsOperator.Domains.Prometheus.Live;

@@ -1,5 +1,3 @@
-using GitOpsOperator.Specs.Kubernetes;
-
 namespace GitOpsOperator.Domains.Prometheus.Live;
 
 /// <summary>

@@ -1,4 +1,3 @@
-using GitOpsOperator.Domains.Prometheus.Spec;
 using k8s.Models;
 
 namespace GitOpsOperator.Domains.Prometheus.Live;

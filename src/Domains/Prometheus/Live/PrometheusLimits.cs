@@ -1,3 +1,5 @@
+using GitOpsOperator.Monitoring.Rendering;
+
 namespace GitOpsOperator.Domains.Prometheus.Live;
 
 public static class PrometheusLimits

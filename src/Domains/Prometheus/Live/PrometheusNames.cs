@@ -1,6 +1,6 @@
 using System.Text.Json.Serialization;
-using GitOpsOperator.Domains.Prometheus.Spec;
-using GitOpsOperator.Monitoring.Spec;
+using GitOpsOperator.Monitoring.Spec.Pods;
+using GitOpsOperator.Reconcile.Objects.References;
 using k8s.Models;
 
 namespace GitOpsOperator.Domains.Prometheus.Live;

@@ -1,6 +1,3 @@
-using GitOpsOperator.Domains.Prometheus.Live.Access;
-using GitOpsOperator.Domains.Prometheus.Spec;
-
 namespace GitOpsOperator.Domains.Prometheus.Live;
 
 /// <param name="Ready">True if the process has replayed its write-ahead log and serves queries.</param>

@@ -1,7 +1,5 @@
 using System.Collections.Concurrent;
-using GitOpsOperator.Domains.Prometheus.Live.Access;
 using GitOpsOperator.Drift.Cache;
-using GitOpsOperator.Monitoring.Live.Access;
 using GitOpsOperator.Monitoring.Live.Observing;
 using k8s.Models;
 

@@ -1,6 +1,3 @@
-using GitOpsOperator.Domains.Prometheus.Spec;
-using GitOpsOperator.Specs.Kubernetes;
-
 namespace GitOpsOperator.Domains.Prometheus.Live;
 
 /// <summary>

@@ -1,6 +1,3 @@
-using GitOpsOperator.Domains.Prometheus.Spec;
-using GitOpsOperator.Specs.Kubernetes;
-
 namespace GitOpsOperator.Domains.Prometheus.Live;
 
 /// <summary>Relates the retention of a Prometheus to the size of its PVCs.</summary>

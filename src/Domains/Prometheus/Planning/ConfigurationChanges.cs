@@ -1,5 +1,3 @@
-using GitOpsOperator.Domains.Prometheus.Live;
-
 namespace GitOpsOperator.Domains.Prometheus.Planning;
 
 /// <summary>

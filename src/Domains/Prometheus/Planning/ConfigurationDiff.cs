@@ -1,8 +1,5 @@
 using DiffPlex.Renderer;
-using GitOpsOperator.Domains.Prometheus.Configuration;
-using GitOpsOperator.Domains.Prometheus.Live;
-using GitOpsOperator.Domains.Prometheus.Spec;
-using GitOpsOperator.Reconcile.Plans;
+using GitOpsOperator.Reconcile.Plans.Text;
 
 namespace GitOpsOperator.Domains.Prometheus.Planning;
 

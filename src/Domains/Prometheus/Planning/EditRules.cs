@@ -1,4 +1,5 @@
 using GitOpsOperator.Domains.Prometheus.Steps;
+using GitOpsOperator.Monitoring.Steps;
 using static GitOpsOperator.Reconcile.Decisions.Decision<GitOpsOperator.Monitoring.Steps.ServerStep>;
 
 namespace GitOpsOperator.Domains.Prometheus.Planning;

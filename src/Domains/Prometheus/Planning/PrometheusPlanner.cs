@@ -1,8 +1,9 @@
-using GitOpsOperator.Domains.Prometheus.Live;
 using GitOpsOperator.Domains.Prometheus.Rendering;
 using GitOpsOperator.Domains.Prometheus.Steps;
 using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Monitoring.Health;
+using GitOpsOperator.Monitoring.Planning;
+using GitOpsOperator.Monitoring.Steps;
 using GitOpsOperator.Reconcile.Decisions;
 using GitOpsOperator.Reconcile.Plans;
 

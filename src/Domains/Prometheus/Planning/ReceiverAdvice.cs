@@ -1,5 +1,3 @@
-using GitOpsOperator.Domains.Prometheus.Live;
-using GitOpsOperator.Domains.Prometheus.Live.Access;
 using GitOpsOperator.Domains.Prometheus.Rendering;
 
 namespace GitOpsOperator.Domains.Prometheus.Planning;

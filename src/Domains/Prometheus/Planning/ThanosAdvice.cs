@@ -1,6 +1,3 @@
-using GitOpsOperator.Domains.Prometheus.Configuration;
-using GitOpsOperator.Domains.Prometheus.Live;
-
 namespace GitOpsOperator.Domains.Prometheus.Planning;
 
 internal static class ThanosAdvice

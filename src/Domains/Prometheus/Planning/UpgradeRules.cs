@@ -1,4 +1,6 @@
 using GitOpsOperator.Domains.Prometheus.Steps;
+using GitOpsOperator.Monitoring.Planning;
+using GitOpsOperator.Monitoring.Steps;
 using GitOpsOperator.Reconcile.Decisions;
 using static GitOpsOperator.Reconcile.Decisions.Decision<GitOpsOperator.Monitoring.Steps.ServerStep>;
 

@@ -1,5 +1,3 @@
-using GitOpsOperator.Preview;
-
 namespace GitOpsOperator.Domains.Prometheus.Preview;
 
 /// <summary>Runs the state machine of <c>AlertingRule.Eval</c> in Prometheus's rules/alerting.go on the result of a range query.</summary>

@@ -1,6 +1,3 @@
-using GitOpsOperator.Monitoring.Live.Access;
-using GitOpsOperator.Preview;
-
 namespace GitOpsOperator.Domains.Prometheus.Preview;
 
 /// <summary>The periods in which a server has no sample at all, because of its retention or an outage.</summary>

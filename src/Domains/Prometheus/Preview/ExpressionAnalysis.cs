@@ -1,5 +1,4 @@
-using GitOpsOperator.Domains.Prometheus.Spec;
-using GitOpsOperator.Preview;
+using GitOpsOperator.Domains.Prometheus.Preview.Impact;
 using static GitOpsOperator.Domains.Prometheus.Preview.ExpressionTokens;
 
 namespace GitOpsOperator.Domains.Prometheus.Preview;

@@ -1,4 +1,4 @@
-using GitOpsOperator.Preview;
+using GitOpsOperator.Domains.Prometheus.Preview.Impact;
 
 namespace GitOpsOperator.Domains.Prometheus.Preview;
 

@@ -1,5 +1,4 @@
-using System.Text.RegularExpressions;
-using GitOpsOperator.Domains.Prometheus.Configuration;
+using GitOpsOperator.Domains.Prometheus.Configuration.Rules;
 
 namespace GitOpsOperator.Domains.Prometheus.Preview;
 

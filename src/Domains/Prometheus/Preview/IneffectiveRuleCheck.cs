@@ -1,6 +1,3 @@
-using GitOpsOperator.Monitoring.Live.Access;
-using GitOpsOperator.Preview;
-
 namespace GitOpsOperator.Domains.Prometheus.Preview;
 
 /// <summary>Searches for reasons why a rule cannot fire although its selectors have series. Use one instance for each rule.</summary>

@@ -1,5 +1,3 @@
-using System.Text.RegularExpressions;
-
 namespace GitOpsOperator.Domains.Prometheus.Preview;
 
 /// <summary>Expands the templates in a rule's labels that only copy another label.</summary>

@@ -1,7 +1,4 @@
-using GitOpsOperator.Domains.Prometheus.Live;
-using GitOpsOperator.Domains.Prometheus.Spec;
-using GitOpsOperator.Monitoring.Live.Access;
-using GitOpsOperator.Preview;
+using GitOpsOperator.Domains.Prometheus.Preview.Impact;
 using GitOpsOperator.Reconcile.Connecting;
 
 namespace GitOpsOperator.Domains.Prometheus.Preview;

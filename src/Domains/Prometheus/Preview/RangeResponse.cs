@@ -1,6 +1,4 @@
 using System.Text.Json;
-using GitOpsOperator.Monitoring.Live.Access;
-using GitOpsOperator.Preview;
 
 namespace GitOpsOperator.Domains.Prometheus.Preview;
 

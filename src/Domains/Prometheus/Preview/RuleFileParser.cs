@@ -1,6 +1,6 @@
 using System.Text.Json;
-using GitOpsOperator.Domains.Prometheus.Spec;
-using GitOpsOperator.Preview;
+using GitOpsOperator.Specs.Findings;
+using GitOpsOperator.Specs.Values;
 using static GitOpsOperator.Domains.Prometheus.Spec.ConfigReader;
 
 namespace GitOpsOperator.Domains.Prometheus.Preview;

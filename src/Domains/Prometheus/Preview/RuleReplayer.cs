@@ -1,6 +1,3 @@
-using GitOpsOperator.Monitoring.Live.Access;
-using GitOpsOperator.Preview;
-
 namespace GitOpsOperator.Domains.Prometheus.Preview;
 
 /// <summary>Replays alerting rules on the stored samples of a Prometheus, Thanos or Mimir. Use one instance for each preview.</summary>

@@ -1,8 +1,6 @@
-using GitOpsOperator.Domains.Prometheus.Configuration;
-using GitOpsOperator.Domains.Prometheus.Live;
-using GitOpsOperator.Domains.Prometheus.Spec;
-using GitOpsOperator.Preview;
-using GitOpsOperator.Specs.Kubernetes;
+using GitOpsOperator.Domains.Prometheus.Configuration.Jobs;
+using GitOpsOperator.Domains.Prometheus.Configuration.Rules;
+using GitOpsOperator.Domains.Prometheus.Configuration.Sections;
 
 namespace GitOpsOperator.Domains.Prometheus.Preview;
 

@@ -1,5 +1,4 @@
 using System.Text.Json;
-using GitOpsOperator.Preview;
 
 namespace GitOpsOperator.Domains.Prometheus.Preview;
 

@@ -1,5 +1,4 @@
-using GitOpsOperator.Monitoring.Live.Access;
-using GitOpsOperator.Preview;
+using GitOpsOperator.Specs.Values;
 
 namespace GitOpsOperator.Domains.Prometheus.Preview;
 

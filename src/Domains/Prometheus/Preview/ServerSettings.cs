@@ -1,5 +1,3 @@
-using GitOpsOperator.Preview;
-
 namespace GitOpsOperator.Domains.Prometheus.Preview;
 
 /// <param name="Relabelings">The global relabeling rules, followed by the destination's own.</param>

@@ -1,6 +1,4 @@
 using System.Net;
-using GitOpsOperator.Monitoring.Live.Access;
-using GitOpsOperator.Preview;
 
 namespace GitOpsOperator.Domains.Prometheus.Preview;
 

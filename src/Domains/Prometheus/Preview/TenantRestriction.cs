@@ -1,7 +1,5 @@
-using GitOpsOperator.Domains.Prometheus.Configuration;
-using GitOpsOperator.Monitoring.Live.Access;
-using GitOpsOperator.Preview;
-using GitOpsOperator.Specs.Kubernetes;
+using GitOpsOperator.Domains.Prometheus.Configuration.Jobs;
+using GitOpsOperator.Domains.Prometheus.Configuration.Rules;
 
 namespace GitOpsOperator.Domains.Prometheus.Preview;
 

@@ -1,6 +1,3 @@
-using GitOpsOperator.Monitoring.Live.Access;
-using GitOpsOperator.Preview;
-
 namespace GitOpsOperator.Domains.Prometheus.Preview;
 
 /// <summary>Fails every query, for a Prometheus that cannot be queried.</summary>

@@ -1,5 +1,3 @@
-using GitOpsOperator.Preview;
-
 namespace GitOpsOperator.Domains.Prometheus.Preview;
 
 /// <summary>The clauses that decide which series a binary operation pairs, and which labels its result has.</summary>

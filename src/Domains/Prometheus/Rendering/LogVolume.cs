@@ -1,7 +1,3 @@
-using GitOpsOperator.Domains.Prometheus.Configuration;
-using GitOpsOperator.Domains.Prometheus.Live;
-using GitOpsOperator.Domains.Prometheus.Spec;
-using GitOpsOperator.Specs.Kubernetes;
 using k8s.Models;
 
 namespace GitOpsOperator.Domains.Prometheus.Rendering;

@@ -1,9 +1,5 @@
-using GitOpsOperator.Domains.Prometheus.Configuration;
-using GitOpsOperator.Domains.Prometheus.Live;
-using GitOpsOperator.Domains.Prometheus.Live.Access;
-using GitOpsOperator.Domains.Prometheus.Spec;
-using GitOpsOperator.Drift.Comparison;
-using GitOpsOperator.Specs.Kubernetes;
+using GitOpsOperator.Drift.Comparison.Adoption;
+using GitOpsOperator.Monitoring.Rendering.Containers;
 
 namespace GitOpsOperator.Domains.Prometheus.Rendering;
 

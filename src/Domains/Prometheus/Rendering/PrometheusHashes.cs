@@ -1,4 +1,4 @@
-using GitOpsOperator.Domains.Prometheus.Live;
+using GitOpsOperator.Monitoring.Rendering;
 
 namespace GitOpsOperator.Domains.Prometheus.Rendering;
 

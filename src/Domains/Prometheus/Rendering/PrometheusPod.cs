@@ -1,10 +1,9 @@
-using GitOpsOperator.Domains.Prometheus.Configuration;
-using GitOpsOperator.Domains.Prometheus.Live;
-using GitOpsOperator.Domains.Prometheus.Live.Access;
-using GitOpsOperator.Domains.Prometheus.Spec;
-using GitOpsOperator.Monitoring.Spec;
+using GitOpsOperator.Domains.Prometheus.Configuration.Jobs;
+using GitOpsOperator.Monitoring.Rendering;
+using GitOpsOperator.Monitoring.Rendering.Containers;
+using GitOpsOperator.Monitoring.Spec.Pods;
 using k8s.Models;
-using static GitOpsOperator.Monitoring.Spec.KubernetesFields;
+using static GitOpsOperator.Monitoring.Spec.Pods.KubernetesFields;
 
 namespace GitOpsOperator.Domains.Prometheus.Rendering;
 

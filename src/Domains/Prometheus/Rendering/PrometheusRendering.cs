@@ -1,11 +1,10 @@
 using System.Text;
-using GitOpsOperator.Domains.Prometheus.Configuration;
-using GitOpsOperator.Domains.Prometheus.Live;
-using GitOpsOperator.Domains.Prometheus.Live.Access;
-using GitOpsOperator.Domains.Prometheus.Spec;
+using GitOpsOperator.Domains.Prometheus.Configuration.Jobs;
+using GitOpsOperator.Domains.Prometheus.Configuration.Rules;
 using GitOpsOperator.Drift.Owners;
 using GitOpsOperator.Monitoring.References;
-using GitOpsOperator.Monitoring.Spec;
+using GitOpsOperator.Monitoring.Rendering;
+using GitOpsOperator.Monitoring.Spec.Pods;
 using k8s.Models;
 
 namespace GitOpsOperator.Domains.Prometheus.Rendering;

@@ -1,9 +1,7 @@
-using GitOpsOperator.Domains.Prometheus.Configuration;
-using GitOpsOperator.Domains.Prometheus.Live;
-using GitOpsOperator.Domains.Prometheus.Spec;
-using GitOpsOperator.Specs.Kubernetes;
+using GitOpsOperator.Monitoring.Rendering;
+using GitOpsOperator.Monitoring.Rendering.Containers;
 using k8s.Models;
-using static GitOpsOperator.Monitoring.Spec.KubernetesFields;
+using static GitOpsOperator.Monitoring.Spec.Pods.KubernetesFields;
 
 namespace GitOpsOperator.Domains.Prometheus.Rendering;
 

@@ -1,4 +1,3 @@
-using GitOpsOperator.Domains.Prometheus.Live;
 using k8s.Models;
 
 namespace GitOpsOperator.Domains.Prometheus.Rendering;

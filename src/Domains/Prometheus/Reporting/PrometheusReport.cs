@@ -1,12 +1,14 @@
 using System.Text.Json.Nodes;
 using GitOpsOperator.Domains.Prometheus.Health;
-using GitOpsOperator.Domains.Prometheus.Live;
 using GitOpsOperator.Domains.Prometheus.Rendering;
 using GitOpsOperator.Domains.Prometheus.Steps;
-using GitOpsOperator.Monitoring.Live.Access;
 using GitOpsOperator.Monitoring.Reporting;
+using GitOpsOperator.Monitoring.Steps;
+using GitOpsOperator.Monitoring.Steps.Comparison;
 using GitOpsOperator.Reconcile.Decisions;
+using GitOpsOperator.Reconcile.Objects.Caching;
 using GitOpsOperator.Reconcile.Status;
+using GitOpsOperator.Specs.Text;
 
 namespace GitOpsOperator.Domains.Prometheus.Reporting;
 

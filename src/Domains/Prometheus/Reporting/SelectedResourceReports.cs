@@ -1,7 +1,4 @@
-using System.Text.RegularExpressions;
-using GitOpsOperator.Domains.Prometheus.Configuration;
-using GitOpsOperator.Domains.Prometheus.Live;
-using GitOpsOperator.Domains.Prometheus.Spec;
+using GitOpsOperator.Domains.Prometheus.Configuration.Rules;
 using GitOpsOperator.Reconcile.Status;
 
 namespace GitOpsOperator.Domains.Prometheus.Reporting;

@@ -1,5 +1,3 @@
-using System.Text.RegularExpressions;
-
 namespace GitOpsOperator.Domains.Prometheus.Spec;
 
 internal static partial class ConfigReader

@@ -1,5 +1,4 @@
-using GitOpsOperator.Monitoring.Spec;
-using GitOpsOperator.Specs.Kubernetes;
+using GitOpsOperator.Monitoring.Spec.Pods;
 
 namespace GitOpsOperator.Domains.Prometheus.Spec;
 

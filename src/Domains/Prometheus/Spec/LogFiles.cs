@@ -1,5 +1,5 @@
 using System.Text;
-using GitOpsOperator.Specs.Kubernetes;
+using GitOpsOperator.Domains.Prometheus.Spec.Validation;
 using GitOpsOperator.Specs.Reading;
 using GitOpsOperator.Specs.Yaml;
 

@@ -1,5 +1,4 @@
 using GitOpsOperator.Monitoring.Selection;
-using GitOpsOperator.Specs.Kubernetes;
 
 namespace GitOpsOperator.Domains.Prometheus.Spec;
 

@@ -1,6 +1,8 @@
+using GitOpsOperator.Domains.Prometheus.Spec.Validation;
 using GitOpsOperator.Monitoring.Spec;
-using GitOpsOperator.Reconcile.Members;
-using GitOpsOperator.Specs.Kubernetes;
+using GitOpsOperator.Monitoring.Steps.Comparison;
+using GitOpsOperator.Reconcile.Members.Settings;
+using GitOpsOperator.Specs.Findings;
 using GitOpsOperator.Specs.Reading;
 using GitOpsOperator.Specs.Yaml;
 

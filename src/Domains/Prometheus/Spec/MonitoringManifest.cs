@@ -1,5 +1,6 @@
 using GitOpsOperator.Monitoring.Spec;
-using GitOpsOperator.Specs.Kubernetes;
+using GitOpsOperator.Specs.Findings;
+using GitOpsOperator.Specs.Values;
 
 namespace GitOpsOperator.Domains.Prometheus.Spec;
 

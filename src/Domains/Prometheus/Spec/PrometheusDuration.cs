@@ -1,5 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
-using System.Text.RegularExpressions;
+using GitOpsOperator.Specs.Values;
 
 namespace GitOpsOperator.Domains.Prometheus.Spec;
 

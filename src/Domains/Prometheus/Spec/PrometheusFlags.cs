@@ -1,3 +1,5 @@
+using GitOpsOperator.Monitoring.Rendering.Containers;
+
 namespace GitOpsOperator.Domains.Prometheus.Spec;
 
 /// <summary>

@@ -1,6 +1,5 @@
-using System.Text.RegularExpressions;
 using GitOpsOperator.Monitoring.Spec;
-using GitOpsOperator.Specs.Kubernetes;
+using GitOpsOperator.Specs.Findings;
 
 namespace GitOpsOperator.Domains.Prometheus.Spec;
 

@@ -1,5 +1,3 @@
-using GitOpsOperator.Specs.Kubernetes;
-
 namespace GitOpsOperator.Domains.Prometheus.Spec;
 
 /// <summary>The upstream support of Prometheus releases (https://prometheus.io/docs/introduction/release-cycle/).</summary>

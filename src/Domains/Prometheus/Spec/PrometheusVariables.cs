@@ -1,5 +1,5 @@
 using GitOpsOperator.Monitoring.Spec;
-using GitOpsOperator.Specs.Kubernetes;
+using GitOpsOperator.Specs.Findings;
 using GitOpsOperator.Specs.Reading;
 
 namespace GitOpsOperator.Domains.Prometheus.Spec;

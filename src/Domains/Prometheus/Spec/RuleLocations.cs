@@ -1,3 +1,4 @@
+using GitOpsOperator.Specs.Findings;
 using GitOpsOperator.Specs.Yaml;
 
 namespace GitOpsOperator.Domains.Prometheus.Spec;

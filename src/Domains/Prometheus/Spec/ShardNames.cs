@@ -1,6 +1,5 @@
-using System.Text.RegularExpressions;
-using GitOpsOperator.Monitoring.Spec;
-using GitOpsOperator.Specs.Kubernetes;
+using GitOpsOperator.Monitoring.Spec.Pods;
+using GitOpsOperator.Specs.Findings;
 using GitOpsOperator.Specs.Reading;
 
 namespace GitOpsOperator.Domains.Prometheus.Spec;

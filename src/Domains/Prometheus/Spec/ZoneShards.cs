@@ -1,4 +1,4 @@
-using GitOpsOperator.Specs.Kubernetes;
+using GitOpsOperator.Specs.Text;
 
 namespace GitOpsOperator.Domains.Prometheus.Spec;
 

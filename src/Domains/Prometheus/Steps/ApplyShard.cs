@@ -1,5 +1,5 @@
-using GitOpsOperator.Domains.Prometheus.Live;
-using GitOpsOperator.Reconcile.Decisions;
+using GitOpsOperator.Monitoring.Steps;
+using GitOpsOperator.Reconcile.Decisions.Steps;
 
 namespace GitOpsOperator.Domains.Prometheus.Steps;
 

@@ -1,4 +1,4 @@
-using GitOpsOperator.Domains.Prometheus.Live;
+using GitOpsOperator.Monitoring.Steps;
 using GitOpsOperator.Reconcile.Decisions;
 using static GitOpsOperator.Reconcile.Decisions.Decision<GitOpsOperator.Monitoring.Steps.ServerStep>;
 

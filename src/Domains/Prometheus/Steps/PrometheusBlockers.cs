@@ -1,3 +1,4 @@
+using GitOpsOperator.Monitoring.Steps;
 using GitOpsOperator.Reconcile.Decisions;
 
 namespace GitOpsOperator.Domains.Prometheus.Steps;

@@ -1,8 +1,7 @@
-using GitOpsOperator.Domains.Prometheus.Live;
 using GitOpsOperator.Domains.Prometheus.Rendering;
-using GitOpsOperator.Domains.Prometheus.Spec;
-using GitOpsOperator.Monitoring.Live.Access;
-using GitOpsOperator.Reconcile.Decisions;
+using GitOpsOperator.Monitoring.Rendering;
+using GitOpsOperator.Monitoring.Steps.Comparison;
+using GitOpsOperator.Reconcile.Decisions.Approvals;
 
 namespace GitOpsOperator.Domains.Prometheus.Steps;
 

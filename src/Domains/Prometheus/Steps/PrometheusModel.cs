@@ -1,7 +1,5 @@
-using GitOpsOperator.Domains.Prometheus.Configuration;
-using GitOpsOperator.Domains.Prometheus.Live;
 using GitOpsOperator.Domains.Prometheus.Rendering;
-using GitOpsOperator.Domains.Prometheus.Spec;
+using GitOpsOperator.Monitoring.Steps;
 
 namespace GitOpsOperator.Domains.Prometheus.Steps;
 

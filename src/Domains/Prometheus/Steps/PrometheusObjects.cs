@@ -1,9 +1,11 @@
 using GitOpsOperator.Domains.Prometheus.Checking;
-using GitOpsOperator.Domains.Prometheus.Configuration;
-using GitOpsOperator.Domains.Prometheus.Live;
+using GitOpsOperator.Domains.Prometheus.Configuration.Jobs;
 using GitOpsOperator.Domains.Prometheus.Rendering;
-using GitOpsOperator.Drift.Comparison;
-using GitOpsOperator.Reconcile.Preflight;
+using GitOpsOperator.Drift.Comparison.Adoption;
+using GitOpsOperator.Monitoring.Rendering;
+using GitOpsOperator.Monitoring.Steps;
+using GitOpsOperator.Monitoring.Steps.Execution;
+using GitOpsOperator.Reconcile.Preflight.Admission;
 using k8s.Models;
 
 namespace GitOpsOperator.Domains.Prometheus.Steps;

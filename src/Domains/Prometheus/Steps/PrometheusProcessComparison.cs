@@ -1,5 +1,5 @@
-using GitOpsOperator.Domains.Prometheus.Live;
 using GitOpsOperator.Monitoring.Health;
+using GitOpsOperator.Monitoring.Steps.Comparison;
 
 namespace GitOpsOperator.Domains.Prometheus.Steps;
 

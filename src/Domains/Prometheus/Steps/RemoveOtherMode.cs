@@ -1,5 +1,6 @@
-using GitOpsOperator.Domains.Prometheus.Live;
-using GitOpsOperator.Reconcile.Decisions;
+using GitOpsOperator.Monitoring.Steps;
+using GitOpsOperator.Monitoring.Steps.Execution;
+using GitOpsOperator.Reconcile.Decisions.Steps;
 
 namespace GitOpsOperator.Domains.Prometheus.Steps;
 

@@ -1,6 +1,5 @@
-using GitOpsOperator.Domains.Prometheus.Live;
-using GitOpsOperator.Monitoring.Live.Access;
-using GitOpsOperator.Reconcile.Decisions;
+using GitOpsOperator.Monitoring.Steps;
+using GitOpsOperator.Reconcile.Decisions.Steps;
 
 namespace GitOpsOperator.Domains.Prometheus.Steps;
 

@@ -1,7 +1,10 @@
-using GitOpsOperator.Domains.Prometheus.Spec;
 using GitOpsOperator.Monitoring.Health;
+using GitOpsOperator.Monitoring.Planning;
+using GitOpsOperator.Monitoring.Steps;
 using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Status;
+using GitOpsOperator.Reconcile.Decisions.Approvals;
+using GitOpsOperator.Reconcile.Status.Health;
+using GitOpsOperator.Specs.Values;
 
 namespace GitOpsOperator.Domains.Prometheus.Steps;
 

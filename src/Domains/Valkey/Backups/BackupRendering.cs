@@ -1,12 +1,11 @@
 using System.Text.Json;
-using GitOpsOperator.Domains.Valkey.Live;
 using GitOpsOperator.Domains.Valkey.Rendering;
-using GitOpsOperator.Domains.Valkey.Spec;
 using GitOpsOperator.Drift.Owners;
 using GitOpsOperator.Reconcile.Backups;
-using GitOpsOperator.Reconcile.Members;
+using GitOpsOperator.Reconcile.Backups.Catalog;
+using GitOpsOperator.Reconcile.Backups.Scheduling;
+using GitOpsOperator.Reconcile.Backups.Settings;
 using k8s;
-using k8s.Models;
 
 namespace GitOpsOperator.Domains.Valkey.Backups;
 

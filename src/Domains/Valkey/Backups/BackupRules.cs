@@ -1,11 +1,11 @@
-using GitOpsOperator.Domains.Valkey.Live;
 using GitOpsOperator.Domains.Valkey.Planning;
 using GitOpsOperator.Domains.Valkey.Rendering;
-using GitOpsOperator.Domains.Valkey.Steps;
-using GitOpsOperator.Reconcile.Backups;
+using GitOpsOperator.Domains.Valkey.Steps.Backups;
+using GitOpsOperator.Reconcile.Backups.Scheduling;
 using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Preflight;
+using GitOpsOperator.Reconcile.Preflight.Admission;
 using GitOpsOperator.Reconcile.Status;
+using GitOpsOperator.Specs.Findings;
 
 namespace GitOpsOperator.Domains.Valkey.Backups;
 

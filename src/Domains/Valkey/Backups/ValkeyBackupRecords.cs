@@ -1,7 +1,4 @@
-using GitOpsOperator.Domains.Valkey.Live;
-using GitOpsOperator.Domains.Valkey.Spec;
-using GitOpsOperator.Reconcile.Backups;
-using k8s.Models;
+using GitOpsOperator.Reconcile.Backups.Catalog;
 
 namespace GitOpsOperator.Domains.Valkey.Backups;
 

@@ -1,5 +1,4 @@
 using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Members;
 
 namespace GitOpsOperator.Domains.Valkey.Live;
 

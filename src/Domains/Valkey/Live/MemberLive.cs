@@ -1,6 +1,3 @@
-using GitOpsOperator.Domains.Valkey.Spec;
-using GitOpsOperator.Reconcile.Members;
-
 namespace GitOpsOperator.Domains.Valkey.Live;
 
 internal sealed record MemberLive(int Index)

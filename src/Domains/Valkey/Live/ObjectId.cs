@@ -1,10 +1,7 @@
 using System.Text.Json;
-using GitOpsOperator.Domains.Valkey.Spec;
-using GitOpsOperator.Drift.Cache;
-using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Objects;
+using GitOpsOperator.Reconcile.Decisions.Approvals;
+using GitOpsOperator.Reconcile.Objects.Caching;
 using k8s;
-using k8s.Models;
 
 namespace GitOpsOperator.Domains.Valkey.Live;
 

@@ -1,5 +1,3 @@
-using GitOpsOperator.Domains.Valkey.Spec;
-
 namespace GitOpsOperator.Domains.Valkey.Live;
 
 /// <summary>The state that one server process reports.</summary>

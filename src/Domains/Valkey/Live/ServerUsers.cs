@@ -1,6 +1,5 @@
 using System.Security.Cryptography;
 using System.Text;
-using GitOpsOperator.Domains.Valkey.Spec;
 
 namespace GitOpsOperator.Domains.Valkey.Live;
 

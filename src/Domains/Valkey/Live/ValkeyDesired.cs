@@ -1,7 +1,5 @@
-using GitOpsOperator.Domains.Valkey.Spec;
 using GitOpsOperator.Drift.Owners;
 using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Engine;
 
 namespace GitOpsOperator.Domains.Valkey.Live;
 

@@ -1,8 +1,5 @@
-using GitOpsOperator.Domains.Valkey.Live;
-using GitOpsOperator.Domains.Valkey.Spec;
-using GitOpsOperator.Domains.Valkey.Steps;
-using GitOpsOperator.Reconcile.Members;
 using GitOpsOperator.Reconcile.Plans;
+using GitOpsOperator.Specs.Text;
 
 namespace GitOpsOperator.Domains.Valkey.Planning;
 

@@ -1,5 +1,3 @@
-using GitOpsOperator.Domains.Valkey.Live;
-
 namespace GitOpsOperator.Domains.Valkey.Planning;
 
 /// <summary>Detects that a second primary may have served, so that only a user can choose which data to keep.</summary>

@@ -1,7 +1,5 @@
-using GitOpsOperator.Domains.Valkey.Live;
-using GitOpsOperator.Domains.Valkey.Spec;
-using GitOpsOperator.Domains.Valkey.Steps;
 using GitOpsOperator.Reconcile.Decisions;
+using GitOpsOperator.Reconcile.Decisions.Approvals;
 using GitOpsOperator.Reconcile.Plans;
 using static GitOpsOperator.Reconcile.Decisions.Decision<GitOpsOperator.Domains.Valkey.Steps.ValkeyStep>;
 

@@ -1,7 +1,3 @@
-using GitOpsOperator.Domains.Valkey.Live;
-using GitOpsOperator.Domains.Valkey.Spec;
-using GitOpsOperator.Domains.Valkey.Steps;
-
 namespace GitOpsOperator.Domains.Valkey.Planning;
 
 /// <summary>Remembers the results of a cluster's steps that no observation shows. A restarted operator repeats those steps.</summary>

@@ -1,5 +1,3 @@
-using GitOpsOperator.Domains.Valkey.Live;
-
 namespace GitOpsOperator.Domains.Valkey.Planning;
 
 /// <summary>Ranks the members that could become the primary.</summary>

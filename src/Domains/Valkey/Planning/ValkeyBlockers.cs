@@ -1,4 +1,3 @@
-using GitOpsOperator.Domains.Valkey.Spec;
 using GitOpsOperator.Reconcile.Decisions;
 
 namespace GitOpsOperator.Domains.Valkey.Planning;

@@ -1,8 +1,4 @@
-using GitOpsOperator.Domains.Valkey.Live;
-using GitOpsOperator.Domains.Valkey.Spec;
-using GitOpsOperator.Domains.Valkey.Steps;
 using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Members;
 using GitOpsOperator.Reconcile.Plans;
 
 namespace GitOpsOperator.Domains.Valkey.Planning;

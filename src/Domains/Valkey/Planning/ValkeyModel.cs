@@ -1,8 +1,3 @@
-using GitOpsOperator.Domains.Valkey.Live;
-using GitOpsOperator.Domains.Valkey.Spec;
-using GitOpsOperator.Domains.Valkey.Steps;
-using GitOpsOperator.Reconcile.Members;
-
 namespace GitOpsOperator.Domains.Valkey.Planning;
 
 /// <summary>Predicts the observation after a write or a wait, if nothing fails.</summary>

@@ -1,8 +1,7 @@
-using GitOpsOperator.Domains.Valkey.Live;
-using GitOpsOperator.Domains.Valkey.Steps;
-using GitOpsOperator.Drift.Cache;
+using GitOpsOperator.Domains.Valkey.Steps.Backups;
 using GitOpsOperator.Reconcile.Decisions;
 using GitOpsOperator.Reconcile.Plans;
+using GitOpsOperator.Specs.Findings;
 
 namespace GitOpsOperator.Domains.Valkey.Planning;
 

@@ -1,9 +1,5 @@
-using GitOpsOperator.Domains.Valkey.Live;
-using GitOpsOperator.Domains.Valkey.Spec;
 using GitOpsOperator.Drift.Comparison;
-using GitOpsOperator.Reconcile.Members;
-using GitOpsOperator.Reconcile.Objects;
-using k8s.Models;
+using GitOpsOperator.Reconcile.Objects.Drifts;
 
 namespace GitOpsOperator.Domains.Valkey.Rendering;
 

@@ -1,9 +1,4 @@
-using GitOpsOperator.Domains.Valkey.Live;
-using GitOpsOperator.Domains.Valkey.Spec;
 using GitOpsOperator.Reconcile.Backups;
-using GitOpsOperator.Reconcile.Engine;
-using GitOpsOperator.Reconcile.Members;
-using k8s.Models;
 
 namespace GitOpsOperator.Domains.Valkey.Rendering;
 

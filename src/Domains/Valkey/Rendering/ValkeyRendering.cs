@@ -1,11 +1,8 @@
-using GitOpsOperator.Domains.Valkey.Live;
-using GitOpsOperator.Domains.Valkey.Spec;
-using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Drift.Owners;
 using GitOpsOperator.Reconcile.Members;
-using GitOpsOperator.Reconcile.Objects;
+using GitOpsOperator.Reconcile.Objects.Writing;
+using GitOpsOperator.Specs.Findings;
 using k8s;
-using k8s.Models;
 
 namespace GitOpsOperator.Domains.Valkey.Rendering;
 

@@ -1,12 +1,11 @@
-using GitOpsOperator.Domains.Valkey.Live;
 using GitOpsOperator.Domains.Valkey.Planning;
-using GitOpsOperator.Domains.Valkey.Steps;
 using GitOpsOperator.Drift.Comparison;
 using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Members;
 using GitOpsOperator.Reconcile.Status;
+using GitOpsOperator.Reconcile.Status.Text;
+using GitOpsOperator.Specs.Text;
 
-namespace GitOpsOperator.Domains.Valkey;
+namespace GitOpsOperator.Domains.Valkey.Reporting;
 
 internal static class ValkeyReport
 {

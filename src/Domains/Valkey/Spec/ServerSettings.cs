@@ -1,5 +1,5 @@
 using System.Text.Json.Serialization;
-using GitOpsOperator.Reconcile.Status;
+using GitOpsOperator.Reconcile.Status.Text;
 
 namespace GitOpsOperator.Domains.Valkey.Spec;
 

@@ -1,5 +1,4 @@
 using System.IO.Enumeration;
-using GitOpsOperator.Reconcile.Engine;
 using GitOpsOperator.Reconcile.Plans;
 
 namespace GitOpsOperator.Domains.Valkey.Spec;

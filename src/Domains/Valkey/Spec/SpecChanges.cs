@@ -1,6 +1,5 @@
 using System.Text.Json.Nodes;
-using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Members;
+using GitOpsOperator.Reconcile.Decisions.Approvals;
 
 namespace GitOpsOperator.Domains.Valkey.Spec;
 

@@ -1,6 +1,5 @@
 using System.Text.Json.Serialization;
-using GitOpsOperator.Reconcile.Backups;
-using GitOpsOperator.Reconcile.Members;
+using GitOpsOperator.Reconcile.Backups.Settings;
 
 namespace GitOpsOperator.Domains.Valkey.Spec;
 

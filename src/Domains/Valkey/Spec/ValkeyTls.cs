@@ -1,5 +1,4 @@
 using System.Text.Json.Serialization;
-using GitOpsOperator.Reconcile.Members;
 using GitOpsOperator.Specs.Kubernetes;
 using GitOpsOperator.Specs.Reading;
 

@@ -1,8 +1,3 @@
-using GitOpsOperator.Domains.Valkey.Live;
-using GitOpsOperator.Domains.Valkey.Spec;
-using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Members;
-
 namespace GitOpsOperator.Domains.Valkey.Steps;
 
 internal sealed record ApplyObject(ObjectId Id) : ValkeyStep

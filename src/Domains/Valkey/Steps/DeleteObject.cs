@@ -1,7 +1,3 @@
-using GitOpsOperator.Domains.Valkey.Live;
-using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Members;
-
 namespace GitOpsOperator.Domains.Valkey.Steps;
 
 internal sealed record DeleteObject(ObjectId Id, bool EndsService) : ValkeyStep

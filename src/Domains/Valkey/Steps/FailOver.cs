@@ -1,6 +1,3 @@
-using GitOpsOperator.Domains.Valkey.Live;
-using GitOpsOperator.Reconcile.Decisions;
-
 namespace GitOpsOperator.Domains.Valkey.Steps;
 
 /// <summary>Replaces a failed primary. This step is a repair, so it waits for no maintenance window.</summary>

@@ -1,6 +1,3 @@
-using GitOpsOperator.Domains.Valkey.Live;
-using GitOpsOperator.Reconcile.Decisions;
-
 namespace GitOpsOperator.Domains.Valkey.Steps;
 
 /// <summary>Promotes the additional member that has loaded a backup. The other members then replace their data with its copy.</summary>

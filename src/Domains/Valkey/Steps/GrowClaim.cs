@@ -1,6 +1,3 @@
-using GitOpsOperator.Domains.Valkey.Live;
-using GitOpsOperator.Reconcile.Decisions;
-
 namespace GitOpsOperator.Domains.Valkey.Steps;
 
 internal sealed record GrowClaim(int Index, Quantity Size) : ValkeyStep

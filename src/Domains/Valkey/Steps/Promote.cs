@@ -1,7 +1,3 @@
-using GitOpsOperator.Domains.Valkey.Live;
-using GitOpsOperator.Domains.Valkey.Spec;
-using GitOpsOperator.Reconcile.Decisions;
-
 namespace GitOpsOperator.Domains.Valkey.Steps;
 
 /// <summary>Starts a new cluster, completes an interrupted promotion, undoes an interrupted switchover, or repairs the route.</summary>

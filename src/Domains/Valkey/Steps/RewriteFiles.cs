@@ -1,6 +1,3 @@
-using GitOpsOperator.Domains.Valkey.Live;
-using GitOpsOperator.Reconcile.Decisions;
-
 namespace GitOpsOperator.Domains.Valkey.Steps;
 
 /// <summary>Repeats a failed rewrite, or prepares a restart with a lower memory limit in the same maintenance window.</summary>

@@ -1,7 +1,3 @@
-using GitOpsOperator.Domains.Valkey.Live;
-using GitOpsOperator.Domains.Valkey.Spec;
-using GitOpsOperator.Reconcile.Decisions;
-
 namespace GitOpsOperator.Domains.Valkey.Steps;
 
 /// <summary>Detaches a member that cannot load its copy, because each further attempt would make the source fork.</summary>

@@ -1,8 +1,5 @@
-using GitOpsOperator.Domains.Valkey.Live;
 using GitOpsOperator.Domains.Valkey.Rendering;
-using GitOpsOperator.Domains.Valkey.Spec;
-using GitOpsOperator.Drift.Cache;
-using GitOpsOperator.Reconcile.Preflight;
+using GitOpsOperator.Reconcile.Preflight.Restarts;
 
 namespace GitOpsOperator.Domains.Valkey.Steps;
 

@@ -1,7 +1,5 @@
-using GitOpsOperator.Domains.Valkey.Live;
 using GitOpsOperator.Domains.Valkey.Rendering;
-using GitOpsOperator.Reconcile.Preflight;
-using k8s.Models;
+using GitOpsOperator.Reconcile.Preflight.Admission;
 
 namespace GitOpsOperator.Domains.Valkey.Steps;
 

@@ -1,6 +1,4 @@
-using GitOpsOperator.Domains.Valkey.Live;
-using GitOpsOperator.Domains.Valkey.Spec;
-using GitOpsOperator.Drift.Comparison;
+using GitOpsOperator.Drift.Comparison.Adoption;
 
 namespace GitOpsOperator.Domains.Valkey.Steps;
 

@@ -1,7 +1,6 @@
 using System.Text;
-using GitOpsOperator.Drift.Owners;
 
-namespace GitOpsOperator.Drift.Cache;
+namespace GitOpsOperator.Drift.Cache.Api;
 
 /// <summary>The objects of one kind that are listed and watched together.</summary>
 /// <param name="Namespace">The namespace. Null for all namespaces.</param>

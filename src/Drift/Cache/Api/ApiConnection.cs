@@ -1,6 +1,4 @@
-using k8s;
-
-namespace GitOpsOperator.Drift.Cache;
+namespace GitOpsOperator.Drift.Cache.Api;
 
 /// <summary>
 /// The API server connection that the whole process shares. With HTTP/2, pings detect a dead connection without any API request.

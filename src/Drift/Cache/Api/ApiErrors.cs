@@ -1,8 +1,6 @@
-using System.Net;
 using System.Net.Sockets;
-using System.Text.Json;
 
-namespace GitOpsOperator.Drift.Cache;
+namespace GitOpsOperator.Drift.Cache.Api;
 
 public static class ApiErrors
 {

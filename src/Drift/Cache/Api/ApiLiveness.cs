@@ -1,6 +1,4 @@
-using System.Net;
-
-namespace GitOpsOperator.Drift.Cache;
+namespace GitOpsOperator.Drift.Cache.Api;
 
 /// <summary>Records the monotonic time at which the API server last responded to any request, such as a Lease renewal.</summary>
 public sealed class ApiLiveness(TimeProvider time)

@@ -1,7 +1,6 @@
-using System.Net;
 using Microsoft.Extensions.Logging;
 
-namespace GitOpsOperator.Drift.Cache;
+namespace GitOpsOperator.Drift.Cache.Api;
 
 /// <summary>
 /// Probes the API server if no response has arrived for half of the maximum cache age. With leader election, probes are normally

@@ -1,10 +1,7 @@
-using System.Net;
 using System.Runtime.CompilerServices;
-using System.Text.Json;
-using k8s;
-using k8s.Models;
+using GitOpsOperator.Drift.Cache.Watching;
 
-namespace GitOpsOperator.Drift.Cache;
+namespace GitOpsOperator.Drift.Cache.Api;
 
 /// <param name="Version">The resource version of the whole list, or null if the server did not send it.</param>
 /// <param name="Continue">The token for the next page, or null on the last page.</param>

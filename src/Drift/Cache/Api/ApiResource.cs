@@ -1,4 +1,4 @@
-namespace GitOpsOperator.Drift.Cache;
+namespace GitOpsOperator.Drift.Cache.Api;
 
 /// <param name="Group">The API group, which is empty for the core group.</param>
 /// <param name="Plural">The plural name of the kind, as used in URLs.</param>

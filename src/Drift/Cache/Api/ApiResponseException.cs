@@ -1,6 +1,4 @@
-using System.Net;
-
-namespace GitOpsOperator.Drift.Cache;
+namespace GitOpsOperator.Drift.Cache.Api;
 
 public sealed class ApiResponseException(HttpStatusCode code, string message) : Exception(message)
 {

@@ -1,4 +1,6 @@
-namespace GitOpsOperator.Drift.Cache;
+using GitOpsOperator.Drift.Cache.Watching;
+
+namespace GitOpsOperator.Drift.Cache.Api;
 
 /// <summary>
 /// Limits the duration and response size of API server requests. Watches are exempt, because <see cref="Reflector{T}"/> supervises them.

@@ -1,8 +1,6 @@
-using k8s;
-using k8s.Models;
 using Microsoft.Extensions.Logging;
 
-namespace GitOpsOperator.Drift.Cache;
+namespace GitOpsOperator.Drift.Cache.Watching;
 
 /// <summary>
 /// Fetches full objects one at a time when a watch provides only their metadata. Such fetches are rare and are mainly needed for objects

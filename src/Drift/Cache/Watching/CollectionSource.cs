@@ -1,7 +1,4 @@
-using k8s;
-using k8s.Models;
-
-namespace GitOpsOperator.Drift.Cache;
+namespace GitOpsOperator.Drift.Cache.Watching;
 
 public sealed class CollectionSource<T> : IObjectSource
     where T : class, IKubernetesObject<V1ObjectMeta>

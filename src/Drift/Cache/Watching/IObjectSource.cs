@@ -1,4 +1,4 @@
-namespace GitOpsOperator.Drift.Cache;
+namespace GitOpsOperator.Drift.Cache.Watching;
 
 /// <summary>Provides the objects of one kind, from one namespace or from all namespaces.</summary>
 public interface IObjectSource

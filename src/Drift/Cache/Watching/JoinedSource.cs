@@ -1,8 +1,4 @@
-using GitOpsOperator.Drift.Owners;
-using k8s;
-using k8s.Models;
-
-namespace GitOpsOperator.Drift.Cache;
+namespace GitOpsOperator.Drift.Cache.Watching;
 
 /// <summary>
 /// Combines two watches of one kind. The metadata watch provides the metadata of all objects. The full watch provides complete objects, but

@@ -1,9 +1,6 @@
-using System.Net;
-using k8s;
-using k8s.Models;
 using Microsoft.Extensions.Logging;
 
-namespace GitOpsOperator.Drift.Cache;
+namespace GitOpsOperator.Drift.Cache.Watching;
 
 /// <summary>
 /// Maintains a local copy of one collection of Kubernetes objects. This class lists the collection in pages, then watches it, and resumes

@@ -1,8 +1,6 @@
-using k8s;
-using k8s.Models;
 using Microsoft.Extensions.Logging;
 
-namespace GitOpsOperator.Drift.Cache;
+namespace GitOpsOperator.Drift.Cache.Watching;
 
 /// <summary>Creates reflectors that share the process's API server connection.</summary>
 public sealed record ReflectorFactory(ApiReader Reader, ApiLiveness Liveness, TimeSpan MaxAge, TimeProvider Time, ILogger Logger)

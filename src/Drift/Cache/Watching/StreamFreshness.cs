@@ -1,4 +1,4 @@
-namespace GitOpsOperator.Drift.Cache;
+namespace GitOpsOperator.Drift.Cache.Watching;
 
 /// <summary>
 /// Determines how outdated the data from a watch may be. Ages are measured with the monotonic clock. With HTTP/2, pings verify the

@@ -1,9 +1,4 @@
-using System.Net;
-using System.Text.Json;
-using k8s;
-using k8s.Models;
-
-namespace GitOpsOperator.Drift.Cache;
+namespace GitOpsOperator.Drift.Cache.Watching;
 
 public sealed record WatchLine<T>(WatchEventType Type, T Item)
     where T : class, IKubernetesObject<V1ObjectMeta>

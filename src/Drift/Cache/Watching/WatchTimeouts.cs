@@ -1,4 +1,4 @@
-namespace GitOpsOperator.Drift.Cache;
+namespace GitOpsOperator.Drift.Cache.Watching;
 
 /// <summary>
 /// The timeouts of a watch. With HTTP/2, pings verify the connection, so a watch can remain idle for a long time. The server sends a

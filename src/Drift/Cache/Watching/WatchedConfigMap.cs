@@ -1,7 +1,6 @@
-using k8s.Models;
 using Microsoft.Extensions.Logging;
 
-namespace GitOpsOperator.Drift.Cache;
+namespace GitOpsOperator.Drift.Cache.Watching;
 
 /// <summary>Watches one ConfigMap by name. The ConfigMap does not have to exist.</summary>
 public sealed class WatchedConfigMap

@@ -1,6 +1,4 @@
-using System.Text.Json.Nodes;
-
-namespace GitOpsOperator.Drift.Comparison;
+namespace GitOpsOperator.Drift.Comparison.Adoption;
 
 /// <summary>
 /// Finds the manual edits of an object that a pending manifest has adopted. They are not reverted, because that would write the old value.

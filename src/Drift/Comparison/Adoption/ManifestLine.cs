@@ -1,7 +1,6 @@
 using System.Text;
-using System.Text.Json;
 
-namespace GitOpsOperator.Drift.Comparison;
+namespace GitOpsOperator.Drift.Comparison.Adoption;
 
 /// <summary>A manifest field with the value that keeps a manual edit.</summary>
 /// <param name="Path">The dotted path, such as <c>spec.storage.size</c>.</param>

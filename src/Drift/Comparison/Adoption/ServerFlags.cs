@@ -1,6 +1,4 @@
-using System.Text.Json.Nodes;
-
-namespace GitOpsOperator.Drift.Comparison;
+namespace GitOpsOperator.Drift.Comparison.Adoption;
 
 /// <summary>Reads a container's arguments of the form <c>--name=value</c> or <c>--name value</c>.</summary>
 public static class ServerFlags

@@ -1,9 +1,6 @@
 using System.Collections.Frozen;
-using System.Text.Json.Nodes;
-using GitOpsOperator.Drift.Owners;
-using k8s.Models;
 
-namespace GitOpsOperator.Drift.Comparison;
+namespace GitOpsOperator.Drift.Comparison.Adoption;
 
 /// <summary>Decides whether a restart with a new template would produce the pod that already runs.</summary>
 public static class TemplateMatch

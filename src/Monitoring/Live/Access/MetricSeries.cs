@@ -1,5 +1,3 @@
-using System.Text.RegularExpressions;
-
 namespace GitOpsOperator.Monitoring.Live.Access;
 
 public sealed partial record MetricSeries(IReadOnlyDictionary<string, string> Labels, double Value)

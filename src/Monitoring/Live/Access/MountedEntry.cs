@@ -1,5 +1,3 @@
-using System.Text.RegularExpressions;
-
 namespace GitOpsOperator.Monitoring.Live.Access;
 
 /// <summary>An entry of a Secret or ConfigMap that is mounted as a file, at the path that prometheus-operator uses.</summary>

@@ -4,6 +4,7 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using GitOpsOperator.Reconcile.Commands;
+using GitOpsOperator.Specs.Values;
 
 namespace GitOpsOperator.Monitoring.Live.Access;
 

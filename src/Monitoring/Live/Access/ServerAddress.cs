@@ -1,5 +1,3 @@
-using GitOpsOperator.Drift.Cache;
-
 namespace GitOpsOperator.Monitoring.Live.Access;
 
 /// <param name="Root">The base URL including the route prefix, such as <c>http://10.1.2.3:9090/</c>.</param>

@@ -5,7 +5,9 @@ using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using System.Text.Json;
 using GitOpsOperator.Reconcile.Connecting;
-using GitOpsOperator.Reconcile.Objects;
+using GitOpsOperator.Reconcile.Objects.Pods;
+using GitOpsOperator.Reconcile.Objects.Writing;
+using GitOpsOperator.Specs.Values;
 
 namespace GitOpsOperator.Monitoring.Live.Access;
 

@@ -1,5 +1,4 @@
-using GitOpsOperator.Monitoring.Rendering;
-using k8s.Models;
+using GitOpsOperator.Monitoring.Rendering.Containers;
 
 namespace GitOpsOperator.Monitoring.Live.Observing;
 

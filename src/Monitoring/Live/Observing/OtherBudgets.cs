@@ -1,11 +1,7 @@
 using System.Collections.Concurrent;
-using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Drift.Owners;
-using GitOpsOperator.Reconcile.Objects;
-using GitOpsOperator.Specs.Kubernetes;
-using k8s;
+using GitOpsOperator.Reconcile.Objects.Writing;
 using k8s.Autorest;
-using k8s.Models;
 
 namespace GitOpsOperator.Monitoring.Live.Observing;
 

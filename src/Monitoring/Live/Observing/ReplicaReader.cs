@@ -1,11 +1,7 @@
 using System.Collections.Concurrent;
-using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Drift.Owners;
-using GitOpsOperator.Monitoring.Live.Access;
-using GitOpsOperator.Monitoring.Rendering;
-using GitOpsOperator.Monitoring.Steps;
-using GitOpsOperator.Reconcile.Objects;
-using k8s.Models;
+using GitOpsOperator.Monitoring.Rendering.Containers;
+using GitOpsOperator.Reconcile.Objects.Pods;
 
 namespace GitOpsOperator.Monitoring.Live.Observing;
 

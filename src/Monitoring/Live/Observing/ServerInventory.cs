@@ -1,10 +1,7 @@
-using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Drift.Owners;
 using GitOpsOperator.Monitoring.References;
-using GitOpsOperator.Monitoring.Spec;
-using GitOpsOperator.Reconcile.Decisions;
-using k8s;
-using k8s.Models;
+using GitOpsOperator.Monitoring.Spec.Pods;
+using GitOpsOperator.Reconcile.Decisions.Approvals;
 
 namespace GitOpsOperator.Monitoring.Live.Observing;
 

@@ -1,5 +1,4 @@
 using GitOpsOperator.Drift.Comparison;
-using GitOpsOperator.Monitoring.Steps;
 
 namespace GitOpsOperator.Monitoring.Live.Observing;
 

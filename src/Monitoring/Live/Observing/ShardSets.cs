@@ -1,6 +1,4 @@
 using GitOpsOperator.Drift.Owners;
-using k8s;
-using k8s.Models;
 
 namespace GitOpsOperator.Monitoring.Live.Observing;
 

@@ -1,4 +1,4 @@
-namespace GitOpsOperator.Monitoring.Rendering;
+namespace GitOpsOperator.Monitoring.Rendering.Containers;
 
 /// <summary>
 /// Recognizes the deprecated prometheus-operator fields that specify parts of an image reference. This operator ignores these fields.

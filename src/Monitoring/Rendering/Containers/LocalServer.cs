@@ -1,6 +1,4 @@
-using k8s.Models;
-
-namespace GitOpsOperator.Monitoring.Rendering;
+namespace GitOpsOperator.Monitoring.Rendering.Containers;
 
 /// <summary>
 /// A server that listens only on the pod's loopback address (<c>spec.listenLocal</c>). As in prometheus-operator, the pod uses exec probes,

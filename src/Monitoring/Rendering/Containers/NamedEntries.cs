@@ -1,7 +1,4 @@
-using GitOpsOperator.Monitoring.Live.Access;
-using GitOpsOperator.Specs.Kubernetes;
-
-namespace GitOpsOperator.Monitoring.Rendering;
+namespace GitOpsOperator.Monitoring.Rendering.Containers;
 
 /// <summary>Collects the Secret and ConfigMap entries that a configuration references as files.</summary>
 /// <param name="folder">The configuration's folder in the container.</param>

@@ -1,7 +1,6 @@
-using GitOpsOperator.Specs.Kubernetes;
-using GitOpsOperator.Specs.Yaml;
+using GitOpsOperator.Specs.Findings;
 
-namespace GitOpsOperator.Monitoring.Rendering;
+namespace GitOpsOperator.Monitoring.Rendering.Containers;
 
 /// <summary>A command-line flag that the operator sets itself.</summary>
 /// <param name="Field">The <c>spec</c> field that controls the flag. Empty if no field controls the flag.</param>

@@ -1,12 +1,9 @@
 using System.Collections.Frozen;
-using System.Text.RegularExpressions;
-using GitOpsOperator.Reconcile.Engine;
+using GitOpsOperator.Reconcile.Engine.Contract;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Specs.Reading;
-using k8s;
-using k8s.Models;
 
-namespace GitOpsOperator.Monitoring.Rendering;
+namespace GitOpsOperator.Monitoring.Rendering.Containers;
 
 /// <summary>
 /// The flags that each minor release of a program supports. The table is an embedded file with lines in the format <c>NAME TYPE

@@ -1,4 +1,4 @@
-namespace GitOpsOperator.Monitoring.Rendering;
+namespace GitOpsOperator.Monitoring.Rendering.Containers;
 
 /// <summary>The space that one selected resource, such as a monitor, uses in a shared configuration Secret.</summary>
 /// <param name="Bytes">The contribution's size in bytes. The size of a shared file is divided among the resources that use it.</param>

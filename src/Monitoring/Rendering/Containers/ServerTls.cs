@@ -1,8 +1,6 @@
-using GitOpsOperator.Monitoring.Live.Access;
 using GitOpsOperator.Specs.Configuration;
-using GitOpsOperator.Specs.Kubernetes;
 
-namespace GitOpsOperator.Monitoring.Rendering;
+namespace GitOpsOperator.Monitoring.Rendering.Containers;
 
 /// <summary>
 /// Renders the TLS settings of a server (https://prometheus.io/docs/prometheus/latest/configuration/https/). The server rereads its

@@ -1,7 +1,7 @@
+using GitOpsOperator.Specs.Findings;
 using GitOpsOperator.Specs.Reading;
-using GitOpsOperator.Specs.Yaml;
 
-namespace GitOpsOperator.Monitoring.Rendering;
+namespace GitOpsOperator.Monitoring.Rendering.Containers;
 
 /// <param name="Rule">The validation rule to report for a setting that would prevent the program from starting.</param>
 /// <param name="HasOlderCiphers">

@@ -1,9 +1,4 @@
-using System.Text.RegularExpressions;
-using GitOpsOperator.Drift.Cache;
-using GitOpsOperator.Monitoring.Live.Access;
-using k8s.Models;
-
-namespace GitOpsOperator.Monitoring.Rendering;
+namespace GitOpsOperator.Monitoring.Rendering.Containers;
 
 /// <summary>
 /// The container that runs the server process. Connection settings are read from each pod's own arguments, because pods can have different

@@ -1,7 +1,6 @@
 using GitOpsOperator.Specs.Configuration;
-using GitOpsOperator.Specs.Kubernetes;
 
-namespace GitOpsOperator.Monitoring.Rendering;
+namespace GitOpsOperator.Monitoring.Rendering.Containers;
 
 /// <summary>
 /// Renders the file for <c>--web.config.file</c>, which contains a web server's TLS settings and response headers

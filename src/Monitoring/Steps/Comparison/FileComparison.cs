@@ -1,6 +1,4 @@
-using GitOpsOperator.Monitoring.Live;
-
-namespace GitOpsOperator.Monitoring.Steps;
+namespace GitOpsOperator.Monitoring.Steps.Comparison;
 
 /// <summary>Compares the configuration that is rendered from Git with the configuration that is stored in Kubernetes.</summary>
 public abstract class FileComparison

@@ -1,6 +1,4 @@
-using GitOpsOperator.Monitoring.Live;
-
-namespace GitOpsOperator.Monitoring.Steps;
+namespace GitOpsOperator.Monitoring.Steps.Comparison;
 
 /// <summary>
 /// Decides, once for each reconcile pass, which configuration to publish, load and roll back to, and which replicas may load it.

@@ -1,8 +1,7 @@
-using GitOpsOperator.Monitoring.Live;
 using GitOpsOperator.Monitoring.Rendering;
-using GitOpsOperator.Monitoring.Spec;
+using GitOpsOperator.Monitoring.Spec.Pods;
 
-namespace GitOpsOperator.Monitoring.Steps;
+namespace GitOpsOperator.Monitoring.Steps.Comparison;
 
 /// <summary>Compares the workloads and pods of a cluster, and their Service and disruption budgets, with the manifest.</summary>
 public abstract class PodComparison(ServersDesired desired, ServersLive live, ServerHashes hashes)

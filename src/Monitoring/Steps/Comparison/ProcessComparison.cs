@@ -1,7 +1,4 @@
-using GitOpsOperator.Monitoring.Live;
-using GitOpsOperator.Monitoring.Live.Access;
-
-namespace GitOpsOperator.Monitoring.Steps;
+namespace GitOpsOperator.Monitoring.Steps.Comparison;
 
 /// <summary>Interprets the status that the server processes of a cluster report.</summary>
 public abstract class ProcessComparison

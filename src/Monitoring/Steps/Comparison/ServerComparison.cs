@@ -1,7 +1,8 @@
-using GitOpsOperator.Monitoring.Live;
 using GitOpsOperator.Reconcile.Decisions;
+using GitOpsOperator.Reconcile.Decisions.Approvals;
+using GitOpsOperator.Specs.Text;
 
-namespace GitOpsOperator.Monitoring.Steps;
+namespace GitOpsOperator.Monitoring.Steps.Comparison;
 
 /// <summary>
 /// Compares the desired state of a cluster with one observation, for planner rules, steps and reports. The comparison has no side effects.

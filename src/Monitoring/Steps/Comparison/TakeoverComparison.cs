@@ -1,9 +1,8 @@
-using GitOpsOperator.Monitoring.Live;
-using GitOpsOperator.Monitoring.Live.Access;
 using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Specs.Yaml;
+using GitOpsOperator.Reconcile.Decisions.Approvals;
+using GitOpsOperator.Specs.Text;
 
-namespace GitOpsOperator.Monitoring.Steps;
+namespace GitOpsOperator.Monitoring.Steps.Comparison;
 
 /// <summary>
 /// Compares the scrape jobs, rule groups and receivers in the pods of prometheus-operator with the desired configuration. The comparison

@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
-using GitOpsOperator.Monitoring.Live.Access;
 
-namespace GitOpsOperator.Monitoring.Steps;
+namespace GitOpsOperator.Monitoring.Steps.Execution;
 
 /// <summary>
 /// Tracks reload requests that are in progress, so that one step can send a request and a later step can collect the response. The operator

@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
-using GitOpsOperator.Monitoring.Live;
 
-namespace GitOpsOperator.Monitoring.Steps;
+namespace GitOpsOperator.Monitoring.Steps.Execution;
 
 /// <summary>
 /// Tracks the last rejected configuration of each cluster. A pod keeps the rejected files until the kubelet delivers new files, and a

@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 
-namespace GitOpsOperator.Monitoring.Steps;
+namespace GitOpsOperator.Monitoring.Steps.Execution;
 
 /// <summary>
 /// Spaces out the reloads of each pod. Only a reload shows whether the kubelet has delivered new files, but each reload cancels

@@ -1,12 +1,7 @@
-using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Drift.Owners;
-using GitOpsOperator.Monitoring.Live;
-using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Objects;
-using k8s;
-using k8s.Models;
+using GitOpsOperator.Reconcile.Objects.Writing;
 
-namespace GitOpsOperator.Monitoring.Steps;
+namespace GitOpsOperator.Monitoring.Steps.Execution;
 
 /// <summary>The desired state, observed state and clients that a step needs during execution.</summary>
 /// <param name="Generation">An identifier for the files that the step writes. Each step has a unique identifier.</param>

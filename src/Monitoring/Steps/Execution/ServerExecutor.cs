@@ -1,10 +1,6 @@
-using GitOpsOperator.Drift.Cache;
-using GitOpsOperator.Monitoring.Live.Access;
-using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Objects;
-using k8s;
+using GitOpsOperator.Reconcile.Objects.Writing;
 
-namespace GitOpsOperator.Monitoring.Steps;
+namespace GitOpsOperator.Monitoring.Steps.Execution;
 
 /// <summary>Executes one step. Transient errors that also occur in a healthy cluster cause a retry instead of a failure.</summary>
 public sealed class ServerExecutor(

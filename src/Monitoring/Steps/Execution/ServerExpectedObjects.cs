@@ -1,10 +1,7 @@
 using GitOpsOperator.Drift.Comparison;
-using GitOpsOperator.Monitoring.Live;
-using GitOpsOperator.Reconcile.Objects;
-using k8s;
-using k8s.Models;
+using GitOpsOperator.Reconcile.Objects.Drifts;
 
-namespace GitOpsOperator.Monitoring.Steps;
+namespace GitOpsOperator.Monitoring.Steps.Execution;
 
 /// <summary>Lists the objects of a Prometheus or Alertmanager.</summary>
 public sealed class ServerExpectedObjects(ServerComparison context, ServerRendering rendering)

@@ -1,10 +1,8 @@
-using GitOpsOperator.Drift.Comparison;
-using GitOpsOperator.Monitoring.Live;
+using GitOpsOperator.Drift.Comparison.Adoption;
 using GitOpsOperator.Monitoring.Rendering;
-using GitOpsOperator.Reconcile.Preflight;
-using k8s.Models;
+using GitOpsOperator.Reconcile.Preflight.Admission;
 
-namespace GitOpsOperator.Monitoring.Steps;
+namespace GitOpsOperator.Monitoring.Steps.Execution;
 
 /// <summary>Renders the Kubernetes objects of one cluster. Prometheus and Alertmanager each define a subclass.</summary>
 public abstract class ServerRendering
@@ -39,11 +37,11 @@ public abstract class ServerRendering
     /// <summary>Returns the commands that validate the published files inside the server's container.</summary>
     public abstract IEnumerable<string[]> ListCheckCommands(ServerFiles files, int shard);
 
-    /// <inheritdoc cref="Reconcile.Preflight.PodReplacement.FirstFileFlag"/>
+    /// <inheritdoc cref="GitOpsOperator.Reconcile.Preflight.Restarts.PodReplacement.FirstFileFlag"/>
     public abstract string FirstFileFlag { get; }
 
     public abstract string MaskSecrets(string message, int shard);
 
-    /// <inheritdoc cref="Reconcile.Objects.WorkloadFields.ListFlagLines"/>
+    /// <inheritdoc cref="GitOpsOperator.Reconcile.Objects.Drifts.WorkloadFields.ListFlagLines"/>
     public abstract IEnumerable<ManifestLine> ListFlagLines(string name, IReadOnlyDictionary<string, string> flags);
 }

@@ -1,9 +1,7 @@
-using GitOpsOperator.Monitoring.Live;
 using GitOpsOperator.Monitoring.Rendering;
-using GitOpsOperator.Reconcile.Preflight;
-using k8s.Models;
+using GitOpsOperator.Reconcile.Preflight.Admission;
 
-namespace GitOpsOperator.Monitoring.Steps;
+namespace GitOpsOperator.Monitoring.Steps.Execution;
 
 /// <summary>Lists the Kubernetes objects that a step writes, so that plans can check them.</summary>
 internal sealed class ServerWrites(ServerComparison context, ServerRendering rendering)

@@ -1,12 +1,11 @@
 using System.Net;
 using System.Text.Json;
-using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Drift.Owners;
-using GitOpsOperator.Reconcile.Objects;
+using GitOpsOperator.Reconcile.Objects.Writing;
 using k8s;
 using k8s.Autorest;
 
-namespace GitOpsOperator.Operator.Applied;
+namespace GitOpsOperator.Operator.Applied.Plans;
 
 internal static class AppliedObjectReader
 {

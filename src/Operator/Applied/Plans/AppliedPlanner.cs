@@ -1,20 +1,16 @@
-using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Operator.ChangeControl;
-using GitOpsOperator.Operator.Clusters;
 using GitOpsOperator.Operator.Configuration;
 using GitOpsOperator.Operator.Planning;
-using GitOpsOperator.Operator.State;
 using GitOpsOperator.Reconcile.Applied;
 using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Engine;
-using GitOpsOperator.Reconcile.Objects;
+using GitOpsOperator.Reconcile.Objects.References;
+using GitOpsOperator.Reconcile.Objects.Writing;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Reviews;
 using GitOpsOperator.Specs.Charts;
 using k8s;
-using k8s.Models;
 
-namespace GitOpsOperator.Operator.Applied;
+namespace GitOpsOperator.Operator.Applied.Plans;
 
 /// <summary>Finds and drafts the applied clusters of a change, for a pull request or for the <c>plan</c> command.</summary>
 internal sealed class AppliedPlanner(

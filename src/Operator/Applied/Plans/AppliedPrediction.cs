@@ -1,22 +1,17 @@
-using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Drift.Owners;
-using GitOpsOperator.Operator.Clusters;
 using GitOpsOperator.Operator.Configuration;
 using GitOpsOperator.Operator.Planning;
 using GitOpsOperator.Operator.Repositories;
-using GitOpsOperator.Operator.State;
 using GitOpsOperator.Reconcile.Applied;
 using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Engine;
-using GitOpsOperator.Reconcile.Objects;
+using GitOpsOperator.Reconcile.Objects.References;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Reviews;
 using GitOpsOperator.Specs.Charts;
 using GitOpsOperator.Specs.Yaml;
 using k8s;
-using k8s.Models;
 
-namespace GitOpsOperator.Operator.Applied;
+namespace GitOpsOperator.Operator.Applied.Plans;
 
 /// <summary>Predicts which manifests the operator derives from the objects of one change.</summary>
 internal sealed class AppliedPrediction(

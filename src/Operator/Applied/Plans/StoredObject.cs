@@ -1,12 +1,10 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Operator.Outputs.CustomResources;
 using GitOpsOperator.Specs.Charts;
 using GitOpsOperator.Specs.Kubernetes;
-using k8s.Models;
 
-namespace GitOpsOperator.Operator.Applied;
+namespace GitOpsOperator.Operator.Applied.Plans;
 
 /// <summary>Predicts the object that the API server stores after an apply.</summary>
 internal static class StoredObject

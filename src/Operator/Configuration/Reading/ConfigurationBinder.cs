@@ -2,11 +2,12 @@ using System.Collections;
 using System.Reflection;
 using System.Text.Json;
 using GitOpsOperator.Specs.Reading;
+using GitOpsOperator.Specs.Values;
 using GitOpsOperator.Specs.Yaml;
 using YamlDotNet.Core;
 using YamlDotNet.Serialization;
 
-namespace GitOpsOperator.Operator.Configuration;
+namespace GitOpsOperator.Operator.Configuration.Reading;
 
 /// <summary>Sets the properties of the configuration classes from a YAML tree.</summary>
 internal sealed class ConfigurationBinder

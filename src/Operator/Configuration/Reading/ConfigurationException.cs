@@ -1,6 +1,6 @@
 using GitOpsOperator.Reconcile.Commands;
 
-namespace GitOpsOperator.Operator.Configuration;
+namespace GitOpsOperator.Operator.Configuration.Reading;
 
 /// <summary>Thrown when the configuration is invalid. <see cref="Errors"/> has one line for each validation error.</summary>
 public sealed class ConfigurationException(IReadOnlyList<string> errors)

@@ -1,7 +1,6 @@
-using GitOpsOperator.Operator.Clusters;
 using GitOpsOperator.Specs.Yaml;
 
-namespace GitOpsOperator.Operator.Configuration;
+namespace GitOpsOperator.Operator.Configuration.Reading;
 
 /// <summary>
 /// Reads the configuration from a YAML file. Environment variables override the file, and command-line flags override both. The variables

@@ -1,11 +1,10 @@
 using System.Net;
 using System.Text.RegularExpressions;
 using GitOpsOperator.Operator.Election;
-using GitOpsOperator.Reconcile.Engine;
 using GitOpsOperator.Sync.Git;
 using GitOpsOperator.Sync.Git.Status;
 
-namespace GitOpsOperator.Operator.Configuration;
+namespace GitOpsOperator.Operator.Configuration.Reading;
 
 /// <summary>Collects all errors in a configuration, so that the user can fix them in one edit.</summary>
 internal static partial class ConfigurationValidation

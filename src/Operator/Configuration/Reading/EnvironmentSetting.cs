@@ -1,4 +1,4 @@
-namespace GitOpsOperator.Operator.Configuration;
+namespace GitOpsOperator.Operator.Configuration.Reading;
 
 /// <summary>
 /// Reads settings from environment variables. An empty variable counts as unset, because CI pipelines define empty variables for missing

@@ -1,6 +1,6 @@
 using k8s;
 
-namespace GitOpsOperator.Operator.Configuration;
+namespace GitOpsOperator.Operator.Configuration.Reading;
 
 /// <summary>
 /// Locates the user's kubeconfig files in the same way as kubectl. It uses the files listed in <c>KUBECONFIG</c>, or <c>~/.kube/config</c>

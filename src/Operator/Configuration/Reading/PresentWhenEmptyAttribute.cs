@@ -1,4 +1,4 @@
-namespace GitOpsOperator.Operator.Configuration;
+namespace GitOpsOperator.Operator.Configuration.Reading;
 
 /// <summary>
 /// Marks an optional security section that must not be disabled by accident. If the section's key has no value in the YAML file, the

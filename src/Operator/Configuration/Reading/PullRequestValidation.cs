@@ -2,7 +2,7 @@ using GitOpsOperator.Reconcile.Reviews;
 using GitOpsOperator.Specs.Yaml;
 using GitOpsOperator.Sync.Forges;
 
-namespace GitOpsOperator.Operator.Configuration;
+namespace GitOpsOperator.Operator.Configuration.Reading;
 
 internal static class PullRequestValidation
 {

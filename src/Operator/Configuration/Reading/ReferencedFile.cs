@@ -1,4 +1,4 @@
-namespace GitOpsOperator.Operator.Configuration;
+namespace GitOpsOperator.Operator.Configuration.Reading;
 
 /// <summary>A file that the configuration refers to, such as a token or a key.</summary>
 /// <param name="Option">The path of the option in the configuration, such as <c>repositories[0].tokenFile</c>.</param>

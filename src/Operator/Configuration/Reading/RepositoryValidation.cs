@@ -1,7 +1,6 @@
-using GitOpsOperator.Reconcile.Engine;
 using GitOpsOperator.Sync.Git.Status;
 
-namespace GitOpsOperator.Operator.Configuration;
+namespace GitOpsOperator.Operator.Configuration.Reading;
 
 internal static class RepositoryValidation
 {

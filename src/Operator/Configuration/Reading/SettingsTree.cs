@@ -1,7 +1,7 @@
 using GitOpsOperator.Specs.Yaml;
 using GitOpsOperator.Sync.Git;
 
-namespace GitOpsOperator.Operator.Configuration;
+namespace GitOpsOperator.Operator.Configuration.Reading;
 
 /// <summary>
 /// Merges a configuration file with the settings of a running operator. Values in the file take precedence, and the operator supplies the

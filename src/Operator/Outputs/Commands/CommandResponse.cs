@@ -2,6 +2,7 @@ using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using GitOpsOperator.Reconcile.Plans;
+using GitOpsOperator.Reconcile.Plans.Text;
 using GitOpsOperator.Reconcile.Reviews;
 
 namespace GitOpsOperator.Operator.Outputs.Commands;

@@ -1,9 +1,6 @@
 using System.Text.Json.Nodes;
-using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Engine;
-using GitOpsOperator.Reconcile.Objects;
-using GitOpsOperator.Reconcile.Status;
+using GitOpsOperator.Reconcile.Objects.Pods;
 
 namespace GitOpsOperator.Operator.Outputs.CustomResources;
 

@@ -1,11 +1,10 @@
 using System.Net;
 using System.Text.Json.Nodes;
-using GitOpsOperator.Drift.Cache;
+using GitOpsOperator.Drift.Cache.Api;
 using GitOpsOperator.Drift.Owners;
-using GitOpsOperator.Reconcile.Objects;
+using GitOpsOperator.Reconcile.Objects.Writing;
 using k8s;
 using k8s.Autorest;
-using k8s.Models;
 
 namespace GitOpsOperator.Operator.Outputs.CustomResources;
 

@@ -1,12 +1,10 @@
 using System.Collections.Concurrent;
-using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Drift.Ledger;
 using GitOpsOperator.Drift.Owners;
-using GitOpsOperator.Operator.State;
-using GitOpsOperator.Reconcile.Status;
+using GitOpsOperator.Reconcile.Status.History;
+using GitOpsOperator.Specs.Values;
 using k8s;
 using k8s.Autorest;
-using k8s.Models;
 
 namespace GitOpsOperator.Operator.Outputs.CustomResources;
 

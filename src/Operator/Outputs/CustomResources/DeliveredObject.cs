@@ -1,10 +1,6 @@
 using System.Text.Json.Nodes;
-using GitOpsOperator.Drift.Cache;
-using GitOpsOperator.Operator.State;
 using GitOpsOperator.Reconcile.Applied;
 using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Status;
-using k8s.Models;
 
 namespace GitOpsOperator.Operator.Outputs.CustomResources;
 

@@ -1,7 +1,5 @@
-using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Drift.Owners;
-using GitOpsOperator.Reconcile.Objects;
-using k8s.Models;
+using GitOpsOperator.Reconcile.Objects.References;
 
 namespace GitOpsOperator.Operator.Outputs.CustomResources;
 

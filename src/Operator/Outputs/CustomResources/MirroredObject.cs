@@ -1,15 +1,13 @@
 using System.Net;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Drift.Comparison;
 using GitOpsOperator.Drift.Ledger;
 using GitOpsOperator.Drift.Owners;
-using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Objects;
-using GitOpsOperator.Reconcile.Status;
+using GitOpsOperator.Reconcile.Decisions.Approvals;
+using GitOpsOperator.Reconcile.Objects.Writing;
+using GitOpsOperator.Reconcile.Status.History;
 using k8s.Autorest;
-using k8s.Models;
 
 namespace GitOpsOperator.Operator.Outputs.CustomResources;
 

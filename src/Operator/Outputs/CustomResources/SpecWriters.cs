@@ -1,8 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Drift.Owners;
-using k8s.Models;
+using GitOpsOperator.Specs.Values;
 
 namespace GitOpsOperator.Operator.Outputs.CustomResources;
 

@@ -1,7 +1,5 @@
-using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Drift.Comparison;
 using GitOpsOperator.Drift.Owners;
-using k8s.Models;
 
 namespace GitOpsOperator.Operator.Outputs.CustomResources;
 

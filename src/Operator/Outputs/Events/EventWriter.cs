@@ -1,10 +1,10 @@
 using System.Threading.Channels;
 using GitOpsOperator.Drift.Owners;
-using GitOpsOperator.Reconcile.Objects;
-using GitOpsOperator.Reconcile.Status;
+using GitOpsOperator.Reconcile.Objects.Writing;
+using GitOpsOperator.Reconcile.Status.History;
+using GitOpsOperator.Specs.Values;
 using k8s;
 using k8s.Autorest;
-using k8s.Models;
 
 namespace GitOpsOperator.Operator.Outputs.Events;
 

@@ -1,10 +1,7 @@
-using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Operator.Outputs.CustomResources;
 using GitOpsOperator.Operator.Outputs.Metrics;
 using GitOpsOperator.Operator.Outputs.Page;
 using GitOpsOperator.Operator.Outputs.Viewers;
-using GitOpsOperator.Operator.State;
-using GitOpsOperator.Reconcile.Engine;
 using Microsoft.AspNetCore.Builder;
 
 namespace GitOpsOperator.Operator.Outputs.Http;

@@ -1,4 +1,3 @@
-using GitOpsOperator.Operator.State;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 
 namespace GitOpsOperator.Operator.Outputs.Http;

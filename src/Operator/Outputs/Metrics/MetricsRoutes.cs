@@ -1,5 +1,5 @@
 using System.Diagnostics.Metrics;
-using GitOpsOperator.Reconcile.Engine;
+using GitOpsOperator.Reconcile.Engine.Loop;
 using GitOpsOperator.Sync;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;

@@ -1,8 +1,4 @@
 using System.Diagnostics.Metrics;
-using GitOpsOperator.Drift.Cache;
-using GitOpsOperator.Operator.State;
-using GitOpsOperator.Reconcile.Engine;
-using GitOpsOperator.Reconcile.Status;
 
 namespace GitOpsOperator.Operator.Outputs.Metrics;
 
@@ -273,7 +269,7 @@ internal sealed class OperatorMetrics : IDisposable
 
     private IEnumerable<Measurement<int>> CountFindings() =>
         from repository in Repositories
-        from severity in Enum.GetValues<Specs.FindingSeverity>()
+        from severity in Enum.GetValues<GitOpsOperator.Specs.Findings.FindingSeverity>()
         select Measure(
             repository.Report.Findings.Count(finding => finding.Severity == severity),
             ("repository", repository.Name),

@@ -1,5 +1,4 @@
 using System.Diagnostics.Metrics;
-using GitOpsOperator.Reconcile.Status;
 
 namespace GitOpsOperator.Operator.Outputs.Metrics;
 

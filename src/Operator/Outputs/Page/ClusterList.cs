@@ -1,6 +1,3 @@
-using GitOpsOperator.Operator.State;
-using GitOpsOperator.Reconcile.Status;
-
 namespace GitOpsOperator.Operator.Outputs.Page;
 
 /// <summary>

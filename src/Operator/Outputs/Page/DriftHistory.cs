@@ -1,5 +1,4 @@
 using GitOpsOperator.Drift.Ledger;
-using GitOpsOperator.Reconcile.Status;
 
 namespace GitOpsOperator.Operator.Outputs.Page;
 

@@ -1,5 +1,3 @@
-using GitOpsOperator.Operator.State;
-
 namespace GitOpsOperator.Operator.Outputs.Page;
 
 internal static class PageLinks

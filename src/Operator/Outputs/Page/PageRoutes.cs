@@ -4,8 +4,6 @@ using GitOpsOperator.Operator.Outputs.Commands;
 using GitOpsOperator.Operator.Outputs.Page.Charts;
 using GitOpsOperator.Operator.Outputs.Reports;
 using GitOpsOperator.Operator.Outputs.Viewers;
-using GitOpsOperator.Operator.State;
-using GitOpsOperator.Reconcile.Engine;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Components;
 using Microsoft.AspNetCore.Components.Web;

@@ -2,7 +2,7 @@ using GitOpsOperator.Drift.Comparison;
 using GitOpsOperator.Drift.Ledger;
 using GitOpsOperator.Reconcile.Decisions;
 using GitOpsOperator.Reconcile.Plans;
-using GitOpsOperator.Reconcile.Status;
+using GitOpsOperator.Reconcile.Status.History;
 
 namespace GitOpsOperator.Operator.Outputs.Reports;
 

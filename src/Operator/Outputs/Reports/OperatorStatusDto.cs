@@ -1,8 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using GitOpsOperator.Drift.Comparison;
-using GitOpsOperator.Operator.State;
-using GitOpsOperator.Reconcile.Status;
 using GitOpsOperator.Sync.Git;
 using YamlDotNet.Serialization;
 

@@ -1,6 +1,5 @@
 using GitOpsOperator.Drift.Comparison;
 using GitOpsOperator.Operator.Outputs.Viewers;
-using GitOpsOperator.Operator.State;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;

@@ -1,3 +1,5 @@
+using GitOpsOperator.Specs.Text;
+
 namespace GitOpsOperator.Operator.Outputs.Reports;
 
 /// <param name="Text">The matching entry of <see cref="RepositoryStatusDto.Findings"/>.</param>

@@ -2,7 +2,7 @@ using System.Text;
 using System.Text.Json;
 using GitOpsOperator.Drift.Comparison;
 using GitOpsOperator.Drift.Ledger;
-using GitOpsOperator.Reconcile.Status;
+using GitOpsOperator.Specs.Text;
 
 namespace GitOpsOperator.Operator.Outputs.StatusBranch;
 

@@ -1,7 +1,3 @@
-using GitOpsOperator.Operator.State;
-using GitOpsOperator.Reconcile.Engine;
-using GitOpsOperator.Reconcile.Status;
-
 namespace GitOpsOperator.Operator.Outputs.StatusBranch;
 
 /// <summary>

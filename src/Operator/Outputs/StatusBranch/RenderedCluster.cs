@@ -1,5 +1,3 @@
-using GitOpsOperator.Reconcile.Status;
-
 namespace GitOpsOperator.Operator.Outputs.StatusBranch;
 
 /// <summary>The rendered content of the status branch for one cluster. The same report always produces the same bytes.</summary>

@@ -1,8 +1,7 @@
 using System.Runtime.InteropServices;
 using System.Text;
-using GitOpsOperator.Reconcile.Objects;
-using GitOpsOperator.Reconcile.Status;
-using static GitOpsOperator.Specs.MarkdownText;
+using GitOpsOperator.Reconcile.Objects.Caching;
+using static GitOpsOperator.Specs.Text.MarkdownText;
 
 namespace GitOpsOperator.Operator.Outputs.StatusBranch;
 

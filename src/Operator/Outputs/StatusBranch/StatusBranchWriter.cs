@@ -1,5 +1,3 @@
-using GitOpsOperator.Operator.State;
-using GitOpsOperator.Reconcile.Status;
 using GitOpsOperator.Sync.Git.Status;
 using Branch = GitOpsOperator.Sync.Git.Status.StatusBranch;
 

@@ -1,5 +1,4 @@
 using GitOpsOperator.Operator.Outputs.Reports;
-using GitOpsOperator.Reconcile.Status;
 using YamlDotNet.Core;
 using YamlDotNet.Serialization;
 using YamlDotNet.Serialization.NamingConventions;

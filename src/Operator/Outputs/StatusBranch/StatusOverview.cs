@@ -1,11 +1,10 @@
 using System.Text;
 using System.Text.RegularExpressions;
 using GitOpsOperator.Drift.Ledger;
-using GitOpsOperator.Operator.State;
-using GitOpsOperator.Reconcile.Plans;
-using GitOpsOperator.Reconcile.Reviews;
-using GitOpsOperator.Reconcile.Status;
-using static GitOpsOperator.Specs.MarkdownText;
+using GitOpsOperator.Reconcile.Plans.Text;
+using GitOpsOperator.Reconcile.Reviews.Text;
+using GitOpsOperator.Specs.Text;
+using static GitOpsOperator.Specs.Text.MarkdownText;
 
 namespace GitOpsOperator.Operator.Outputs.StatusBranch;
 

@@ -1,4 +1,5 @@
-using GitOpsOperator.Reconcile.Status;
+using GitOpsOperator.Reconcile.Status.History;
+using GitOpsOperator.Specs.Text;
 
 namespace GitOpsOperator.Operator.Outputs.StatusBranch;
 

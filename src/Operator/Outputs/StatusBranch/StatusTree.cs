@@ -1,6 +1,4 @@
 using GitOpsOperator.Drift.Ledger;
-using GitOpsOperator.Operator.State;
-using GitOpsOperator.Reconcile.Status;
 
 namespace GitOpsOperator.Operator.Outputs.StatusBranch;
 

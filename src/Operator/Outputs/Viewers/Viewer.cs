@@ -1,5 +1,4 @@
 using System.IO.Enumeration;
-using GitOpsOperator.Operator.State;
 
 namespace GitOpsOperator.Operator.Outputs.Viewers;
 

@@ -2,7 +2,6 @@ using System.Net;
 using System.Net.Http.Headers;
 using System.Security.Cryptography;
 using System.Text;
-using GitOpsOperator.Operator.State;
 using Microsoft.AspNetCore.Http;
 
 namespace GitOpsOperator.Operator.Outputs.Viewers;

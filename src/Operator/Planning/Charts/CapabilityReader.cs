@@ -4,7 +4,7 @@ using GitOpsOperator.Sync.Rendering.Helm;
 using k8s;
 using k8s.Autorest;
 
-namespace GitOpsOperator.Operator.Planning;
+namespace GitOpsOperator.Operator.Planning.Charts;
 
 /// <summary>Reads the version and the APIs of Kubernetes. Many charts render their monitors only if the CRDs are installed.</summary>
 internal sealed class CapabilityReader(IKubernetes client, TimeProvider time)

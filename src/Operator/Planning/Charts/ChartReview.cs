@@ -1,10 +1,9 @@
 using GitOpsOperator.Monitoring.Preview;
-using GitOpsOperator.Reconcile.Engine;
 using GitOpsOperator.Reconcile.Reviews;
 using GitOpsOperator.Specs.Charts;
 using GitOpsOperator.Specs.Kubernetes;
 
-namespace GitOpsOperator.Operator.Planning;
+namespace GitOpsOperator.Operator.Planning.Charts;
 
 /// <summary>The changed Helm releases, and their effect on each cluster. Reviews and the <c>plan</c> command share this result.</summary>
 internal sealed record ChartReview(ImmutableArray<ReleaseChange> Releases, ImmutableArray<ChartEffect> Effects)

@@ -3,7 +3,7 @@ using GitOpsOperator.Sync.Charts;
 using GitOpsOperator.Sync.Rendering;
 using GitOpsOperator.Sync.Rendering.Helm;
 
-namespace GitOpsOperator.Operator.Planning;
+namespace GitOpsOperator.Operator.Planning.Charts;
 
 /// <summary>Reads the changed Helm releases of one repository, and renders them if the repository has opted in.</summary>
 /// <param name="store">Null if the repository has not opted in.</param>

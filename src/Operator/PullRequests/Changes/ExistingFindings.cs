@@ -1,4 +1,4 @@
-namespace GitOpsOperator.Operator.PullRequests;
+namespace GitOpsOperator.Operator.PullRequests.Changes;
 
 /// <summary>
 /// The validation errors and warnings that already exist on the target branch. A review does not attribute them to the pull request.

@@ -1,6 +1,6 @@
 using System.Text;
 
-namespace GitOpsOperator.Operator.PullRequests;
+namespace GitOpsOperator.Operator.PullRequests.Changes;
 
 /// <summary>Extracts the text of individual manifests from files that may contain several YAML documents.</summary>
 internal sealed class ManifestTexts(IEnumerable<SourceFile> files)

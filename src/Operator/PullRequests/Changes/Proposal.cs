@@ -3,7 +3,7 @@ using GitOpsOperator.Preview;
 using GitOpsOperator.Reconcile.Reviews;
 using GitOpsOperator.Specs.Kubernetes;
 
-namespace GitOpsOperator.Operator.PullRequests;
+namespace GitOpsOperator.Operator.PullRequests.Changes;
 
 /// <summary>
 /// The manifest changes that would result from merging a pull request's head commit into the target branch. These changes do not depend on
@@ -44,7 +44,7 @@ internal sealed record Proposal(
     /// <summary>The unchanged manifests whose pods are subject to a changed restriction, removed object or edited password.</summary>
     public ImmutableArray<ClusterManifest> RestrictedManifests { get; init; } = [];
 
-    /// <inheritdoc cref="Reconcile.Objects.ManifestReferences.ListEditedObjects"/>
+    /// <inheritdoc cref="GitOpsOperator.Reconcile.Objects.References.ManifestReferences.ListEditedObjects"/>
     public ImmutableArray<string> UncheckedEdits { get; init; } = [];
 
     /// <summary>The comparisons of edited passwords, which need the live Secrets.</summary>

@@ -3,7 +3,7 @@ using GitOpsOperator.Specs.Kubernetes;
 using GitOpsOperator.Specs.Reading;
 using GitOpsOperator.Sync.Budgets;
 
-namespace GitOpsOperator.Operator.PullRequests;
+namespace GitOpsOperator.Operator.PullRequests.Changes;
 
 /// <summary>
 /// Limits the share of a repository's memory budget that pull request reviews can use. The tracked branch is counted first, and pull

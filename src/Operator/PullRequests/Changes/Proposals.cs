@@ -1,11 +1,10 @@
-using GitOpsOperator.Operator.Clusters;
 using GitOpsOperator.Operator.Repositories;
-using GitOpsOperator.Reconcile.Objects;
+using GitOpsOperator.Reconcile.Objects.References;
 using GitOpsOperator.Sync.Files;
 using GitOpsOperator.Sync.Git.Mirror;
 using GitOpsOperator.Sync.Rendering;
 
-namespace GitOpsOperator.Operator.PullRequests;
+namespace GitOpsOperator.Operator.PullRequests.Changes;
 
 /// <summary>
 /// Computes the manifest changes of a pull request by merging its commits in memory and comparing the result with the target branch. Code

@@ -1,7 +1,6 @@
-using GitOpsOperator.Reconcile.Engine;
 using GitOpsOperator.Reconcile.Reviews;
 
-namespace GitOpsOperator.Operator.PullRequests;
+namespace GitOpsOperator.Operator.PullRequests.Changes;
 
 internal static class ProposedChanges
 {

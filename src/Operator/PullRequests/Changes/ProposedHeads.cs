@@ -2,7 +2,7 @@ using GitOpsOperator.Sync.Forges;
 using GitOpsOperator.Sync.Git;
 using GitOpsOperator.Sync.Git.Mirror;
 
-namespace GitOpsOperator.Operator.PullRequests;
+namespace GitOpsOperator.Operator.PullRequests.Changes;
 
 /// <summary>Fetches the head commits of pull requests into the local Git mirror and compares them with the target branch.</summary>
 internal sealed class ProposedHeads(IForge forge, GitMirror mirror, Proposals proposals)

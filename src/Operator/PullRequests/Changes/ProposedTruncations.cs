@@ -1,7 +1,7 @@
 using GitOpsOperator.Operator.Repositories;
 using GitOpsOperator.Sync.Git.Mirror;
 
-namespace GitOpsOperator.Operator.PullRequests;
+namespace GitOpsOperator.Operator.PullRequests.Changes;
 
 /// <summary>The truncated files before and after the merge of a pull request.</summary>
 /// <param name="tree">The tree that results from the merge.</param>

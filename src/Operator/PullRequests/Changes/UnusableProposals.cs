@@ -2,7 +2,7 @@ using GitOpsOperator.Reconcile.Reviews;
 using GitOpsOperator.Sync.Files;
 using GitOpsOperator.Sync.Git.Mirror;
 
-namespace GitOpsOperator.Operator.PullRequests;
+namespace GitOpsOperator.Operator.PullRequests.Changes;
 
 /// <summary>Explains why a pull request cannot be merged or read.</summary>
 internal static class UnusableProposals

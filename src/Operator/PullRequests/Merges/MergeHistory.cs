@@ -1,4 +1,4 @@
-namespace GitOpsOperator.Operator.PullRequests;
+namespace GitOpsOperator.Operator.PullRequests.Merges;
 
 /// <summary>What earlier polls observed about the rollout of one commit.</summary>
 /// <param name="SeenAt">When the commit was first evaluated. A fix must not inherit the age of the problem that it fixes.</param>

@@ -1,9 +1,9 @@
-using GitOpsOperator.Operator.State;
-using GitOpsOperator.Reconcile.Reviews;
+using GitOpsOperator.Operator.PullRequests.Changes;
+using GitOpsOperator.Reconcile.Reviews.Text;
 using GitOpsOperator.Sync.Forges;
 using GitOpsOperator.Sync.Git.Mirror;
 
-namespace GitOpsOperator.Operator.PullRequests;
+namespace GitOpsOperator.Operator.PullRequests.Merges;
 
 /// <summary>Reports the rollout progress of merged pull requests in their comments.</summary>
 internal sealed class MergedPulls(

@@ -1,13 +1,13 @@
 using GitOpsOperator.Operator.ChangeControl;
+using GitOpsOperator.Operator.PullRequests.Changes;
 using GitOpsOperator.Operator.Rollouts;
 using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Objects;
+using GitOpsOperator.Reconcile.Objects.Pods;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Reviews;
-using GitOpsOperator.Reconcile.Status;
 using GitOpsOperator.Sync.Git.Mirror;
 
-namespace GitOpsOperator.Operator.PullRequests;
+namespace GitOpsOperator.Operator.PullRequests.Merges;
 
 /// <summary>Determines the rollout progress of a merged pull request from the cluster reports.</summary>
 /// <param name="review">The review from before the merge, or null if it is not available.</param>

@@ -1,7 +1,7 @@
 using GitOpsOperator.Sync.Forges;
 using GitOpsOperator.Sync.Git.Mirror;
 
-namespace GitOpsOperator.Operator.PullRequests;
+namespace GitOpsOperator.Operator.PullRequests.Merges;
 
 /// <summary>
 /// Finds the commit that a fast-forward added to the target branch. After an automatic rebase or a merge train, GitLab reports only the

@@ -1,9 +1,11 @@
-using GitOpsOperator.Reconcile.Plans;
+using GitOpsOperator.Operator.PullRequests.Changes;
+using GitOpsOperator.Reconcile.Plans.Text;
 using GitOpsOperator.Reconcile.Reviews;
+using GitOpsOperator.Reconcile.Reviews.Text;
 using GitOpsOperator.Sync.Forges;
 using GitOpsOperator.Sync.Git.Mirror;
 
-namespace GitOpsOperator.Operator.PullRequests;
+namespace GitOpsOperator.Operator.PullRequests.Merges;
 
 /// <summary>Sets a status on each commit that changes a cluster, and notifies its pull request if the rollout fails.</summary>
 internal sealed class RolloutStatuses(

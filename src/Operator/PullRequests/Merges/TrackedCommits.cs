@@ -2,7 +2,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using GitOpsOperator.Sync.Git.Mirror;
 
-namespace GitOpsOperator.Operator.PullRequests;
+namespace GitOpsOperator.Operator.PullRequests.Merges;
 
 /// <summary>A commit of the tracked branch that has no final status yet.</summary>
 internal sealed record TrackedCommit([property: JsonPropertyName("commit")] string Id)

@@ -1,6 +1,6 @@
 using GitOpsOperator.Operator.ChangeControl;
 
-namespace GitOpsOperator.Operator.Repositories;
+namespace GitOpsOperator.Operator.Repositories.Evaluation;
 
 /// <summary>
 /// Decides what a revision means for each cluster. The sync applies the outcome, and plans and reviews print it. An approval from a review

@@ -1,6 +1,6 @@
 using GitOpsOperator.Operator.ChangeControl;
 
-namespace GitOpsOperator.Operator.Repositories;
+namespace GitOpsOperator.Operator.Repositories.Evaluation;
 
 /// <summary>A revision, and what the caller knows about the clusters before it. A check does not run if its input is missing.</summary>
 /// <param name="Manifests">The valid manifests of the revision.</param>

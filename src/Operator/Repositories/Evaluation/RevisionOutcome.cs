@@ -1,7 +1,6 @@
 using GitOpsOperator.Operator.ChangeControl;
-using GitOpsOperator.Operator.Clusters;
 
-namespace GitOpsOperator.Operator.Repositories;
+namespace GitOpsOperator.Operator.Repositories.Evaluation;
 
 /// <param name="AcceptedKeys">The clusters that receive their manifests when their waves start.</param>
 /// <param name="RemovedKeys">The clusters whose manifests were removed.</param>

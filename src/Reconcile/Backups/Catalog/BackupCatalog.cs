@@ -1,4 +1,8 @@
-namespace GitOpsOperator.Reconcile.Backups;
+using GitOpsOperator.Reconcile.Backups.Scheduling;
+using GitOpsOperator.Reconcile.Backups.Settings;
+using GitOpsOperator.Specs.Values;
+
+namespace GitOpsOperator.Reconcile.Backups.Catalog;
 
 /// <summary>
 /// Lists a cluster's backups, and decides which of them survive the next one. The pod that takes a backup spares those, so the list stays

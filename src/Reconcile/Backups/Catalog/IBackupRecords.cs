@@ -1,6 +1,7 @@
-using k8s.Models;
+using GitOpsOperator.Reconcile.Backups.Scheduling;
+using GitOpsOperator.Reconcile.Backups.Settings;
 
-namespace GitOpsOperator.Reconcile.Backups;
+namespace GitOpsOperator.Reconcile.Backups.Catalog;
 
 /// <summary>Lets the commands read a domain's backups from a cluster's record, which outlasts the cluster and needs no operator.</summary>
 public interface IBackupRecords

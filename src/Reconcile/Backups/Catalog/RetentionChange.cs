@@ -1,7 +1,11 @@
 using System.Text.Json.Serialization;
-using GitOpsOperator.Reconcile.Decisions;
+using GitOpsOperator.Reconcile.Backups.Settings;
+using GitOpsOperator.Reconcile.Decisions.Approvals;
+using GitOpsOperator.Reconcile.Decisions.Steps;
+using GitOpsOperator.Specs.Text;
+using GitOpsOperator.Specs.Values;
 
-namespace GitOpsOperator.Reconcile.Backups;
+namespace GitOpsOperator.Reconcile.Backups.Catalog;
 
 /// <summary>The settings that determine how long a backup is kept.</summary>
 /// <param name="Folder">The bucket and prefix in which expired objects are deleted, or null without a store.</param>

@@ -1,6 +1,10 @@
 using System.Text.Json.Serialization;
+using GitOpsOperator.Reconcile.Backups.Scheduling;
+using GitOpsOperator.Reconcile.Backups.Settings;
+using GitOpsOperator.Specs.Text;
+using GitOpsOperator.Specs.Values;
 
-namespace GitOpsOperator.Reconcile.Backups;
+namespace GitOpsOperator.Reconcile.Backups.Catalog;
 
 /// <summary>A verified backup.</summary>
 /// <param name="File">The path on the PVC, or null if the file is gone.</param>

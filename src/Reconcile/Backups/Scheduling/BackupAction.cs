@@ -1,4 +1,4 @@
-namespace GitOpsOperator.Reconcile.Backups;
+namespace GitOpsOperator.Reconcile.Backups.Scheduling;
 
 /// <summary>The next action for a cluster's backups. Each domain turns it into a step.</summary>
 public abstract record BackupAction

@@ -1,6 +1,7 @@
+using GitOpsOperator.Reconcile.Backups.Catalog;
 using GitOpsOperator.Reconcile.Status;
 
-namespace GitOpsOperator.Reconcile.Backups;
+namespace GitOpsOperator.Reconcile.Backups.Scheduling;
 
 /// <summary>Creates the conditions <c>SnapshotKept</c> and <c>BackedUp</c> of a cluster.</summary>
 /// <param name="Recorded">The backups in the cluster's record, including those on a PVC that is gone.</param>

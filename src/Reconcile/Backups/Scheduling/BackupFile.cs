@@ -1,6 +1,10 @@
 using System.Text.Json.Serialization;
+using GitOpsOperator.Reconcile.Backups.Catalog;
+using GitOpsOperator.Reconcile.Backups.Settings;
+using GitOpsOperator.Reconcile.Backups.Stores;
+using GitOpsOperator.Specs.Values;
 
-namespace GitOpsOperator.Reconcile.Backups;
+namespace GitOpsOperator.Reconcile.Backups.Scheduling;
 
 /// <summary>
 /// The location of one backup. On the volume and in the bucket, each cluster UID has its own folder. A cluster that is created again

@@ -1,6 +1,7 @@
 using System.Text.Json.Serialization;
+using GitOpsOperator.Reconcile.Backups.Catalog;
 
-namespace GitOpsOperator.Reconcile.Backups;
+namespace GitOpsOperator.Reconcile.Backups.Scheduling;
 
 /// <summary>The outcome of a cluster's backups, as stored in the cluster's record.</summary>
 /// <param name="AttemptedAt">The start of the last attempt that has ended.</param>

@@ -1,7 +1,6 @@
-using GitOpsOperator.Reconcile.Objects;
-using k8s.Models;
+using GitOpsOperator.Reconcile.Objects.Pods;
 
-namespace GitOpsOperator.Reconcile.Backups;
+namespace GitOpsOperator.Reconcile.Backups.Scheduling;
 
 /// <summary>One observation of a cluster's backup pod and PVC.</summary>
 /// <param name="Now">The time of the observation, so that decisions need no clock.</param>

@@ -1,7 +1,8 @@
-using GitOpsOperator.Reconcile.Objects;
-using k8s.Models;
+using GitOpsOperator.Reconcile.Backups.Catalog;
+using GitOpsOperator.Reconcile.Objects.Pods;
+using GitOpsOperator.Specs.Values;
 
-namespace GitOpsOperator.Reconcile.Backups;
+namespace GitOpsOperator.Reconcile.Backups.Scheduling;
 
 /// <summary>The state of the pod that runs one attempt. The attempt is in progress while it has neither a result nor an error.</summary>
 /// <param name="Settings">The digest of the settings that the pod was created from.</param>

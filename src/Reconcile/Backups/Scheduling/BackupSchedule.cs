@@ -1,7 +1,10 @@
+using GitOpsOperator.Reconcile.Backups.Catalog;
+using GitOpsOperator.Reconcile.Backups.Settings;
 using GitOpsOperator.Reconcile.Status;
-using static GitOpsOperator.Reconcile.Backups.StoredBackup;
+using GitOpsOperator.Specs.Text;
+using static GitOpsOperator.Reconcile.Backups.Catalog.StoredBackup;
 
-namespace GitOpsOperator.Reconcile.Backups;
+namespace GitOpsOperator.Reconcile.Backups.Scheduling;
 
 /// <summary>Decides when a cluster's next backup is due, and reports its backups. Each domain supplies the facts from its record.</summary>
 /// <param name="AttemptedAt">The start of the last attempt that has ended, or null if there is none.</param>

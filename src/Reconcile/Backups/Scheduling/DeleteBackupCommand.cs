@@ -1,8 +1,10 @@
 using System.CommandLine;
+using GitOpsOperator.Reconcile.Backups.Catalog;
+using GitOpsOperator.Reconcile.Backups.Settings;
+using GitOpsOperator.Reconcile.Backups.Stores;
 using GitOpsOperator.Reconcile.Commands;
-using k8s.Models;
 
-namespace GitOpsOperator.Reconcile.Backups;
+namespace GitOpsOperator.Reconcile.Backups.Scheduling;
 
 /// <summary>The hidden command that deletes one snapshot from its volume and its bucket.</summary>
 public static class DeleteBackupCommand

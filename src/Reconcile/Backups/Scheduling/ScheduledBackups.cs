@@ -1,4 +1,7 @@
-namespace GitOpsOperator.Reconcile.Backups;
+using GitOpsOperator.Reconcile.Backups.Catalog;
+using GitOpsOperator.Reconcile.Backups.Settings;
+
+namespace GitOpsOperator.Reconcile.Backups.Scheduling;
 
 /// <summary>
 /// Runs the scheduled and requested backups of a cluster that takes each backup in one pod. An attempt has three actions: start the pod,

@@ -1,12 +1,10 @@
 using System.Net;
-using GitOpsOperator.Drift.Cache;
-using GitOpsOperator.Drift.Owners;
-using GitOpsOperator.Reconcile.Objects;
-using k8s;
+using GitOpsOperator.Drift.Cache.Watching;
+using GitOpsOperator.Reconcile.Backups.Catalog;
+using GitOpsOperator.Reconcile.Objects.Writing;
 using k8s.Autorest;
-using k8s.Models;
 
-namespace GitOpsOperator.Reconcile.Backups;
+namespace GitOpsOperator.Reconcile.Backups.Scheduling;
 
 /// <summary>
 /// Submits a <see cref="SnapshotRequest"/> and waits for its outcome. A cluster has one request, and its record has one outcome, so

@@ -1,8 +1,7 @@
 using System.Text.RegularExpressions;
-using GitOpsOperator.Drift.Owners;
-using k8s.Models;
+using GitOpsOperator.Reconcile.Backups.Catalog;
 
-namespace GitOpsOperator.Reconcile.Backups;
+namespace GitOpsOperator.Reconcile.Backups.Scheduling;
 
 /// <summary>
 /// A request for an immediate snapshot, stored as a ConfigMap that contains a unique name. Because the request is a Kubernetes object, the

@@ -1,8 +1,9 @@
 using System.CommandLine;
 using System.Text.Json;
+using GitOpsOperator.Reconcile.Backups.Stores;
 using GitOpsOperator.Reconcile.Commands;
 
-namespace GitOpsOperator.Reconcile.Backups;
+namespace GitOpsOperator.Reconcile.Backups.Scheduling;
 
 /// <summary>The hidden command that uploads a verified file, gives it its final name on the volume, and deletes expired backups.</summary>
 public static class StoreBackupCommand

@@ -1,9 +1,10 @@
 using System.Text.RegularExpressions;
-using GitOpsOperator.Reconcile.Members;
+using GitOpsOperator.Reconcile.Members.Certificates;
 using GitOpsOperator.Specs.Kubernetes;
 using GitOpsOperator.Specs.Reading;
+using GitOpsOperator.Specs.Values;
 
-namespace GitOpsOperator.Reconcile.Backups;
+namespace GitOpsOperator.Reconcile.Backups.Settings;
 
 /// <summary>The field types and string formats of schedules and object stores.</summary>
 public static partial class BackupFields

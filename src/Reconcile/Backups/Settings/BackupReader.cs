@@ -1,6 +1,7 @@
+using GitOpsOperator.Specs.Findings;
 using GitOpsOperator.Specs.Kubernetes;
 
-namespace GitOpsOperator.Reconcile.Backups;
+namespace GitOpsOperator.Reconcile.Backups.Settings;
 
 /// <summary>Reads <c>spec.backup</c>.</summary>
 public static class BackupReader

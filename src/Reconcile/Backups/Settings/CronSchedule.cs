@@ -1,10 +1,12 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Cronos;
+using GitOpsOperator.Specs.Findings;
 using GitOpsOperator.Specs.Kubernetes;
+using GitOpsOperator.Specs.Values;
 using GitOpsOperator.Specs.Yaml;
 
-namespace GitOpsOperator.Reconcile.Backups;
+namespace GitOpsOperator.Reconcile.Backups.Settings;
 
 /// <summary>A cron schedule with an optional time zone.</summary>
 [JsonConverter(typeof(CronScheduleJsonConverter))]

@@ -1,7 +1,7 @@
 using System.Text.Json.Serialization;
 using GitOpsOperator.Specs.Kubernetes;
 
-namespace GitOpsOperator.Reconcile.Backups;
+namespace GitOpsOperator.Reconcile.Backups.Settings;
 
 /// <summary>The location of snapshots in an S3-compatible object store.</summary>
 public sealed record ObjectStore([property: JsonPropertyName("Bucket")] string Bucket)

@@ -1,6 +1,6 @@
 using System.Text.Json.Serialization;
 
-namespace GitOpsOperator.Reconcile.Backups;
+namespace GitOpsOperator.Reconcile.Backups.Settings;
 
 /// <summary>
 /// The retention policy for older snapshots in the object store. The policy keeps the newest snapshot of each day, week and month. The

@@ -2,7 +2,7 @@ using System.Security.Cryptography;
 using Amazon.S3;
 using Amazon.S3.Model;
 
-namespace GitOpsOperator.Reconcile.Backups;
+namespace GitOpsOperator.Reconcile.Backups.Stores;
 
 /// <summary>
 /// Uploads a file to a bucket, using a multipart upload for large files. Each request includes an MD5 checksum. Buckets with Object Lock

@@ -6,8 +6,10 @@ using Amazon.Runtime;
 using Amazon.S3;
 using Amazon.S3.Model;
 using Amazon.SecurityToken;
+using GitOpsOperator.Reconcile.Backups.Scheduling;
+using GitOpsOperator.Reconcile.Backups.Settings;
 
-namespace GitOpsOperator.Reconcile.Backups;
+namespace GitOpsOperator.Reconcile.Backups.Stores;
 
 /// <summary>
 /// Stores snapshots in a bucket. Each cluster has its own folder, and a recreated or restored cluster gets a new folder. Objects are never

@@ -1,4 +1,4 @@
-namespace GitOpsOperator.Reconcile.Backups;
+namespace GitOpsOperator.Reconcile.Backups.Stores;
 
 /// <summary>Closes a connection that makes no progress in either direction. Its pending calls then fail, and are retried.</summary>
 public sealed class StallLimitedStream(Stream connection, TimeSpan limit, Action onStall) : Stream

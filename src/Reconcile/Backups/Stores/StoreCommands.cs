@@ -1,8 +1,10 @@
 using System.CommandLine;
 using System.Text.Json;
+using GitOpsOperator.Reconcile.Backups.Catalog;
+using GitOpsOperator.Reconcile.Backups.Settings;
 using GitOpsOperator.Reconcile.Commands;
 
-namespace GitOpsOperator.Reconcile.Backups;
+namespace GitOpsOperator.Reconcile.Backups.Stores;
 
 /// <summary>
 /// The hidden commands with which backup and restore pods access an object store. They accept the store's settings as JSON.

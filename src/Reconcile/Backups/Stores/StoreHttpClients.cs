@@ -1,7 +1,8 @@
 using System.Security.Cryptography.X509Certificates;
 using Amazon.Runtime;
+using GitOpsOperator.Specs.Values;
 
-namespace GitOpsOperator.Reconcile.Backups;
+namespace GitOpsOperator.Reconcile.Backups.Stores;
 
 /// <summary>Creates the HTTP clients for an object store. The AWS SDK's own clients wait forever for S3.</summary>
 /// <param name="authorities">The only trusted CAs in PEM format, or null to trust the system's CAs.</param>

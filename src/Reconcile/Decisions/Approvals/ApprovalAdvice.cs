@@ -1,4 +1,4 @@
-namespace GitOpsOperator.Reconcile.Decisions;
+namespace GitOpsOperator.Reconcile.Decisions.Approvals;
 
 /// <summary>Words the instruction for giving an approval, as part of a sentence. A second annotation would be a duplicate key.</summary>
 public static class ApprovalAdvice

@@ -1,7 +1,7 @@
 using System.Security.Cryptography;
 using System.Text;
 
-namespace GitOpsOperator.Reconcile.Decisions;
+namespace GitOpsOperator.Reconcile.Decisions.Approvals;
 
 /// <summary>Computes the short digest that a user copies into an annotation to approve specific content.</summary>
 public static class ContentDigest

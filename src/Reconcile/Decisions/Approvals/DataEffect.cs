@@ -1,4 +1,4 @@
-namespace GitOpsOperator.Reconcile.Decisions;
+namespace GitOpsOperator.Reconcile.Decisions.Approvals;
 
 /// <summary>An irreversible effect that a change has on data.</summary>
 /// <param name="Name">The name of the effect, such as <c>retention 5d</c>.</param>

@@ -1,4 +1,4 @@
-namespace GitOpsOperator.Reconcile.Decisions;
+namespace GitOpsOperator.Reconcile.Decisions.Steps;
 
 public enum ImpactLevel
 {

@@ -1,4 +1,6 @@
-namespace GitOpsOperator.Reconcile.Decisions;
+using GitOpsOperator.Specs.Values;
+
+namespace GitOpsOperator.Reconcile.Decisions.Steps;
 
 /// <summary>Describes the steps that several domains have, so that their plans report the same effects and risks.</summary>
 public static class CommonSteps

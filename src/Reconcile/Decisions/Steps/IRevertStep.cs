@@ -1,4 +1,4 @@
-namespace GitOpsOperator.Reconcile.Decisions;
+namespace GitOpsOperator.Reconcile.Decisions.Steps;
 
 /// <summary>A step that reverts an external change to an object.</summary>
 public interface IRevertStep

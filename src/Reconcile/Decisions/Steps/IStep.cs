@@ -1,4 +1,4 @@
-namespace GitOpsOperator.Reconcile.Decisions;
+namespace GitOpsOperator.Reconcile.Decisions.Steps;
 
 /// <summary>
 /// One action on a cluster, represented as data. Each step has its own source file. The file contains the step's parameters, description,

@@ -1,4 +1,4 @@
-namespace GitOpsOperator.Reconcile.Decisions;
+namespace GitOpsOperator.Reconcile.Decisions.Steps;
 
 /// <summary>The user-facing description of a step. All properties are required, so that every step is fully described in plans.</summary>
 public sealed record StepDescription

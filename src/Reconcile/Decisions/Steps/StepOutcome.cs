@@ -1,4 +1,4 @@
-namespace GitOpsOperator.Reconcile.Decisions;
+namespace GitOpsOperator.Reconcile.Decisions.Steps;
 
 /// <summary>The outcome of a step during normal operation. Errors are reported as exceptions instead.</summary>
 public abstract record StepOutcome

@@ -1,4 +1,4 @@
-namespace GitOpsOperator.Reconcile.Decisions;
+namespace GitOpsOperator.Reconcile.Decisions.Steps;
 
 /// <summary>A problem that a step records and that does not block the cluster, such as a failed backup.</summary>
 /// <param name="Reason">The reason of the Kubernetes Event, in CamelCase.</param>

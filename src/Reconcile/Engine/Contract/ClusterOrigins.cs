@@ -1,11 +1,8 @@
-using GitOpsOperator.Drift.Cache;
-using GitOpsOperator.Drift.Owners;
-using GitOpsOperator.Reconcile.Objects;
-using k8s;
-using k8s.Models;
+using GitOpsOperator.Reconcile.Engine.Loop;
+using GitOpsOperator.Reconcile.Objects.Writing;
 using Microsoft.Extensions.Logging;
 
-namespace GitOpsOperator.Reconcile.Engine;
+namespace GitOpsOperator.Reconcile.Engine.Contract;
 
 /// <summary>Reads and writes the annotations that link a live cluster to its manifest.</summary>
 /// <param name="application">The value of the <c>app.kubernetes.io/name</c> label on the clusters' objects.</param>

@@ -1,13 +1,10 @@
 using System.Collections.Concurrent;
 using System.Text;
-using GitOpsOperator.Drift.Cache;
-using GitOpsOperator.Drift.Owners;
-using GitOpsOperator.Reconcile.Objects;
+using GitOpsOperator.Reconcile.Objects.Writing;
 using GitOpsOperator.Reconcile.Status;
-using k8s;
-using k8s.Models;
+using GitOpsOperator.Reconcile.Status.History;
 
-namespace GitOpsOperator.Reconcile.Engine;
+namespace GitOpsOperator.Reconcile.Engine.Contract;
 
 /// <summary>
 /// Maintains the Secret from which applications read a cluster's address and credentials. No member depends on that Secret, so the write

@@ -1,4 +1,4 @@
-namespace GitOpsOperator.Reconcile.Engine;
+namespace GitOpsOperator.Reconcile.Engine.Contract;
 
 /// <summary>A section of the operator's configuration.</summary>
 /// <param name="Section">The section's top-level key in the configuration file.</param>

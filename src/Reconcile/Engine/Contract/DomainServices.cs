@@ -1,13 +1,13 @@
-using GitOpsOperator.Drift.Cache;
-using GitOpsOperator.Drift.Owners;
 using GitOpsOperator.Reconcile.Connecting;
-using GitOpsOperator.Reconcile.Objects;
-using GitOpsOperator.Reconcile.Preflight;
-using GitOpsOperator.Reconcile.Status;
-using k8s;
+using GitOpsOperator.Reconcile.Engine.Loop;
+using GitOpsOperator.Reconcile.Engine.Loop.Recording;
+using GitOpsOperator.Reconcile.Engine.Loop.Timing;
+using GitOpsOperator.Reconcile.Objects.Writing;
+using GitOpsOperator.Reconcile.Preflight.Admission;
+using GitOpsOperator.Reconcile.Status.History;
 using Microsoft.Extensions.Logging;
 
-namespace GitOpsOperator.Reconcile.Engine;
+namespace GitOpsOperator.Reconcile.Engine.Contract;
 
 /// <summary>The services that are shared by the etcd, Prometheus and Alertmanager modules.</summary>
 public sealed record DomainServices(

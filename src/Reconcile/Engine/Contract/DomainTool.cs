@@ -1,4 +1,4 @@
-namespace GitOpsOperator.Reconcile.Engine;
+namespace GitOpsOperator.Reconcile.Engine.Contract;
 
 /// <summary>A program that validates configurations before a server loads them. Several versions can be installed in one folder.</summary>
 /// <param name="Program">The file name of the program. Each version is stored as <c>VERSION/PROGRAM</c> in the folder.</param>

@@ -1,8 +1,7 @@
-using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Reconcile.Commands;
-using GitOpsOperator.Reconcile.Objects;
+using GitOpsOperator.Reconcile.Objects.Writing;
 
-namespace GitOpsOperator.Reconcile.Engine;
+namespace GitOpsOperator.Reconcile.Engine.Contract;
 
 /// <summary>Distinguishes failures of the environment, such as an unreachable API server, from bugs in the operator.</summary>
 internal static class ExpectedErrors

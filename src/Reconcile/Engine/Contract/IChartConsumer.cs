@@ -1,7 +1,8 @@
 using GitOpsOperator.Reconcile.Reviews;
 using GitOpsOperator.Specs.Charts;
+using GitOpsOperator.Specs.Findings;
 
-namespace GitOpsOperator.Reconcile.Engine;
+namespace GitOpsOperator.Reconcile.Engine.Contract;
 
 /// <summary>A domain whose clusters read objects that Helm installs.</summary>
 public interface IChartConsumer

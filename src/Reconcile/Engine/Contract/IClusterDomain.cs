@@ -1,11 +1,11 @@
-using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Objects;
-using GitOpsOperator.Reconcile.Plans;
+using GitOpsOperator.Reconcile.Objects.References;
+using GitOpsOperator.Reconcile.Plans.Text;
 using GitOpsOperator.Reconcile.Reviews;
 using GitOpsOperator.Reconcile.Status;
+using GitOpsOperator.Specs.Findings;
 
-namespace GitOpsOperator.Reconcile.Engine;
+namespace GitOpsOperator.Reconcile.Engine.Contract;
 
 /// <summary>A type of stateful workload that the operator manages, such as etcd, Prometheus or Alertmanager.</summary>
 public interface IClusterDomain

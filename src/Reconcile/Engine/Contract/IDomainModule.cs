@@ -1,7 +1,7 @@
 using System.CommandLine;
-using GitOpsOperator.Reconcile.Backups;
+using GitOpsOperator.Reconcile.Backups.Catalog;
 
-namespace GitOpsOperator.Reconcile.Engine;
+namespace GitOpsOperator.Reconcile.Engine.Contract;
 
 /// <summary>
 /// Registers a type of workload, such as etcd, Prometheus or Alertmanager. To add a type, implement this interface in a new project and add

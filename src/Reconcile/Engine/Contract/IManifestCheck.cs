@@ -1,6 +1,7 @@
 using System.CommandLine;
+using GitOpsOperator.Specs.Findings;
 
-namespace GitOpsOperator.Reconcile.Engine;
+namespace GitOpsOperator.Reconcile.Engine.Contract;
 
 /// <summary>
 /// An additional check of the <c>validate</c> command, such as a promtool run. The check does not need a live cluster. If the check returns

@@ -1,6 +1,6 @@
 using System.CommandLine;
 
-namespace GitOpsOperator.Reconcile.Engine;
+namespace GitOpsOperator.Reconcile.Engine.Contract;
 
 /// <summary>Explains a cluster's manifests offline for the <c>explain KIND/NAME PATH</c> command.</summary>
 public interface IManifestExplainer

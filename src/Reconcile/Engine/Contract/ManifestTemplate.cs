@@ -1,4 +1,4 @@
-namespace GitOpsOperator.Reconcile.Engine;
+namespace GitOpsOperator.Reconcile.Engine.Contract;
 
 /// <param name="Domain">The type of workload (etcd, Prometheus or Alertmanager) that the manifest defines.</param>
 /// <param name="Text">Returns ready-to-commit manifests that include explanatory comments.</param>

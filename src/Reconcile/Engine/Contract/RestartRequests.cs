@@ -1,4 +1,4 @@
-namespace GitOpsOperator.Reconcile.Engine;
+namespace GitOpsOperator.Reconcile.Engine.Contract;
 
 /// <summary>
 /// Tracks requests to restart pods. Users make these requests in a manifest or send them directly to the running operator. A request

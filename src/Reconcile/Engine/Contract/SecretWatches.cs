@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
-using GitOpsOperator.Drift.Cache;
 
-namespace GitOpsOperator.Reconcile.Engine;
+namespace GitOpsOperator.Reconcile.Engine.Contract;
 
 /// <summary>
 /// Wakes a cluster's loop when a user's Secret changes. A release can change a password and restart its application at the same time, so

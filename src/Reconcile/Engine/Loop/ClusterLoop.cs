@@ -1,12 +1,14 @@
-using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Drift.Ledger;
 using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Objects;
-using GitOpsOperator.Reconcile.Plans;
+using GitOpsOperator.Reconcile.Decisions.Steps;
+using GitOpsOperator.Reconcile.Engine.Contract;
+using GitOpsOperator.Reconcile.Engine.Loop.Timing;
+using GitOpsOperator.Reconcile.Engine.Queries;
+using GitOpsOperator.Reconcile.Objects.Writing;
 using GitOpsOperator.Reconcile.Status;
 using Microsoft.Extensions.Logging;
 
-namespace GitOpsOperator.Reconcile.Engine;
+namespace GitOpsOperator.Reconcile.Engine.Loop;
 
 /// <summary>
 /// The reconcile loop of one cluster. It schedules the passes that <see cref="PassRunner{TDesired, TLive, TStep}"/> runs, and reports them.

@@ -1,7 +1,6 @@
-using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Reconcile.Decisions;
 
-namespace GitOpsOperator.Reconcile.Engine;
+namespace GitOpsOperator.Reconcile.Engine.Loop;
 
 /// <summary>
 /// Decides whether a step may run now. Unlike a planner, which considers only its own cluster, this check considers maintenance windows and

@@ -1,11 +1,11 @@
 using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Objects;
-using GitOpsOperator.Reconcile.Preflight;
-using GitOpsOperator.Reconcile.Status;
-using k8s;
-using k8s.Models;
+using GitOpsOperator.Reconcile.Engine.Contract;
+using GitOpsOperator.Reconcile.Objects.Writing;
+using GitOpsOperator.Reconcile.Preflight.Admission;
+using GitOpsOperator.Reconcile.Preflight.Restarts;
+using GitOpsOperator.Reconcile.Status.History;
 
-namespace GitOpsOperator.Reconcile.Engine;
+namespace GitOpsOperator.Reconcile.Engine.Loop;
 
 /// <summary>
 /// Brings the <see cref="ObjectMetadata"/> of a manifest to a cluster's objects. Steps write only metadata that Kubernetes has accepted,

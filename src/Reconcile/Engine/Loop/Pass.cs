@@ -1,7 +1,7 @@
 using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Plans;
+using GitOpsOperator.Reconcile.Decisions.Steps;
 
-namespace GitOpsOperator.Reconcile.Engine;
+namespace GitOpsOperator.Reconcile.Engine.Loop;
 
 /// <summary>The state of one reconcile pass, which is filled in as the pass proceeds.</summary>
 /// <param name="ObservedAt">The monotonic time just before the cluster was observed.</param>

@@ -1,11 +1,13 @@
 using GitOpsOperator.Drift.Ledger;
 using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Plans;
+using GitOpsOperator.Reconcile.Decisions.Steps;
+using GitOpsOperator.Reconcile.Engine.Contract;
+using GitOpsOperator.Reconcile.Engine.Loop.Timing;
 using GitOpsOperator.Reconcile.Status;
-using k8s.Models;
+using GitOpsOperator.Reconcile.Status.History;
 using Microsoft.Extensions.Logging;
 
-namespace GitOpsOperator.Reconcile.Engine;
+namespace GitOpsOperator.Reconcile.Engine.Loop;
 
 /// <summary>Reports the reconcile passes of one cluster in the cluster's status, in the log and as Kubernetes Events.</summary>
 internal sealed class PassReporter<TDesired, TLive, TStep>(

@@ -1,10 +1,13 @@
 using GitOpsOperator.Drift.Ledger;
 using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Plans;
-using GitOpsOperator.Reconcile.Preflight;
+using GitOpsOperator.Reconcile.Decisions.Steps;
+using GitOpsOperator.Reconcile.Engine.Contract;
+using GitOpsOperator.Reconcile.Engine.Loop.Timing;
+using GitOpsOperator.Reconcile.Engine.Refusals;
+using GitOpsOperator.Reconcile.Preflight.Admission;
 using GitOpsOperator.Reconcile.Status;
 
-namespace GitOpsOperator.Reconcile.Engine;
+namespace GitOpsOperator.Reconcile.Engine.Loop;
 
 /// <summary>Runs one reconcile pass of a cluster: observes it, decides, checks that the step may run, and executes the step.</summary>
 internal sealed class PassRunner<TDesired, TLive, TStep>

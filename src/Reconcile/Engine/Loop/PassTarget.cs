@@ -1,6 +1,7 @@
 using GitOpsOperator.Reconcile.Decisions;
+using GitOpsOperator.Specs.Findings;
 
-namespace GitOpsOperator.Reconcile.Engine;
+namespace GitOpsOperator.Reconcile.Engine.Loop;
 
 /// <summary>
 /// The desired state for a cluster's reconcile passes. The reconcile loop replaces this object atomically, so that a pass never mixes two

@@ -1,6 +1,6 @@
 using System.Diagnostics.Metrics;
 
-namespace GitOpsOperator.Reconcile.Engine;
+namespace GitOpsOperator.Reconcile.Engine.Loop;
 
 /// <summary>
 /// Counts reconcile passes and measures step durations for all clusters. The metric names and tags are a public interface.

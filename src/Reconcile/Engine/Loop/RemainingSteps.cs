@@ -1,7 +1,7 @@
 using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Plans;
+using GitOpsOperator.Reconcile.Decisions.Steps;
 
-namespace GitOpsOperator.Reconcile.Engine;
+namespace GitOpsOperator.Reconcile.Engine.Loop;
 
 /// <summary>
 /// Tracks a cluster's progress through the plan that its status shows. A plan simulates every remaining step, so a new plan in each pass

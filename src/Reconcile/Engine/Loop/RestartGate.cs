@@ -1,13 +1,14 @@
 using System.Diagnostics.CodeAnalysis;
-using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Objects;
-using GitOpsOperator.Reconcile.Preflight;
-using GitOpsOperator.Reconcile.Status;
-using k8s.Models;
+using GitOpsOperator.Reconcile.Engine.Contract;
+using GitOpsOperator.Reconcile.Engine.Refusals;
+using GitOpsOperator.Reconcile.Objects.Writing;
+using GitOpsOperator.Reconcile.Preflight.Admission;
+using GitOpsOperator.Reconcile.Preflight.Restarts;
+using GitOpsOperator.Reconcile.Status.History;
 using Microsoft.Extensions.Logging;
 
-namespace GitOpsOperator.Reconcile.Engine;
+namespace GitOpsOperator.Reconcile.Engine.Loop;
 
 /// <summary>Keeps the working pods of one cluster running until their replacements have passed all checks.</summary>
 internal sealed class RestartGate

@@ -1,7 +1,7 @@
 using GitOpsOperator.Drift.Ledger;
-using GitOpsOperator.Reconcile.Decisions;
+using GitOpsOperator.Reconcile.Decisions.Steps;
 
-namespace GitOpsOperator.Reconcile.Engine;
+namespace GitOpsOperator.Reconcile.Engine.Loop;
 
 /// <summary>Records attempts to revert drift, so that a revert that keeps failing does not block the cluster's other steps.</summary>
 internal static class RevertNotes

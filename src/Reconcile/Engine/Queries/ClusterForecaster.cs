@@ -1,9 +1,12 @@
 using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Objects;
-using GitOpsOperator.Reconcile.Plans;
-using GitOpsOperator.Reconcile.Preflight;
+using GitOpsOperator.Reconcile.Decisions.Steps;
+using GitOpsOperator.Reconcile.Engine.Contract;
+using GitOpsOperator.Reconcile.Engine.Refusals;
+using GitOpsOperator.Reconcile.Objects.Caching;
+using GitOpsOperator.Reconcile.Preflight.Admission;
+using GitOpsOperator.Reconcile.Preflight.Restarts;
 
-namespace GitOpsOperator.Reconcile.Engine;
+namespace GitOpsOperator.Reconcile.Engine.Queries;
 
 /// <summary>Drafts one cluster's plan: simulates the change, checks it against Kubernetes, and simulates its revert.</summary>
 internal sealed class ClusterForecaster<TDesired, TLive, TStep>(ClusterDomain<TDesired, TLive, TStep> domain)

@@ -1,9 +1,10 @@
 using GitOpsOperator.Drift.Ledger;
 using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Objects;
-using GitOpsOperator.Reconcile.Plans;
+using GitOpsOperator.Reconcile.Decisions.Steps;
+using GitOpsOperator.Reconcile.Engine.Contract;
+using GitOpsOperator.Reconcile.Objects.Writing;
 
-namespace GitOpsOperator.Reconcile.Engine;
+namespace GitOpsOperator.Reconcile.Engine.Queries;
 
 /// <summary>Observes clusters for commands and pull requests, outside the reconcile loops. No query changes a cluster.</summary>
 internal sealed class ClusterQueries<TDesired, TLive, TStep>(ClusterDomain<TDesired, TLive, TStep> domain)

@@ -1,8 +1,7 @@
 using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Plans;
 using Microsoft.Extensions.Logging;
 
-namespace GitOpsOperator.Reconcile.Engine;
+namespace GitOpsOperator.Reconcile.Engine.Queries;
 
 /// <summary>
 /// Contains the exceptions that a simulation throws. A plan only describes the operator's next steps, so a bug in a domain's model must not

@@ -1,10 +1,13 @@
 using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Objects;
-using GitOpsOperator.Reconcile.Plans;
-using GitOpsOperator.Reconcile.Preflight;
-using k8s.Models;
+using GitOpsOperator.Reconcile.Decisions.Steps;
+using GitOpsOperator.Reconcile.Engine.Contract;
+using GitOpsOperator.Reconcile.Objects.Writing;
+using GitOpsOperator.Reconcile.Preflight.Admission;
+using GitOpsOperator.Reconcile.Preflight.Quotas;
+using GitOpsOperator.Reconcile.Preflight.Restarts;
+using GitOpsOperator.Specs.Text;
 
-namespace GitOpsOperator.Reconcile.Engine;
+namespace GitOpsOperator.Reconcile.Engine.Refusals;
 
 /// <summary>
 /// Simulates a change with the refusals that the reconcile loop and its restart gate would meet. Only those refusals stop a plan. A problem

@@ -1,12 +1,8 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
-using GitOpsOperator.Drift.Cache;
-using GitOpsOperator.Reconcile.Plans;
-using GitOpsOperator.Reconcile.Preflight;
-using k8s;
-using k8s.Models;
+using GitOpsOperator.Reconcile.Preflight.Restarts;
 
-namespace GitOpsOperator.Reconcile.Engine;
+namespace GitOpsOperator.Reconcile.Engine.Refusals;
 
 /// <summary>A failed restart check. An annotation on the workload stores it for restarted operators and for plans.</summary>
 /// <param name="TrialKey">The replacement's check key if its trial has failed. Plans can repeat all other checks themselves.</param>

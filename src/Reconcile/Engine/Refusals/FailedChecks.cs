@@ -1,14 +1,11 @@
 using System.Text.Json;
-using GitOpsOperator.Drift.Cache;
-using GitOpsOperator.Drift.Owners;
-using GitOpsOperator.Reconcile.Objects;
-using GitOpsOperator.Reconcile.Preflight;
-using GitOpsOperator.Reconcile.Status;
-using k8s;
-using k8s.Models;
+using GitOpsOperator.Reconcile.Engine.Contract;
+using GitOpsOperator.Reconcile.Objects.Writing;
+using GitOpsOperator.Reconcile.Preflight.Restarts;
+using GitOpsOperator.Reconcile.Status.Text;
 using Microsoft.Extensions.Logging;
 
-namespace GitOpsOperator.Reconcile.Engine;
+namespace GitOpsOperator.Reconcile.Engine.Refusals;
 
 /// <summary>Remembers the template of one cluster that has failed its restart checks.</summary>
 internal sealed class FailedChecks(OwnedObjects objects, OwnerId owner, ILogger logger)

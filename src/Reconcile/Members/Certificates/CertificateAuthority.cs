@@ -2,7 +2,7 @@ using System.Net;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 
-namespace GitOpsOperator.Reconcile.Members;
+namespace GitOpsOperator.Reconcile.Members.Certificates;
 
 /// <summary>Creates a cluster's CA and issues certificates from it (RFC 5280). All generated keys use ECDSA with the P-256 curve.</summary>
 public static class CertificateAuthority

@@ -1,7 +1,7 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 
-namespace GitOpsOperator.Reconcile.Members;
+namespace GitOpsOperator.Reconcile.Members.Certificates;
 
 /// <summary>Verifies server certificates against a trust bundle. It permits intermediate CAs, and ignores validity periods.</summary>
 public sealed class ChainVerifier : IDisposable

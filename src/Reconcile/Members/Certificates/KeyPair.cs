@@ -1,6 +1,6 @@
 using System.Text.Json.Serialization;
 
-namespace GitOpsOperator.Reconcile.Members;
+namespace GitOpsOperator.Reconcile.Members.Certificates;
 
 /// <summary>
 /// A certificate and its private key in PEM format. <c>ToString</c> omits both, so the key cannot leak into logs, status or recordings.

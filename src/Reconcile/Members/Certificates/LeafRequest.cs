@@ -1,6 +1,6 @@
 using System.Net;
 
-namespace GitOpsOperator.Reconcile.Members;
+namespace GitOpsOperator.Reconcile.Members.Certificates;
 
 /// <param name="CommonName">The user name of the certificate's holder. Empty if the holder is not a user.</param>
 /// <param name="Names">The DNS names and IP addresses of the server. Empty for a client-only certificate.</param>

@@ -1,7 +1,6 @@
 using System.Runtime.CompilerServices;
-using k8s.Models;
 
-namespace GitOpsOperator.Reconcile.Members;
+namespace GitOpsOperator.Reconcile.Members.Certificates;
 
 /// <param name="KeyId">The CA's key ID. Empty if the certificate is unreadable or is not a usable CA.</param>
 /// <param name="Pem">The CA's certificate. Empty if the certificate is unreadable or is not a usable CA.</param>

@@ -1,7 +1,6 @@
 using System.Security.Cryptography.X509Certificates;
-using k8s.Models;
 
-namespace GitOpsOperator.Reconcile.Members;
+namespace GitOpsOperator.Reconcile.Members.Certificates;
 
 /// <summary>Validates a user's certificate for a server that does not authenticate its clients, so intermediate CAs are harmless.</summary>
 public static class ServerCertificateValidator

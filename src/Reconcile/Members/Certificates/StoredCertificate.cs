@@ -1,8 +1,7 @@
 using System.Runtime.CompilerServices;
 using System.Security.Cryptography.X509Certificates;
-using k8s.Models;
 
-namespace GitOpsOperator.Reconcile.Members;
+namespace GitOpsOperator.Reconcile.Members.Certificates;
 
 /// <summary>The public attributes of the certificate in a Secret.</summary>
 /// <param name="Issuer">The key ID of the issuing CA.</param>

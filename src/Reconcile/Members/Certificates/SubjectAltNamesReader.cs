@@ -1,8 +1,9 @@
+using GitOpsOperator.Specs.Findings;
 using GitOpsOperator.Specs.Kubernetes;
 using GitOpsOperator.Specs.Reading;
 using GitOpsOperator.Specs.Yaml;
 
-namespace GitOpsOperator.Reconcile.Members;
+namespace GitOpsOperator.Reconcile.Members.Certificates;
 
 public static class SubjectAltNamesReader
 {

@@ -1,6 +1,6 @@
 using System.Text.Json.Serialization;
 
-namespace GitOpsOperator.Reconcile.Members;
+namespace GitOpsOperator.Reconcile.Members.Certificates;
 
 /// <summary>Specifies whether connections use TLS.</summary>
 [JsonConverter(typeof(JsonStringEnumConverter<TlsMode>))]

@@ -1,7 +1,8 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using GitOpsOperator.Specs.Values;
 
-namespace GitOpsOperator.Reconcile.Members;
+namespace GitOpsOperator.Reconcile.Members.Certificates;
 
 /// <summary>The key IDs of CAs, in the order of their trust bundle. Annotations and recordings store them separated by commas.</summary>
 [JsonConverter(typeof(TrustSetConverter))]

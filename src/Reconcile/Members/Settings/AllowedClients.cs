@@ -1,7 +1,7 @@
 using System.Net;
 using System.Text.Json.Nodes;
 
-namespace GitOpsOperator.Reconcile.Members;
+namespace GitOpsOperator.Reconcile.Members.Settings;
 
 /// <summary>Compares the NetworkPolicy peers before and after a change to find the clients that lose access.</summary>
 public static class AllowedClients

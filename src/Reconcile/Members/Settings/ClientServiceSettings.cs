@@ -2,7 +2,7 @@ using System.Text.Json.Serialization;
 using System.Text.RegularExpressions;
 using GitOpsOperator.Specs.Kubernetes;
 
-namespace GitOpsOperator.Reconcile.Members;
+namespace GitOpsOperator.Reconcile.Members.Settings;
 
 /// <summary>The settings of the Service that clients connect to.</summary>
 /// <param name="Type">The Service type: ClusterIP, NodePort or LoadBalancer.</param>

@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
 using GitOpsOperator.Specs.Kubernetes;
 
-namespace GitOpsOperator.Reconcile.Members;
+namespace GitOpsOperator.Reconcile.Members.Settings;
 
 /// <summary>Derives the JSON Schema for editors from the field table of a kind.</summary>
 public static class EditorSchema

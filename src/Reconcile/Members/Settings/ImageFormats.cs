@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 using GitOpsOperator.Specs.Kubernetes;
 using GitOpsOperator.Specs.Yaml;
 
-namespace GitOpsOperator.Reconcile.Members;
+namespace GitOpsOperator.Reconcile.Members.Settings;
 
 /// <summary>The formats of the fields in <c>spec.image</c>.</summary>
 public static partial class ImageFormats

@@ -1,9 +1,9 @@
 using System.Text.Json.Nodes;
-using GitOpsOperator.Reconcile.Objects;
+using GitOpsOperator.Reconcile.Objects.Writing;
+using GitOpsOperator.Specs.Findings;
 using GitOpsOperator.Specs.Reading;
-using k8s;
 
-namespace GitOpsOperator.Reconcile.Members;
+namespace GitOpsOperator.Reconcile.Members.Settings;
 
 /// <summary>
 /// Validates the Kubernetes fields in a manifest by deserializing them. The target types are the same Kubernetes client types that the

@@ -1,7 +1,7 @@
 using GitOpsOperator.Specs.Kubernetes;
 using GitOpsOperator.Specs.Reading;
 
-namespace GitOpsOperator.Reconcile.Members;
+namespace GitOpsOperator.Reconcile.Members.Settings;
 
 /// <summary>Reads the fields that control drift correction and deletion.</summary>
 public static class LifecycleReader

@@ -1,6 +1,6 @@
-using k8s.Models;
+using GitOpsOperator.Specs.Values;
 
-namespace GitOpsOperator.Reconcile.Members;
+namespace GitOpsOperator.Reconcile.Members.Settings;
 
 public static class MemberResources
 {

@@ -1,4 +1,6 @@
-namespace GitOpsOperator.Reconcile.Members;
+using GitOpsOperator.Specs.Findings;
+
+namespace GitOpsOperator.Reconcile.Members.Settings;
 
 /// <summary>The validation rules for the fields that all kinds with members share.</summary>
 public static class MemberRules

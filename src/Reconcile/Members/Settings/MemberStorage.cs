@@ -1,6 +1,7 @@
 using System.Text.Json.Serialization;
+using GitOpsOperator.Specs.Values;
 
-namespace GitOpsOperator.Reconcile.Members;
+namespace GitOpsOperator.Reconcile.Members.Settings;
 
 /// <summary>The storage of a member's data.</summary>
 [JsonDerivedType(typeof(Persistent), "persistent")]

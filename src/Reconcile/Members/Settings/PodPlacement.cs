@@ -1,7 +1,4 @@
-using GitOpsOperator.Drift.Cache;
-using k8s.Models;
-
-namespace GitOpsOperator.Reconcile.Members;
+namespace GitOpsOperator.Reconcile.Members.Settings;
 
 /// <summary>Spreads the pods that a selector matches across nodes and zones.</summary>
 public static class PodPlacement

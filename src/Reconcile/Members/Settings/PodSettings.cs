@@ -1,10 +1,8 @@
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization;
 using GitOpsOperator.Specs.Kubernetes;
-using k8s;
-using k8s.Models;
 
-namespace GitOpsOperator.Reconcile.Members;
+namespace GitOpsOperator.Reconcile.Members.Settings;
 
 /// <summary>
 /// The Kubernetes settings for member pods. They are stored as unmodified JSON, so that the operator does not have to duplicate the

@@ -1,9 +1,8 @@
 using GitOpsOperator.Specs.Kubernetes;
 using GitOpsOperator.Specs.Reading;
 using GitOpsOperator.Specs.Yaml;
-using k8s.Models;
 
-namespace GitOpsOperator.Reconcile.Members;
+namespace GitOpsOperator.Reconcile.Members.Settings;
 
 /// <summary>Reads the fields of <see cref="PodSettings"/> and validates them against the Kubernetes types.</summary>
 public static class PodSettingsReader

@@ -1,6 +1,8 @@
 using GitOpsOperator.Reconcile.Decisions;
+using GitOpsOperator.Reconcile.Decisions.Approvals;
+using GitOpsOperator.Reconcile.Members.Certificates;
 
-namespace GitOpsOperator.Reconcile.Members;
+namespace GitOpsOperator.Reconcile.Members.Settings;
 
 /// <summary>The settings that keep unauthorized clients away from a cluster's data. Finds the changes that weaken them.</summary>
 /// <param name="Clients">The peers that the NetworkPolicy admits, or null if it admits all sources.</param>

@@ -1,6 +1,6 @@
 using GitOpsOperator.Specs.Kubernetes;
 
-namespace GitOpsOperator.Reconcile.Members;
+namespace GitOpsOperator.Reconcile.Members.Settings;
 
 /// <summary>The format that Kubernetes allows for a key in a Secret.</summary>
 public static class SecretKeyFormat

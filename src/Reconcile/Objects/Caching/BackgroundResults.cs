@@ -1,4 +1,4 @@
-namespace GitOpsOperator.Reconcile.Objects;
+namespace GitOpsOperator.Reconcile.Objects.Caching;
 
 /// <summary>Runs requests that can take longer than their callers may wait, and keeps each result for a short time.</summary>
 /// <param name="lifetime">The age from which a result is requested again.</param>

@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 
-namespace GitOpsOperator.Reconcile.Objects;
+namespace GitOpsOperator.Reconcile.Objects.Caching;
 
 /// <summary>Keeps responses of the API server, so that repeated plans do not repeat their requests. Exceptions are not kept.</summary>
 internal sealed class RequestCache(TimeProvider time)

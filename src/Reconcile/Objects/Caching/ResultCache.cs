@@ -1,7 +1,7 @@
 using System.Collections;
 using System.Runtime.CompilerServices;
 
-namespace GitOpsOperator.Reconcile.Objects;
+namespace GitOpsOperator.Reconcile.Objects.Caching;
 
 /// <summary>
 /// Reuses a result while its inputs are unchanged, so that a reconcile pass does not repeat the work of the previous pass. Each key has one

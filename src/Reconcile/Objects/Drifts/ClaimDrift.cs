@@ -1,9 +1,6 @@
-using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Drift.Comparison;
-using GitOpsOperator.Drift.Owners;
-using k8s.Models;
 
-namespace GitOpsOperator.Reconcile.Objects;
+namespace GitOpsOperator.Reconcile.Objects.Drifts;
 
 /// <summary>Reports PVCs that were expanded, deleted or left over. The operator cannot revert any of these changes safely.</summary>
 internal sealed class ClaimDrift(KubernetesView view, ClusterKey cluster)

@@ -1,10 +1,7 @@
-using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Drift.Comparison;
-using GitOpsOperator.Drift.Owners;
-using k8s;
-using k8s.Models;
+using GitOpsOperator.Reconcile.Objects.Caching;
 
-namespace GitOpsOperator.Reconcile.Objects;
+namespace GitOpsOperator.Reconcile.Objects.Drifts;
 
 /// <summary>Compares the expected objects of any cluster with the watch cache. Domains add the checks of their running servers.</summary>
 /// <param name="startedAt">Pods with manual edits from before this time are not restarted.</param>

@@ -1,9 +1,7 @@
 using GitOpsOperator.Drift.Comparison;
-using GitOpsOperator.Drift.Owners;
-using k8s;
-using k8s.Models;
+using GitOpsOperator.Specs.Values;
 
-namespace GitOpsOperator.Reconcile.Objects;
+namespace GitOpsOperator.Reconcile.Objects.Drifts;
 
 /// <summary>One entry in a cluster's <see cref="ExpectedObjects"/>.</summary>
 public abstract record Expectation(string Kind, string Name)

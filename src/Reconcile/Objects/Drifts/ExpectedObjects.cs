@@ -1,9 +1,6 @@
-using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Drift.Comparison;
-using k8s;
-using k8s.Models;
 
-namespace GitOpsOperator.Reconcile.Objects;
+namespace GitOpsOperator.Reconcile.Objects.Drifts;
 
 /// <summary>The objects that a cluster should have now. Drift is both detected and reverted from this list.</summary>
 public sealed record ExpectedObjects(ClusterKey Cluster, ImmutableArray<Expectation> Items)

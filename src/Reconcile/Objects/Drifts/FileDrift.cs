@@ -1,10 +1,8 @@
 using System.Text;
 using GitOpsOperator.Drift.Comparison;
-using GitOpsOperator.Reconcile.Decisions;
-using k8s;
-using k8s.Models;
+using GitOpsOperator.Reconcile.Decisions.Approvals;
 
-namespace GitOpsOperator.Reconcile.Objects;
+namespace GitOpsOperator.Reconcile.Objects.Drifts;
 
 /// <summary>Compares a Secret or ConfigMap that holds files. For a Secret, only digests are displayed.</summary>
 internal static class FileDrift

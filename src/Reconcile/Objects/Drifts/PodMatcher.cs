@@ -1,8 +1,7 @@
 using GitOpsOperator.Drift.Comparison;
-using GitOpsOperator.Drift.Owners;
-using k8s.Models;
+using GitOpsOperator.Drift.Comparison.Adoption;
 
-namespace GitOpsOperator.Reconcile.Objects;
+namespace GitOpsOperator.Reconcile.Objects.Drifts;
 
 /// <summary>Finds the pods that already run the pending manifest, because Git has adopted a manual edit.</summary>
 internal sealed class PodMatcher(SourceTemplates templates, ClaimDrift claims)

@@ -1,13 +1,12 @@
 using System.Collections.Concurrent;
 using System.Net;
 using System.Text.Json;
-using GitOpsOperator.Drift.Cache;
+using GitOpsOperator.Drift.Cache.Api;
 using GitOpsOperator.Drift.Comparison;
-using k8s;
+using GitOpsOperator.Specs.Values;
 using k8s.Autorest;
-using k8s.Models;
 
-namespace GitOpsOperator.Reconcile.Objects;
+namespace GitOpsOperator.Reconcile.Objects.Drifts;
 
 /// <summary>
 /// Finds the template from which each pod was created. Kubernetes keeps that template in an immutable ControllerRevision while the pod

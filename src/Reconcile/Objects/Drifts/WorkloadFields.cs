@@ -1,8 +1,8 @@
 using System.Text.RegularExpressions;
 using GitOpsOperator.Drift.Comparison;
-using k8s.Models;
+using GitOpsOperator.Drift.Comparison.Adoption;
 
-namespace GitOpsOperator.Reconcile.Objects;
+namespace GitOpsOperator.Reconcile.Objects.Drifts;
 
 /// <summary>Translates manual edits of a workload's containers into manifest lines. The server must be the first container.</summary>
 public sealed partial record WorkloadFields

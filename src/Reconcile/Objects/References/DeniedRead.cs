@@ -1,4 +1,6 @@
-namespace GitOpsOperator.Reconcile.Objects;
+using GitOpsOperator.Reconcile.Objects.Writing;
+
+namespace GitOpsOperator.Reconcile.Objects.References;
 
 /// <summary>Builds the message for a referenced Secret or ConfigMap that the operator has no permission to read.</summary>
 public static class DeniedRead

@@ -1,7 +1,6 @@
 using System.Text.RegularExpressions;
-using k8s.Models;
 
-namespace GitOpsOperator.Reconcile.Objects;
+namespace GitOpsOperator.Reconcile.Objects.References;
 
 /// <summary>
 /// Compares the objects that a manifest names with the objects that a change removes or edits. All kinds name their references alike, so

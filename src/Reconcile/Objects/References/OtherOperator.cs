@@ -1,13 +1,9 @@
 using System.Net;
 using System.Text.Json;
-using GitOpsOperator.Drift.Cache;
-using GitOpsOperator.Drift.Owners;
 using GitOpsOperator.Reconcile.Decisions;
-using k8s;
 using k8s.Autorest;
-using k8s.Models;
 
-namespace GitOpsOperator.Reconcile.Objects;
+namespace GitOpsOperator.Reconcile.Objects.References;
 
 /// <summary>
 /// Another operator that creates StatefulSets and DaemonSets from custom resources. The other operator matters only if one of its workloads

@@ -1,11 +1,8 @@
 using System.Text.Json;
-using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Specs.Kubernetes;
 using GitOpsOperator.Specs.Reading;
-using k8s;
-using k8s.Models;
 
-namespace GitOpsOperator.Reconcile.Objects;
+namespace GitOpsOperator.Reconcile.Objects.References;
 
 /// <summary>Objects that another tool is about to apply. A plan uses them instead of the live objects with the same names.</summary>
 public sealed record ProposedObjects : ManifestOverlay

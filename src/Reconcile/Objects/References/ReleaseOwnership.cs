@@ -1,7 +1,6 @@
 using GitOpsOperator.Specs.Charts;
-using k8s.Models;
 
-namespace GitOpsOperator.Reconcile.Objects;
+namespace GitOpsOperator.Reconcile.Objects.References;
 
 /// <summary>Finds the release that has installed a live object, from the marks of Helm, Flux and Argo CD.</summary>
 public static class ReleaseOwnership

@@ -1,9 +1,7 @@
 using System.Net;
-using k8s;
 using k8s.Autorest;
-using k8s.Models;
 
-namespace GitOpsOperator.Reconcile.Objects;
+namespace GitOpsOperator.Reconcile.Objects.References;
 
 /// <summary>Reads the user-managed Secrets that manifests reference by name. Never lists or watches Secrets.</summary>
 /// <param name="role">The ClusterRole that grants access to the Secrets. Error messages suggest it.</param>

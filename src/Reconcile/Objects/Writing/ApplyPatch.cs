@@ -1,8 +1,6 @@
 using System.Text.RegularExpressions;
-using k8s;
-using k8s.Models;
 
-namespace GitOpsOperator.Reconcile.Objects;
+namespace GitOpsOperator.Reconcile.Objects.Writing;
 
 public static partial class ApplyPatch
 {

@@ -1,9 +1,4 @@
-using GitOpsOperator.Drift.Cache;
-using GitOpsOperator.Drift.Owners;
-using k8s;
-using k8s.Models;
-
-namespace GitOpsOperator.Reconcile.Objects;
+namespace GitOpsOperator.Reconcile.Objects.Writing;
 
 /// <summary>Finds the cached objects that were generated for one cluster, except for its pods.</summary>
 /// <param name="isOwnApplication">Recognizes the values of the <c>app.kubernetes.io/name</c> label that the cluster's domain uses.</param>

@@ -1,4 +1,4 @@
-namespace GitOpsOperator.Reconcile.Objects;
+namespace GitOpsOperator.Reconcile.Objects.Writing;
 
 /// <summary>
 /// Reports whether this operator replica is the leader. Only the leader may make changes. Check leadership immediately before each change,

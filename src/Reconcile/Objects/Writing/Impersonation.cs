@@ -1,4 +1,4 @@
-namespace GitOpsOperator.Reconcile.Objects;
+namespace GitOpsOperator.Reconcile.Objects.Writing;
 
 /// <summary>
 /// Impersonates a service account in API server requests, so that a repository's manifests are limited to that account's permissions

@@ -1,10 +1,6 @@
-using GitOpsOperator.Drift.Cache;
-using GitOpsOperator.Drift.Owners;
-using k8s;
 using k8s.Autorest;
-using k8s.Models;
 
-namespace GitOpsOperator.Reconcile.Objects;
+namespace GitOpsOperator.Reconcile.Objects.Writing;
 
 /// <summary>
 /// Prompts a kubelet to sync a pod, which it does whenever the pod changes. It then updates the mounted Secrets and ConfigMaps, and probes

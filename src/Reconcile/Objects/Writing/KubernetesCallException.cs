@@ -1,10 +1,9 @@
 using System.Net;
 using System.Text.Json;
-using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Reconcile.Decisions;
 using k8s.Autorest;
 
-namespace GitOpsOperator.Reconcile.Objects;
+namespace GitOpsOperator.Reconcile.Objects.Writing;
 
 /// <summary>
 /// Thrown when the API server rejects a request. The message includes the server's reason, which the client library's exception omits.

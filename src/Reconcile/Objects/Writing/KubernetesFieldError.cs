@@ -1,7 +1,7 @@
 using System.Text.Json;
 using GitOpsOperator.Specs.Yaml;
 
-namespace GitOpsOperator.Reconcile.Objects;
+namespace GitOpsOperator.Reconcile.Objects.Writing;
 
 /// <summary>An error from deserializing a manifest value into a type of the Kubernetes client.</summary>
 /// <param name="Path">The location within the value, such as <c>[0].weight</c>. Empty if the client does not report a location.</param>

@@ -1,7 +1,4 @@
-using k8s;
-using k8s.Models;
-
-namespace GitOpsOperator.Reconcile.Objects;
+namespace GitOpsOperator.Reconcile.Objects.Writing;
 
 internal static class ObjectCopy
 {

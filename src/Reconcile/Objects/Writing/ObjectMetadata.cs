@@ -1,9 +1,8 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
-using k8s;
-using k8s.Models;
+using GitOpsOperator.Specs.Values;
 
-namespace GitOpsOperator.Reconcile.Objects;
+namespace GitOpsOperator.Reconcile.Objects.Writing;
 
 /// <summary>
 /// The labels and annotations that a manifest adds to its cluster's objects. They are added when an object is written, so they affect no

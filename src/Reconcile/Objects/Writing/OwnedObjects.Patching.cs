@@ -1,12 +1,8 @@
 using System.Net;
 using System.Text.Json.Nodes;
-using GitOpsOperator.Drift.Cache;
-using GitOpsOperator.Drift.Comparison;
-using GitOpsOperator.Drift.Owners;
-using k8s;
-using k8s.Models;
+using GitOpsOperator.Drift.Comparison.Adoption;
 
-namespace GitOpsOperator.Reconcile.Objects;
+namespace GitOpsOperator.Reconcile.Objects.Writing;
 
 public sealed partial class OwnedObjects
 {

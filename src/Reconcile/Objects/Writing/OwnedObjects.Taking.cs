@@ -1,8 +1,4 @@
-using GitOpsOperator.Drift.Cache;
-using k8s;
-using k8s.Models;
-
-namespace GitOpsOperator.Reconcile.Objects;
+namespace GitOpsOperator.Reconcile.Objects.Writing;
 
 public sealed partial class OwnedObjects
 {

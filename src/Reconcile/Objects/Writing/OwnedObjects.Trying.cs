@@ -1,9 +1,4 @@
-using GitOpsOperator.Drift.Cache;
-using GitOpsOperator.Drift.Owners;
-using k8s;
-using k8s.Models;
-
-namespace GitOpsOperator.Reconcile.Objects;
+namespace GitOpsOperator.Reconcile.Objects.Writing;
 
 public sealed partial class OwnedObjects
 {

@@ -1,12 +1,9 @@
 using System.Net;
-using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Drift.Comparison;
-using GitOpsOperator.Drift.Owners;
-using k8s;
+using GitOpsOperator.Specs.Values;
 using k8s.Autorest;
-using k8s.Models;
 
-namespace GitOpsOperator.Reconcile.Objects;
+namespace GitOpsOperator.Reconcile.Objects.Writing;
 
 /// <summary>
 /// Writes objects to Kubernetes. Each method reads the object first and changes the object only if this operator owns it. The only

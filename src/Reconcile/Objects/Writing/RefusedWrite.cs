@@ -2,7 +2,7 @@ using System.Net;
 using GitOpsOperator.Reconcile.Decisions;
 using k8s.Autorest;
 
-namespace GitOpsOperator.Reconcile.Objects;
+namespace GitOpsOperator.Reconcile.Objects.Writing;
 
 /// <summary>
 /// Recognizes writes that the API server rejected for a reason that a user must fix. Examples are a missing permission, a quota, an

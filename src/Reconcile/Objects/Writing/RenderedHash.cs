@@ -1,11 +1,8 @@
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
-using GitOpsOperator.Drift.Owners;
-using k8s;
-using k8s.Models;
 
-namespace GitOpsOperator.Reconcile.Objects;
+namespace GitOpsOperator.Reconcile.Objects.Writing;
 
 /// <summary>
 /// Hashes the Kubernetes objects that the operator renders. The hash shows whether a live object matches the object that the operator would

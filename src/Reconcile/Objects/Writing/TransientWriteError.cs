@@ -1,6 +1,6 @@
 using System.Net;
 
-namespace GitOpsOperator.Reconcile.Objects;
+namespace GitOpsOperator.Reconcile.Objects.Writing;
 
 public static class TransientWriteError
 {

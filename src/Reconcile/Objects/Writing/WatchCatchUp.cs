@@ -1,8 +1,6 @@
-using GitOpsOperator.Drift.Cache;
-using k8s;
-using k8s.Models;
+using GitOpsOperator.Specs.Values;
 
-namespace GitOpsOperator.Reconcile.Objects;
+namespace GitOpsOperator.Reconcile.Objects.Writing;
 
 /// <summary>
 /// Waits until the watch cache reflects a write, so that the next observation includes the result. If the wait times out, the operator may
@@ -13,7 +11,7 @@ public sealed class WatchCatchUp(TimeProvider time)
     /// <summary>
     /// The maximum time to wait for the watch cache. If the wait times out, the next reconcile pass sees the old object, reports drift and
     /// repeats the write. A busy API server delays watch events by several seconds. This limit must be well below
-    /// <see cref="Engine.ReconcileTiming.StepLimit"/>.
+    /// <see cref="GitOpsOperator.Reconcile.Engine.Loop.Timing.ReconcileTiming.StepLimit"/>.
     /// </summary>
     private static readonly TimeSpan MaxLag = TimeSpan.FromSeconds(10);
 

@@ -1,10 +1,6 @@
 using System.Reflection;
-using GitOpsOperator.Drift.Cache;
-using GitOpsOperator.Drift.Owners;
-using k8s;
-using k8s.Models;
 
-namespace GitOpsOperator.Reconcile.Objects;
+namespace GitOpsOperator.Reconcile.Objects.Writing;
 
 /// <summary>The API calls that write objects of one kind, and the watch cache that reflects the results.</summary>
 /// <remarks>The client's methods for custom objects also work for built-in API groups, including the core group.</remarks>

@@ -1,8 +1,4 @@
-using GitOpsOperator.Drift.Cache;
-using k8s;
-using k8s.Models;
-
-namespace GitOpsOperator.Reconcile.Objects;
+namespace GitOpsOperator.Reconcile.Objects.Writing;
 
 /// <summary>The kinds of Kubernetes objects that the operator writes for its clusters.</summary>
 public sealed class WritableKinds(IKubernetes client, KubernetesView view)

@@ -1,4 +1,4 @@
-namespace GitOpsOperator.Reconcile.Plans;
+namespace GitOpsOperator.Reconcile.Plans.Text;
 
 /// <summary>Rounds durations, so that text that contains an estimate does not change with every measurement.</summary>
 public static class ApproximateDuration

@@ -1,6 +1,7 @@
 using System.Text;
+using GitOpsOperator.Specs.Text;
 
-namespace GitOpsOperator.Reconcile.Plans;
+namespace GitOpsOperator.Reconcile.Plans.Text;
 
 /// <summary>Renders file diffs, truncated to a readable length.</summary>
 public static class DiffText

@@ -1,7 +1,7 @@
 using System.Text;
-using static GitOpsOperator.Specs.MarkdownText;
+using static GitOpsOperator.Specs.Text.MarkdownText;
 
-namespace GitOpsOperator.Reconcile.Plans;
+namespace GitOpsOperator.Reconcile.Plans.Text;
 
 /// <summary>Renders the result of a fault simulation as a visible conclusion, followed by collapsed details.</summary>
 public static class FaultMarkdown

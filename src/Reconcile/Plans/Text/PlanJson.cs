@@ -3,7 +3,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using GitOpsOperator.Reconcile.Decisions;
 
-namespace GitOpsOperator.Reconcile.Plans;
+namespace GitOpsOperator.Reconcile.Plans.Text;
 
 public static class PlanJson
 {

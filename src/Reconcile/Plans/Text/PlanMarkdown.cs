@@ -1,7 +1,7 @@
 using System.Text;
-using static GitOpsOperator.Specs.MarkdownText;
+using static GitOpsOperator.Specs.Text.MarkdownText;
 
-namespace GitOpsOperator.Reconcile.Plans;
+namespace GitOpsOperator.Reconcile.Plans.Text;
 
 /// <summary>
 /// Renders plans for a pull request comment. All text from a manifest is escaped, because the author of the pull request controls it.

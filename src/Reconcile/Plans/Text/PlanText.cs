@@ -1,6 +1,7 @@
 using System.Text;
+using GitOpsOperator.Specs.Text;
 
-namespace GitOpsOperator.Reconcile.Plans;
+namespace GitOpsOperator.Reconcile.Plans.Text;
 
 /// <summary>Renders plans for a terminal.</summary>
 public static class PlanText

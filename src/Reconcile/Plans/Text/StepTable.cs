@@ -1,7 +1,7 @@
 using System.Text;
-using static GitOpsOperator.Specs.MarkdownText;
+using static GitOpsOperator.Specs.Text.MarkdownText;
 
-namespace GitOpsOperator.Reconcile.Plans;
+namespace GitOpsOperator.Reconcile.Plans.Text;
 
 public static class StepTable
 {

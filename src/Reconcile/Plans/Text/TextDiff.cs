@@ -1,4 +1,4 @@
-namespace GitOpsOperator.Reconcile.Plans;
+namespace GitOpsOperator.Reconcile.Plans.Text;
 
 /// <summary>The diff of one section of a configuration file.</summary>
 /// <param name="Lines">

@@ -1,7 +1,7 @@
 using GitOpsOperator.Reconcile.Members;
-using k8s.Models;
+using GitOpsOperator.Reconcile.Preflight.Restarts;
 
-namespace GitOpsOperator.Reconcile.Preflight;
+namespace GitOpsOperator.Reconcile.Preflight.Admission;
 
 /// <summary>Checks that a new PVC can get a volume, from a StorageClass or from an existing PersistentVolume.</summary>
 internal sealed class NewVolumeCheck(Surroundings surroundings)

@@ -1,7 +1,6 @@
-using k8s;
-using k8s.Models;
+using GitOpsOperator.Reconcile.Preflight.Quotas;
 
-namespace GitOpsOperator.Reconcile.Preflight;
+namespace GitOpsOperator.Reconcile.Preflight.Admission;
 
 /// <summary>
 /// Detects pods that would not fit the current nodes even if the nodes were empty. It tests only necessary conditions, so the scheduler can

@@ -1,8 +1,7 @@
-using GitOpsOperator.Reconcile.Decisions;
-using k8s;
-using k8s.Models;
+using GitOpsOperator.Reconcile.Decisions.Approvals;
+using GitOpsOperator.Specs.Values;
 
-namespace GitOpsOperator.Reconcile.Preflight;
+namespace GitOpsOperator.Reconcile.Preflight.Admission;
 
 /// <summary>One effect of a step in the cluster's namespace. Plans check these effects, and refusals refer to them.</summary>
 public abstract record ObjectWrite(string Kind, string Name)

@@ -1,9 +1,8 @@
 using System.Text;
+using GitOpsOperator.Reconcile.Preflight.Restarts;
 using GitOpsOperator.Specs.Kubernetes;
-using k8s;
-using k8s.Models;
 
-namespace GitOpsOperator.Reconcile.Preflight;
+namespace GitOpsOperator.Reconcile.Preflight.Admission;
 
 /// <summary>Finds the users whose current password stops working, because a change edits their Secret.</summary>
 internal static class PasswordCheck

@@ -1,8 +1,6 @@
-using GitOpsOperator.Drift.Cache;
-using k8s;
-using k8s.Models;
+using GitOpsOperator.Reconcile.Preflight.Quotas;
 
-namespace GitOpsOperator.Reconcile.Preflight;
+namespace GitOpsOperator.Reconcile.Preflight.Admission;
 
 /// <summary>The objects of a namespace at one point of a plan: the watch cache, overlaid with the plan's earlier writes.</summary>
 internal sealed class PlannedObjects(KubernetesView view, Surroundings surroundings)

@@ -1,7 +1,8 @@
-using GitOpsOperator.Reconcile.Objects;
-using k8s.Models;
+using GitOpsOperator.Reconcile.Objects.Writing;
+using GitOpsOperator.Reconcile.Preflight.Quotas;
+using GitOpsOperator.Reconcile.Preflight.Restarts;
 
-namespace GitOpsOperator.Reconcile.Preflight;
+namespace GitOpsOperator.Reconcile.Preflight.Admission;
 
 /// <summary>The checks of one new pod that create nothing, so that plans and the restart gate both run them.</summary>
 internal sealed class PodPreflight(Surroundings surroundings)

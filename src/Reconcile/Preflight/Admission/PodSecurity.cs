@@ -1,9 +1,9 @@
 using GitOpsOperator.Reconcile.Decisions;
+using GitOpsOperator.Reconcile.Preflight.Quotas;
+using GitOpsOperator.Reconcile.Preflight.Restarts;
 using GitOpsOperator.Specs.Kubernetes;
-using k8s;
-using k8s.Models;
 
-namespace GitOpsOperator.Reconcile.Preflight;
+namespace GitOpsOperator.Reconcile.Preflight.Admission;
 
 /// <summary>
 /// Checks a pod against a level that its namespace does not enforce yet

@@ -1,8 +1,7 @@
-using GitOpsOperator.Reconcile.Objects;
-using k8s;
-using k8s.Models;
+using GitOpsOperator.Reconcile.Objects.References;
+using GitOpsOperator.Reconcile.Preflight.Restarts;
 
-namespace GitOpsOperator.Reconcile.Preflight;
+namespace GitOpsOperator.Reconcile.Preflight.Admission;
 
 /// <summary>Checks that the objects that a new pod references exist. The operator does not watch their content, so it reads each.</summary>
 internal sealed class RequiredObjects(Surroundings surroundings)

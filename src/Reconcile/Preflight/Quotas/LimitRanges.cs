@@ -1,7 +1,6 @@
-using k8s.Models;
 using Amounts = System.Collections.Generic.IDictionary<string, k8s.Models.ResourceQuantity>;
 
-namespace GitOpsOperator.Reconcile.Preflight;
+namespace GitOpsOperator.Reconcile.Preflight.Quotas;
 
 /// <summary>Reads a LimitRange with the defaults that the API server derives from its other fields, which a manifest lacks.</summary>
 internal static class LimitRanges

@@ -1,6 +1,4 @@
-using k8s.Models;
-
-namespace GitOpsOperator.Reconcile.Preflight;
+namespace GitOpsOperator.Reconcile.Preflight.Quotas;
 
 /// <summary>Predicts the resources that admission adds to a pod, if no dry run returns the pod, as under a nearly full quota.</summary>
 internal static class PodEstimate

@@ -1,7 +1,6 @@
-using k8s.Models;
 using Amounts = System.Collections.Generic.IEnumerable<System.Collections.Generic.KeyValuePair<string, decimal>>;
 
-namespace GitOpsOperator.Reconcile.Preflight;
+namespace GitOpsOperator.Reconcile.Preflight.Quotas;
 
 /// <summary>Computes the totals that the scheduler and quotas charge for a pod, in base units such as cores and bytes.</summary>
 internal static class PodResources

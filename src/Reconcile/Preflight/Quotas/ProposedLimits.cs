@@ -1,8 +1,8 @@
 using GitOpsOperator.Reconcile.Decisions;
-using k8s;
-using k8s.Models;
+using GitOpsOperator.Reconcile.Preflight.Admission;
+using GitOpsOperator.Reconcile.Preflight.Restarts;
 
-namespace GitOpsOperator.Reconcile.Preflight;
+namespace GitOpsOperator.Reconcile.Preflight.Quotas;
 
 /// <summary>Enforces the LimitRanges, quotas and Pod Security level of the same change, which no dry run can apply yet.</summary>
 internal static class ProposedLimits

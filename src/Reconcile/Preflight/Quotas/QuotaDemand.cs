@@ -1,6 +1,7 @@
 using GitOpsOperator.Reconcile.Decisions;
+using GitOpsOperator.Reconcile.Preflight.Restarts;
 
-namespace GitOpsOperator.Reconcile.Preflight;
+namespace GitOpsOperator.Reconcile.Preflight.Quotas;
 
 /// <summary>The peak demand of a change for one resource of a ResourceQuota.</summary>
 /// <param name="Needed">The amount beyond the current usage.</param>

@@ -1,7 +1,6 @@
 using System.Text.RegularExpressions;
-using k8s.Models;
 
-namespace GitOpsOperator.Reconcile.Preflight;
+namespace GitOpsOperator.Reconcile.Preflight.Quotas;
 
 /// <summary>
 /// The figures in the API server's quota error. They cover the exceeded resources of one quota, and need no permission to read it.

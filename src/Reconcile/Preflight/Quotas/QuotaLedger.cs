@@ -1,8 +1,7 @@
-using GitOpsOperator.Reconcile.Objects;
-using k8s;
-using k8s.Models;
+using GitOpsOperator.Reconcile.Objects.References;
+using GitOpsOperator.Reconcile.Preflight.Admission;
 
-namespace GitOpsOperator.Reconcile.Preflight;
+namespace GitOpsOperator.Reconcile.Preflight.Quotas;
 
 /// <summary>Records the objects that a change adds and removes, in order, and compares their peak usage with the quotas.</summary>
 internal sealed class QuotaLedger(ImmutableArray<FreedQuota> freedByOthers)

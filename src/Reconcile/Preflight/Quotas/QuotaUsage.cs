@@ -1,8 +1,4 @@
-using GitOpsOperator.Drift.Cache;
-using k8s;
-using k8s.Models;
-
-namespace GitOpsOperator.Reconcile.Preflight;
+namespace GitOpsOperator.Reconcile.Preflight.Quotas;
 
 /// <summary>Counts objects as ResourceQuotas do (https://kubernetes.io/docs/concepts/policy/resource-quotas/).</summary>
 internal static class QuotaUsage

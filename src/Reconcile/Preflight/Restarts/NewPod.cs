@@ -1,7 +1,4 @@
-using k8s;
-using k8s.Models;
-
-namespace GitOpsOperator.Reconcile.Preflight;
+namespace GitOpsOperator.Reconcile.Preflight.Restarts;
 
 /// <summary>A pod that the StatefulSet controller would create.</summary>
 /// <param name="IsGenerated">Returns true for the name of a Secret or ConfigMap that an earlier step of the change creates.</param>

@@ -1,6 +1,6 @@
 using GitOpsOperator.Reconcile.Decisions;
 
-namespace GitOpsOperator.Reconcile.Preflight;
+namespace GitOpsOperator.Reconcile.Preflight.Restarts;
 
 /// <summary>The obstacle to accepting a manifest that needs new pods.</summary>
 /// <param name="Rejection">The reason to refuse the whole manifest, or null if a check has no result yet.</param>

@@ -1,6 +1,4 @@
-using k8s.Models;
-
-namespace GitOpsOperator.Reconcile.Preflight;
+namespace GitOpsOperator.Reconcile.Preflight.Restarts;
 
 internal static class PodImages
 {

@@ -1,9 +1,9 @@
 using System.Net;
 using System.Text.RegularExpressions;
 using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Objects;
+using GitOpsOperator.Reconcile.Objects.Writing;
 
-namespace GitOpsOperator.Reconcile.Preflight;
+namespace GitOpsOperator.Reconcile.Preflight.Restarts;
 
 /// <summary>The result of a check that did not pass.</summary>
 internal sealed partial record PodProblem(PodVerdict Verdict, string Reason, string Fix = "")

@@ -1,6 +1,4 @@
-using k8s.Models;
-
-namespace GitOpsOperator.Reconcile.Preflight;
+namespace GitOpsOperator.Reconcile.Preflight.Restarts;
 
 /// <summary>An object without which the kubelet does not start a pod. The API server does not check these references.</summary>
 /// <param name="Key">A key that the Secret or ConfigMap must contain, or null.</param>

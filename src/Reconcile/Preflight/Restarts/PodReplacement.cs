@@ -1,7 +1,7 @@
 using GitOpsOperator.Reconcile.Decisions;
-using k8s.Models;
+using GitOpsOperator.Reconcile.Decisions.Approvals;
 
-namespace GitOpsOperator.Reconcile.Preflight;
+namespace GitOpsOperator.Reconcile.Preflight.Restarts;
 
 /// <summary>A step's effect on a pod: the step deletes the pod, or changes the template of its successor.</summary>
 /// <param name="SpecHash">Identifies the desired pod settings. The hash must be the same for all pods of the cluster.</param>

@@ -1,13 +1,10 @@
 using System.Net;
-using GitOpsOperator.Drift.Cache;
-using GitOpsOperator.Drift.Owners;
-using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Objects;
-using k8s;
+using GitOpsOperator.Reconcile.Decisions.Approvals;
+using GitOpsOperator.Reconcile.Objects.Pods;
+using GitOpsOperator.Reconcile.Objects.Writing;
 using k8s.Autorest;
-using k8s.Models;
 
-namespace GitOpsOperator.Reconcile.Preflight;
+namespace GitOpsOperator.Reconcile.Preflight.Restarts;
 
 /// <summary>
 /// Creates and deletes the trial pods of one cluster. A trial first runs on the current pod's node, where the volume is known to work. The

@@ -1,7 +1,4 @@
-using GitOpsOperator.Drift.Cache;
-using k8s.Models;
-
-namespace GitOpsOperator.Reconcile.Preflight;
+namespace GitOpsOperator.Reconcile.Preflight.Restarts;
 
 /// <summary>The pod of a manifest that the operator has not accepted yet.</summary>
 /// <param name="Current">The StatefulSet before the change, or null for a new cluster.</param>

@@ -1,6 +1,4 @@
-using k8s.Models;
-
-namespace GitOpsOperator.Reconcile.Preflight;
+namespace GitOpsOperator.Reconcile.Preflight.Restarts;
 
 /// <summary>Adjusts a trial pod so that the scheduler treats it like the replacement after the current pod has stopped.</summary>
 internal static class TrialPlacement

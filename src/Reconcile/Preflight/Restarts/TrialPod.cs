@@ -1,9 +1,7 @@
-using GitOpsOperator.Drift.Owners;
-using GitOpsOperator.Reconcile.Members;
-using GitOpsOperator.Reconcile.Objects;
-using k8s.Models;
+using GitOpsOperator.Reconcile.Members.Settings;
+using GitOpsOperator.Reconcile.Objects.Pods;
 
-namespace GitOpsOperator.Reconcile.Preflight;
+namespace GitOpsOperator.Reconcile.Preflight.Restarts;
 
 /// <summary>Renders a pod that needs the images, objects and node of a replacement, but has no data and starts no server.</summary>
 internal static class TrialPod

@@ -1,7 +1,6 @@
-using k8s.Models;
 using Amounts = System.Collections.Generic.IEnumerable<System.Collections.Generic.KeyValuePair<string, k8s.Models.ResourceQuantity>>;
 
-namespace GitOpsOperator.Reconcile.Preflight;
+namespace GitOpsOperator.Reconcile.Preflight.Restarts;
 
 /// <summary>The minimum resources of each container in a trial pod.</summary>
 /// <param name="TestMemoryLimit">The limit for promtool and amtool, which load the whole configuration.</param>

@@ -1,6 +1,4 @@
-using k8s.Models;
-
-namespace GitOpsOperator.Reconcile.Preflight;
+namespace GitOpsOperator.Reconcile.Preflight.Restarts;
 
 /// <summary>
 /// Finds changes after which a pod may be unable to write to its PVCs, which a trial pod does not mount. A new block volume belongs to

@@ -1,7 +1,6 @@
-using GitOpsOperator.Reconcile.Plans;
-using static GitOpsOperator.Specs.MarkdownText;
+using static GitOpsOperator.Specs.Text.MarkdownText;
 
-namespace GitOpsOperator.Reconcile.Reviews;
+namespace GitOpsOperator.Reconcile.Reviews.Text;
 
 /// <summary>Renders the "Next steps" of a cluster in a review.</summary>
 internal static class AdviceMessages

@@ -1,6 +1,6 @@
 using System.Text;
 
-namespace GitOpsOperator.Reconcile.Reviews;
+namespace GitOpsOperator.Reconcile.Reviews.Text;
 
 public static class BoundedText
 {

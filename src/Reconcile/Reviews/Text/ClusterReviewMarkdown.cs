@@ -1,10 +1,12 @@
 using System.Text;
 using GitOpsOperator.Drift.Comparison;
 using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Plans;
-using static GitOpsOperator.Specs.MarkdownText;
+using GitOpsOperator.Reconcile.Decisions.Steps;
+using GitOpsOperator.Reconcile.Plans.Text;
+using GitOpsOperator.Specs.Text;
+using static GitOpsOperator.Specs.Text.MarkdownText;
 
-namespace GitOpsOperator.Reconcile.Reviews;
+namespace GitOpsOperator.Reconcile.Reviews.Text;
 
 /// <summary>Renders one table row and one collapsible section for a group of clusters that have identical changes.</summary>
 internal static class ClusterReviewMarkdown

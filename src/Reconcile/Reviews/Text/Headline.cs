@@ -1,6 +1,6 @@
-using static GitOpsOperator.Specs.MarkdownText;
+using static GitOpsOperator.Specs.Text.MarkdownText;
 
-namespace GitOpsOperator.Reconcile.Reviews;
+namespace GitOpsOperator.Reconcile.Reviews.Text;
 
 /// <summary>The start of a comment, which is all that a notification may show. The symbols differ in both shape and color.</summary>
 public static class Headline

@@ -1,7 +1,6 @@
 using System.Buffers;
-using GitOpsOperator.Reconcile.Plans;
 
-namespace GitOpsOperator.Reconcile.Reviews;
+namespace GitOpsOperator.Reconcile.Reviews.Text;
 
 /// <summary>A group of clusters with identical changes, shown as one entry in a review.</summary>
 /// <param name="First">The cluster that represents the group.</param>

@@ -1,10 +1,11 @@
 using System.Net;
 using System.Text;
 using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Plans;
-using static GitOpsOperator.Specs.MarkdownText;
+using GitOpsOperator.Reconcile.Plans.Text;
+using GitOpsOperator.Specs.Text;
+using static GitOpsOperator.Specs.Text.MarkdownText;
 
-namespace GitOpsOperator.Reconcile.Reviews;
+namespace GitOpsOperator.Reconcile.Reviews.Text;
 
 /// <summary>
 /// Renders the rollout progress of a merged pull request. The operator writes this text to the pull request comment that previously showed

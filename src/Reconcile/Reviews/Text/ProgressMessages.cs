@@ -1,4 +1,6 @@
-namespace GitOpsOperator.Reconcile.Reviews;
+using GitOpsOperator.Specs.Text;
+
+namespace GitOpsOperator.Reconcile.Reviews.Text;
 
 /// <summary>Summarizes a rollout for the first line of a comment and for a commit status.</summary>
 public static class ProgressMessages

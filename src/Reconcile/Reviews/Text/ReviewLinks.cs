@@ -1,4 +1,7 @@
-namespace GitOpsOperator.Reconcile.Reviews;
+using GitOpsOperator.Specs.Findings;
+using GitOpsOperator.Specs.Text;
+
+namespace GitOpsOperator.Reconcile.Reviews.Text;
 
 /// <param name="GetFileUrl">Returns the URL of a line in the reviewed commit, or null if no URL is available.</param>
 /// <param name="Page">The URL of the operator's web UI, or null if it is not configured.</param>

@@ -1,9 +1,11 @@
 using System.Text;
 using GitOpsOperator.Preview;
-using GitOpsOperator.Reconcile.Plans;
-using static GitOpsOperator.Specs.MarkdownText;
+using GitOpsOperator.Reconcile.Plans.Text;
+using GitOpsOperator.Specs.Findings;
+using GitOpsOperator.Specs.Text;
+using static GitOpsOperator.Specs.Text.MarkdownText;
 
-namespace GitOpsOperator.Reconcile.Reviews;
+namespace GitOpsOperator.Reconcile.Reviews.Text;
 
 /// <summary>Renders a review as a pull request comment. The output is deterministic.</summary>
 public static class ReviewMarkdown

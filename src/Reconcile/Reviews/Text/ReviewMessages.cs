@@ -1,9 +1,10 @@
 using GitOpsOperator.Preview;
 using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Members;
-using GitOpsOperator.Reconcile.Plans;
+using GitOpsOperator.Reconcile.Members.Settings;
+using GitOpsOperator.Reconcile.Plans.Text;
+using GitOpsOperator.Specs.Text;
 
-namespace GitOpsOperator.Reconcile.Reviews;
+namespace GitOpsOperator.Reconcile.Reviews.Text;
 
 /// <summary>Summarizes a review for the first line of a comment and for a commit status.</summary>
 public static class ReviewMessages
@@ -144,5 +145,6 @@ public static class ReviewMessages
     private static int CountMajorSteps(IEnumerable<ClusterReview> clusters) =>
         clusters.Sum(cluster => cluster.Plan?.MajorSteps.Count() ?? 0);
 
-    private static bool IsError(Specs.Finding finding) => finding.Severity == Specs.FindingSeverity.Error;
+    private static bool IsError(GitOpsOperator.Specs.Findings.Finding finding) =>
+        finding.Severity == GitOpsOperator.Specs.Findings.FindingSeverity.Error;
 }

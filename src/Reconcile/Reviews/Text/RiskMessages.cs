@@ -1,6 +1,7 @@
-using GitOpsOperator.Reconcile.Plans;
+using GitOpsOperator.Reconcile.Plans.Text;
+using GitOpsOperator.Specs.Text;
 
-namespace GitOpsOperator.Reconcile.Reviews;
+namespace GitOpsOperator.Reconcile.Reviews.Text;
 
 internal static class RiskMessages
 {

@@ -1,6 +1,6 @@
-using GitOpsOperator.Reconcile.Decisions;
+using GitOpsOperator.Reconcile.Decisions.Approvals;
 
-namespace GitOpsOperator.Reconcile.Status;
+namespace GitOpsOperator.Reconcile.Status.Health;
 
 /// <summary>
 /// The approval that lets a change continue although it makes a health check fail. The approval applies to one cluster, and expires with

@@ -1,4 +1,4 @@
-namespace GitOpsOperator.Reconcile.Status;
+namespace GitOpsOperator.Reconcile.Status.Health;
 
 /// <summary>An outcome that shows whether a cluster does its work, beyond matching Git. Each check has its own condition.</summary>
 /// <param name="Label">The name of the check's row in the output of <c>status</c>.</param>

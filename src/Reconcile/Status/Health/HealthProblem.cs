@@ -1,4 +1,4 @@
-namespace GitOpsOperator.Reconcile.Status;
+namespace GitOpsOperator.Reconcile.Status.Health;
 
 /// <summary>How certain a problem is, from least to most certain.</summary>
 public enum ProblemState

@@ -1,4 +1,4 @@
-namespace GitOpsOperator.Reconcile.Status;
+namespace GitOpsOperator.Reconcile.Status.Health;
 
 /// <summary>The result of one check, for one replica or for a whole cluster.</summary>
 /// <param name="Problems">The problems in any state, sorted by key.</param>

@@ -1,4 +1,4 @@
-namespace GitOpsOperator.Reconcile.Status;
+namespace GitOpsOperator.Reconcile.Status.History;
 
 /// <summary>An event from a cluster's reconcile loop. Each event is reported once, not on every pass.</summary>
 /// <param name="Reason">The machine-readable name of the step or rule, in CamelCase.</param>

@@ -1,4 +1,6 @@
-namespace GitOpsOperator.Reconcile.Status;
+using GitOpsOperator.Reconcile.Status.Text;
+
+namespace GitOpsOperator.Reconcile.Status.History;
 
 /// <summary>
 /// The most recent events of one cluster. Each step, refused change and member failure is recorded once and passed to <c>notify</c>. Events

@@ -1,4 +1,6 @@
-namespace GitOpsOperator.Reconcile.Status;
+using GitOpsOperator.Reconcile.Status.Text;
+
+namespace GitOpsOperator.Reconcile.Status.History;
 
 /// <summary>A member failure and its outcome. The cluster's status keeps the last incident even after the incident has ended.</summary>
 /// <param name="Lost">The time when the member became unhealthy.</param>

@@ -1,4 +1,6 @@
-namespace GitOpsOperator.Reconcile.Status;
+using GitOpsOperator.Reconcile.Status.Health;
+
+namespace GitOpsOperator.Reconcile.Status.History;
 
 /// <summary>The kinds of changes between two reports, from least to most important.</summary>
 public enum ChangeImportance

@@ -1,4 +1,6 @@
-namespace GitOpsOperator.Reconcile.Status;
+using GitOpsOperator.Reconcile.Status.Text;
+
+namespace GitOpsOperator.Reconcile.Status.History;
 
 /// <summary>
 /// Copies transition times from a cluster's previous report to its new report. If a message has changed only in volatile details, such as a

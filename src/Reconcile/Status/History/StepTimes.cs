@@ -1,6 +1,4 @@
-using GitOpsOperator.Reconcile.Plans;
-
-namespace GitOpsOperator.Reconcile.Status;
+namespace GitOpsOperator.Reconcile.Status.History;
 
 /// <summary>
 /// Measures step durations across all clusters of one workload type, so that plans can show estimates. A measurement ends when the next

@@ -1,8 +1,7 @@
 using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Objects;
-using k8s.Models;
+using GitOpsOperator.Reconcile.Objects.Pods;
 
-namespace GitOpsOperator.Reconcile.Status;
+namespace GitOpsOperator.Reconcile.Status.History;
 
 /// <summary>Distinguishes a slow change from a failed change, by the state of the cluster's pods.</summary>
 /// <param name="UnboundClaim">The PVC that keeps a pod from being scheduled, or null.</param>

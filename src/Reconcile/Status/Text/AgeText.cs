@@ -1,4 +1,4 @@
-namespace GitOpsOperator.Reconcile.Status;
+namespace GitOpsOperator.Reconcile.Status.Text;
 
 /// <summary>Formats ages as <c>kubectl get</c> does.</summary>
 public static class AgeText

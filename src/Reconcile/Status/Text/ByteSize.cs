@@ -1,4 +1,4 @@
-namespace GitOpsOperator.Reconcile.Status;
+namespace GitOpsOperator.Reconcile.Status.Text;
 
 /// <summary>Formats byte counts with the suffixes of Kubernetes quantities.</summary>
 public static class ByteSize

@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 
-namespace GitOpsOperator.Reconcile.Status;
+namespace GitOpsOperator.Reconcile.Status.Text;
 
 /// <summary>
 /// Compares messages while ignoring volatile details, such as timestamps, durations, restart counts and memory addresses. For example, the

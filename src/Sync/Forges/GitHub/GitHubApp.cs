@@ -1,7 +1,6 @@
 using System.Buffers.Text;
 using System.Net;
 using System.Security.Cryptography;
-using System.Text;
 
 namespace GitOpsOperator.Sync.Forges.GitHub;
 

@@ -1,5 +1,3 @@
-using GitOpsOperator.Sync.Git;
-
 namespace GitOpsOperator.Sync.Forges.GitHub;
 
 /// <summary>Provides GitHub App installation tokens, which GitHub also accepts for Git operations.</summary>

@@ -1,5 +1,3 @@
-using GitOpsOperator.Specs.Yaml;
-
 namespace GitOpsOperator.Sync.Forges.GitHub;
 
 /// <summary>Text from manifests never appears in a field that GitHub renders as Markdown.</summary>

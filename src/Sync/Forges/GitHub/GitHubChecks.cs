@@ -1,5 +1,4 @@
 using System.Security.Cryptography;
-using System.Text;
 
 namespace GitOpsOperator.Sync.Forges.GitHub;
 

@@ -1,5 +1,3 @@
-using GitOpsOperator.Sync.Git;
-
 namespace GitOpsOperator.Sync.Forges.GitHub;
 
 /// <summary>Supports github.com, and GitHub Enterprise on any host.</summary>

@@ -1,5 +1,3 @@
-using GitOpsOperator.Sync.Git;
-
 namespace GitOpsOperator.Sync.Forges.GitLab;
 
 /// <param name="Iid">The merge request number that users see, which differs from the global ID.</param>

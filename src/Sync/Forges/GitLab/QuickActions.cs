@@ -1,5 +1,3 @@
-using System.Text.RegularExpressions;
-
 namespace GitOpsOperator.Sync.Forges.GitLab;
 
 /// <summary>

@@ -1,5 +1,3 @@
-using GitOpsOperator.Sync.Git;
-
 namespace GitOpsOperator.Sync.Forges.Gitea;
 
 /// <summary>A pull request in the API format of Gitea and Forgejo. Any field may be missing.</summary>

@@ -1,4 +1,3 @@
-using GitOpsOperator.Sync.Files;
 using LibGit2Sharp;
 
 namespace GitOpsOperator.Sync.Git.Mirror;

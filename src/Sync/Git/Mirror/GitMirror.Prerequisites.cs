@@ -1,7 +1,4 @@
-using System.Text;
 using GitOpsOperator.Specs.Kubernetes;
-using GitOpsOperator.Sync.Files;
-using GitOpsOperator.Sync.Rendering.Inputs;
 using GitOpsOperator.Sync.Rendering.Kustomize;
 using LibGit2Sharp;
 

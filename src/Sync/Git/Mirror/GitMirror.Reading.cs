@@ -1,6 +1,4 @@
-using GitOpsOperator.Sync.Files;
 using GitOpsOperator.Sync.Rendering;
-using GitOpsOperator.Sync.Rendering.Inputs;
 using LibGit2Sharp;
 
 namespace GitOpsOperator.Sync.Git.Mirror;

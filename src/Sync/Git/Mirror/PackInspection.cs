@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using GitOpsOperator.Specs.Values;
 using LibGit2Sharp;
 
 namespace GitOpsOperator.Sync.Git.Mirror;

@@ -1,3 +1,4 @@
+using GitOpsOperator.Specs.Values;
 using GitOpsOperator.Sync.Backoffs;
 
 namespace GitOpsOperator.Sync.Git.Network;

@@ -1,4 +1,5 @@
 using GitOpsOperator.Specs.Processes;
+using GitOpsOperator.Specs.Values;
 using GitOpsOperator.Sync.Backoffs;
 using LibGit2Sharp;
 

@@ -1,5 +1,3 @@
-using System.Text.RegularExpressions;
-
 namespace GitOpsOperator.Sync.Git.Network;
 
 /// <summary>Classifies a <c>git</c> failure by its error output, because Git uses the same exit code for all failures.</summary>

@@ -1,5 +1,4 @@
 using System.ComponentModel;
-using System.Text.RegularExpressions;
 using GitOpsOperator.Specs.Processes;
 using GitOpsOperator.Sync.Budgets;
 

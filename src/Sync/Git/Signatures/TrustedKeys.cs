@@ -1,5 +1,3 @@
-using System.Text;
-
 namespace GitOpsOperator.Sync.Git.Signatures;
 
 /// <summary>Verifies signatures against the trusted keys. The key files are read for each verification.</summary>

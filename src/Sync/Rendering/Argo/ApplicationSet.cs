@@ -1,6 +1,3 @@
-using GitOpsOperator.Specs.Yaml;
-using GitOpsOperator.Sync.Rendering.Inputs;
-
 namespace GitOpsOperator.Sync.Rendering.Argo;
 
 /// <summary>Generates the Applications of ApplicationSets. Use one instance for each rendering pass, because it has a size limit.</summary>

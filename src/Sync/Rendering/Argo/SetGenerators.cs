@@ -1,7 +1,3 @@
-using GitOpsOperator.Specs.Yaml;
-using GitOpsOperator.Sync.Files;
-using GitOpsOperator.Sync.Rendering.Inputs;
-
 namespace GitOpsOperator.Sync.Rendering.Argo;
 
 /// <summary>

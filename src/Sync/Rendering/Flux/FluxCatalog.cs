@@ -1,5 +1,3 @@
-using GitOpsOperator.Sync.Rendering.Inputs;
-
 namespace GitOpsOperator.Sync.Rendering.Flux;
 
 /// <summary>

@@ -1,6 +1,3 @@
-using GitOpsOperator.Specs.Yaml;
-using GitOpsOperator.Sync.Rendering.Inputs;
-
 namespace GitOpsOperator.Sync.Rendering.Flux;
 
 /// <summary>Collects the variables of a Flux Kustomization's <c>postBuild</c>, and reports the variables that have no value.</summary>

@@ -1,5 +1,3 @@
-using System.Text;
-
 namespace GitOpsOperator.Sync.Rendering.Flux;
 
 /// <summary>Splits a manifest into literal text and expressions. The parser never backtracks, so it takes linear time.</summary>

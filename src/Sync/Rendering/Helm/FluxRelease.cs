@@ -1,8 +1,5 @@
 using System.Security.Cryptography;
-using System.Text;
-using GitOpsOperator.Specs.Yaml;
 using GitOpsOperator.Sync.Rendering.Flux;
-using GitOpsOperator.Sync.Rendering.Inputs;
 
 namespace GitOpsOperator.Sync.Rendering.Helm;
 

@@ -1,6 +1,4 @@
 using GitOpsOperator.Sync.Budgets;
-using GitOpsOperator.Sync.Git;
-using GitOpsOperator.Sync.Rendering.Inputs;
 
 namespace GitOpsOperator.Sync.Rendering.Helm;
 

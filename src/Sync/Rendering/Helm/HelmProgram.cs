@@ -1,10 +1,6 @@
 using System.Security.Cryptography;
-using System.Text;
-using System.Text.RegularExpressions;
 using GitOpsOperator.Specs.Charts;
-using GitOpsOperator.Specs.Yaml;
 using GitOpsOperator.Sync.Charts;
-using GitOpsOperator.Sync.Rendering.Inputs;
 using GitOpsOperator.Sync.Rendering.Kustomize;
 
 namespace GitOpsOperator.Sync.Rendering.Helm;

@@ -1,9 +1,6 @@
-using System.Text;
 using GitOpsOperator.Specs.Charts;
 using GitOpsOperator.Specs.Reading;
-using GitOpsOperator.Specs.Yaml;
 using GitOpsOperator.Sync.Charts;
-using GitOpsOperator.Sync.Rendering.Inputs;
 
 namespace GitOpsOperator.Sync.Rendering.Helm;
 

@@ -1,7 +1,5 @@
 using GitOpsOperator.Specs.Charts;
-using GitOpsOperator.Specs.Yaml;
 using GitOpsOperator.Sync.Charts;
-using GitOpsOperator.Sync.Rendering.Inputs;
 using GitOpsOperator.Sync.Rendering.Kustomize;
 
 namespace GitOpsOperator.Sync.Rendering.Helm;

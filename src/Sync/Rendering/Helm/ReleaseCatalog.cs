@@ -1,5 +1,4 @@
 using GitOpsOperator.Sync.Rendering.Argo;
-using GitOpsOperator.Sync.Rendering.Inputs;
 
 namespace GitOpsOperator.Sync.Rendering.Helm;
 

@@ -1,5 +1,3 @@
-using GitOpsOperator.Sync.Rendering.Inputs;
-
 namespace GitOpsOperator.Sync.Rendering.Helm;
 
 /// <summary>Both versions of a release. A version is null if the release does not exist at that revision.</summary>

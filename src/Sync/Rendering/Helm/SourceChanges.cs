@@ -1,10 +1,6 @@
-using System.Text;
 using GitOpsOperator.Specs.Charts;
 using GitOpsOperator.Specs.Kubernetes;
 using GitOpsOperator.Specs.Reading;
-using GitOpsOperator.Specs.Yaml;
-using GitOpsOperator.Sync.Files;
-using GitOpsOperator.Sync.Rendering.Inputs;
 using GitOpsOperator.Sync.Rendering.Kustomize;
 using LibGit2Sharp;
 

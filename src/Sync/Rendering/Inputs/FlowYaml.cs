@@ -1,6 +1,3 @@
-using System.Text;
-using GitOpsOperator.Specs.Yaml;
-
 namespace GitOpsOperator.Sync.Rendering.Inputs;
 
 /// <summary>Writes a tree as flow-style YAML without aliases, tags or comments. Every YAML parser reads this subset the same way.</summary>

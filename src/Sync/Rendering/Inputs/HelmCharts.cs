@@ -1,8 +1,5 @@
 using System.Security.Cryptography;
-using System.Text;
 using GitOpsOperator.Specs.Reading;
-using GitOpsOperator.Specs.Yaml;
-using GitOpsOperator.Sync.Files;
 
 namespace GitOpsOperator.Sync.Rendering.Inputs;
 

@@ -1,5 +1,3 @@
-using GitOpsOperator.Specs.Yaml;
-
 namespace GitOpsOperator.Sync.Rendering.Inputs;
 
 /// <summary>A folder of the repository, together with the settings that Kustomize, Flux or Argo CD uses to apply the folder.</summary>

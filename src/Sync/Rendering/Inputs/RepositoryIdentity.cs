@@ -1,5 +1,3 @@
-using GitOpsOperator.Sync.Git;
-
 namespace GitOpsOperator.Sync.Rendering.Inputs;
 
 /// <summary>Determines whether a Flux or Argo CD source refers to the repository and revision that the operator is reading.</summary>

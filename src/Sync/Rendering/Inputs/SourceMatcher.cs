@@ -1,7 +1,3 @@
-using System.Text.RegularExpressions;
-using GitOpsOperator.Specs.Yaml;
-using GitOpsOperator.Sync.Files;
-
 namespace GitOpsOperator.Sync.Rendering.Inputs;
 
 /// <summary>

@@ -1,7 +1,4 @@
 using GitOpsOperator.Specs.Reading;
-using GitOpsOperator.Specs.Yaml;
-using GitOpsOperator.Sync.Files;
-using GitOpsOperator.Sync.Git;
 
 namespace GitOpsOperator.Sync.Rendering.Inputs;
 

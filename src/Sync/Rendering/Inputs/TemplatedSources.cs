@@ -1,6 +1,3 @@
-using System.Text.RegularExpressions;
-using GitOpsOperator.Specs.Yaml;
-
 namespace GitOpsOperator.Sync.Rendering.Inputs;
 
 /// <summary>Skips the sources that a ResourceSet or a Helm template generates, and claims the folders that they may apply.</summary>

@@ -1,5 +1,4 @@
 using GitOpsOperator.Sync.Budgets;
-using GitOpsOperator.Sync.Git;
 
 namespace GitOpsOperator.Sync.Rendering.Kustomize;
 

@@ -1,6 +1,3 @@
-using GitOpsOperator.Specs.Yaml;
-using GitOpsOperator.Sync.Rendering.Inputs;
-
 namespace GitOpsOperator.Sync.Rendering.Kustomize;
 
 /// <summary>The repository files from which Kustomize built one manifest.</summary>

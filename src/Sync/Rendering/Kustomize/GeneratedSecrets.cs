@@ -1,6 +1,4 @@
 using GitOpsOperator.Specs.Kubernetes;
-using GitOpsOperator.Specs.Yaml;
-using GitOpsOperator.Sync.Rendering.Inputs;
 
 namespace GitOpsOperator.Sync.Rendering.Kustomize;
 

@@ -1,6 +1,6 @@
 using System.ComponentModel;
 using GitOpsOperator.Specs.Processes;
-using GitOpsOperator.Sync.Git;
+using GitOpsOperator.Specs.Values;
 
 namespace GitOpsOperator.Sync.Rendering.Kustomize;
 

@@ -1,7 +1,3 @@
-using GitOpsOperator.Specs.Yaml;
-using GitOpsOperator.Sync.Files;
-using GitOpsOperator.Sync.Rendering.Inputs;
-
 namespace GitOpsOperator.Sync.Rendering.Kustomize;
 
 /// <summary>A kustomization whose references have been validated and resolved to files of the repository.</summary>

@@ -1,6 +1,4 @@
 using GitOpsOperator.Specs.Reading;
-using GitOpsOperator.Specs.Yaml;
-using GitOpsOperator.Sync.Rendering.Inputs;
 
 namespace GitOpsOperator.Sync.Rendering.Kustomize;
 

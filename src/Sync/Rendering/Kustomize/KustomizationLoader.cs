@@ -1,6 +1,3 @@
-using GitOpsOperator.Specs.Yaml;
-using GitOpsOperator.Sync.Rendering.Inputs;
-
 namespace GitOpsOperator.Sync.Rendering.Kustomize;
 
 /// <summary>Loads the kustomizations of one revision. If several overlays share a base, the base is loaded only once.</summary>

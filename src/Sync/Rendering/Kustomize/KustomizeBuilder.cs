@@ -1,6 +1,3 @@
-using GitOpsOperator.Sync.Files;
-using GitOpsOperator.Sync.Rendering.Inputs;
-
 namespace GitOpsOperator.Sync.Rendering.Kustomize;
 
 internal sealed class KustomizeBuilder(SourceTree tree, KustomizeProgram program, BuildCache cache, BuildBudget budget, TimeProvider time)

@@ -1,6 +1,3 @@
-using GitOpsOperator.Specs.Yaml;
-using GitOpsOperator.Sync.Rendering.Inputs;
-
 namespace GitOpsOperator.Sync.Rendering.Kustomize;
 
 /// <summary>Reads the configurations that a kustomization lists under <c>generators</c> and <c>transformers</c>.</summary>

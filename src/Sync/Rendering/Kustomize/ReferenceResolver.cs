@@ -1,7 +1,3 @@
-using System.Text.RegularExpressions;
-using GitOpsOperator.Specs.Yaml;
-using GitOpsOperator.Sync.Rendering.Inputs;
-
 namespace GitOpsOperator.Sync.Rendering.Kustomize;
 
 /// <summary>

@@ -1,14 +1,11 @@
-using GitOpsOperator.Cli;
 using GitOpsOperator.Domains.Valkey;
 using GitOpsOperator.Operator.Hosting;
 using GitOpsOperator.Operator.PullRequests;
-using GitOpsOperator.Operator.Tests.Applied;
-using GitOpsOperator.Specs;
-using GitOpsOperator.TestKit;
-using Microsoft.Extensions.DependencyInjection;
-using static GitOpsOperator.Operator.Tests.Applied.AppliedWorld;
+using GitOpsOperator.OperatorKit.Applied;
+using GitOpsOperator.OperatorKit.Charts;
+using static GitOpsOperator.OperatorKit.Applied.AppliedWorld;
 
-namespace GitOpsOperator.Operator.Tests.HelmPlans;
+namespace GitOpsOperator.Cli.Tests.Planning.Charts;
 
 /// <summary>Reviews branches that change the Helm release or the Kustomization of an applied cluster.</summary>
 [Tier(Tier.Long)]

@@ -1,7 +1,8 @@
-using static GitOpsOperator.Operator.Tests.HelmPlans.ReleaseCheckout;
-using static GitOpsOperator.Operator.Tests.Rendering.Manifests;
+using GitOpsOperator.OperatorKit.Charts;
+using static GitOpsOperator.OperatorKit.Charts.ReleaseCheckout;
+using static GitOpsOperator.OperatorKit.Rendering.Manifests;
 
-namespace GitOpsOperator.Operator.Tests.HelmPlans;
+namespace GitOpsOperator.Cli.Tests.Planning.Charts;
 
 /// <summary>A changed Helm source is rendered with the chart, name and values that Argo CD would use.</summary>
 [Tier(Tier.Test)]

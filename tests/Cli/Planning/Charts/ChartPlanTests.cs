@@ -1,15 +1,11 @@
-using GitOpsOperator.Cli;
 using GitOpsOperator.Domains.Prometheus;
-using GitOpsOperator.Operator.Tests.Deploy;
-using GitOpsOperator.Operator.Tests.Running;
-using GitOpsOperator.Reconcile.Status;
+using GitOpsOperator.OperatorKit.Deploy;
 using GitOpsOperator.Specs.Processes;
-using GitOpsOperator.TestKit;
 using GitOpsOperator.TestKit.Charts;
 using GitOpsOperator.TestKit.Manifests;
-using static GitOpsOperator.Operator.Tests.HelmPlans.ReleaseCheckout;
+using static GitOpsOperator.OperatorKit.Charts.ReleaseCheckout;
 
-namespace GitOpsOperator.Operator.Tests.HelmPlans;
+namespace GitOpsOperator.Cli.Tests.Planning.Charts;
 
 /// <summary>Plans changes to the chart of a followed Prometheus, which has no replicas and therefore converges without a kubelet.</summary>
 [Tier(Tier.Long)]

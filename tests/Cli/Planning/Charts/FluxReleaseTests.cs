@@ -1,7 +1,7 @@
-using static GitOpsOperator.Operator.Tests.HelmPlans.ReleaseCheckout;
-using static GitOpsOperator.Operator.Tests.Rendering.Manifests;
+using static GitOpsOperator.OperatorKit.Charts.ReleaseCheckout;
+using static GitOpsOperator.OperatorKit.Rendering.Manifests;
 
-namespace GitOpsOperator.Operator.Tests.HelmPlans;
+namespace GitOpsOperator.Cli.Tests.Planning.Charts;
 
 /// <summary>A changed HelmRelease is rendered with the chart, name and values that Flux would use.</summary>
 [Tier(Tier.Test)]

@@ -1,8 +1,8 @@
 using GitOpsOperator.TestKit.Charts;
-using static GitOpsOperator.Operator.Tests.HelmPlans.ReleaseCheckout;
-using static GitOpsOperator.Operator.Tests.Rendering.Manifests;
+using static GitOpsOperator.OperatorKit.Charts.ReleaseCheckout;
+using static GitOpsOperator.OperatorKit.Rendering.Manifests;
 
-namespace GitOpsOperator.Operator.Tests.HelmPlans;
+namespace GitOpsOperator.Cli.Tests.Planning.Charts;
 
 /// <summary>A release that cannot be rendered safely has a failure with its cause, and never counts as unchanged.</summary>
 [Tier(Tier.Test)]

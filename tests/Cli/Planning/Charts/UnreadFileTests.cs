@@ -1,8 +1,4 @@
-using GitOpsOperator.Cli;
-using GitOpsOperator.Operator.Tests.Running;
-using GitOpsOperator.TestKit;
-
-namespace GitOpsOperator.Operator.Tests.HelmPlans;
+namespace GitOpsOperator.Cli.Tests.Planning.Charts;
 
 /// <summary>A plan claims that no cluster is affected only if it has read every changed file that can affect one.</summary>
 [Tier(Tier.Test)]

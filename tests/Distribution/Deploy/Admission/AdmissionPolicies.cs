@@ -1,11 +1,7 @@
 using System.Collections.Immutable;
-using System.Text.Json;
-using System.Text.Json.Nodes;
 using Cel;
-using GitOpsOperator.Operator.Tests.Deploy.Chart;
-using GitOpsOperator.TestKit;
 
-namespace GitOpsOperator.Operator.Tests.Deploy.Admission;
+namespace GitOpsOperator.Distribution.Tests.Deploy.Admission;
 
 /// <summary>An API server request, as it is presented to an admission policy.</summary>
 /// <param name="Operation">CREATE, UPDATE or DELETE.</param>

@@ -1,10 +1,8 @@
 using System.Collections.Immutable;
-using System.Text.Json.Nodes;
-using GitOpsOperator.Operator.Tests.Running;
+using GitOpsOperator.OperatorKit.Running;
 using GitOpsOperator.Specs.Kubernetes;
-using GitOpsOperator.TestKit;
 
-namespace GitOpsOperator.Operator.Tests.Deploy.Admission;
+namespace GitOpsOperator.Distribution.Tests.Deploy.Admission;
 
 /// <summary>
 /// The policies in deploy/admission allow the operator's normal requests and deny requests that would abuse a stolen operator token.

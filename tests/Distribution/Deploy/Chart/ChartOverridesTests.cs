@@ -1,7 +1,4 @@
-using System.Text.Json.Nodes;
-using GitOpsOperator.TestKit;
-
-namespace GitOpsOperator.Operator.Tests.Deploy.Chart;
+namespace GitOpsOperator.Distribution.Tests.Deploy.Chart;
 
 /// <summary>Checks that users can add to the chart's objects without losing the defaults.</summary>
 [Tier(Tier.Test)]

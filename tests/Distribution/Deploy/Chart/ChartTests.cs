@@ -1,9 +1,6 @@
-using System.Text.Json.Nodes;
-using System.Text.RegularExpressions;
-using GitOpsOperator.Operator.Tests.Documentation;
-using GitOpsOperator.TestKit;
+using GitOpsOperator.Distribution.Tests.Documentation;
 
-namespace GitOpsOperator.Operator.Tests.Deploy.Chart;
+namespace GitOpsOperator.Distribution.Tests.Deploy.Chart;
 
 /// <summary>Renders both the Helm chart and the Kustomize manifests, and checks that they contain the same objects.</summary>
 [Tier(Tier.Test)]

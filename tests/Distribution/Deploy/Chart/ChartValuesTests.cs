@@ -1,8 +1,6 @@
-using System.Text.Json.Nodes;
-using GitOpsOperator.Operator.Configuration;
-using GitOpsOperator.TestKit;
+using GitOpsOperator.Operator.Configuration.Reading;
 
-namespace GitOpsOperator.Operator.Tests.Deploy.Chart;
+namespace GitOpsOperator.Distribution.Tests.Deploy.Chart;
 
 /// <summary>Checks that the chart provides the permissions, ports and volumes that the operator needs for different values.</summary>
 [Tier(Tier.Long)]

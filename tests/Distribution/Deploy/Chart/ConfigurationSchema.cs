@@ -1,12 +1,8 @@
 using System.Collections.ObjectModel;
 using System.Reflection;
-using System.Text.Json;
-using System.Text.Json.Nodes;
-using GitOpsOperator.Operator.Configuration;
-using GitOpsOperator.Reconcile.Engine;
-using GitOpsOperator.TestKit;
+using GitOpsOperator.Reconcile.Engine.Contract;
 
-namespace GitOpsOperator.Operator.Tests.Deploy.Chart;
+namespace GitOpsOperator.Distribution.Tests.Deploy.Chart;
 
 /// <summary>
 /// Generates a JSON schema from the configuration types, so that Helm rejects unknown options that would prevent the operator from
@@ -25,7 +21,7 @@ internal static class ConfigurationSchema
         Domains
             .Select(domain => domain.Values.GetType())
             .Append(typeof(OperatorConfiguration))
-            .Append(typeof(Sync.Git.RepositoryLimits))
+            .Append(typeof(GitOpsOperator.Sync.Git.RepositoryLimits))
             .Select(type => type.Assembly)
     );
 

@@ -1,9 +1,6 @@
 using System.Text.Encodings.Web;
-using System.Text.Json;
-using System.Text.Json.Nodes;
-using GitOpsOperator.TestKit;
 
-namespace GitOpsOperator.Operator.Tests.Deploy.Chart;
+namespace GitOpsOperator.Distribution.Tests.Deploy.Chart;
 
 /// <summary>Checks that the generated files in deploy/ are up to date.</summary>
 public sealed class GeneratedFilesTests

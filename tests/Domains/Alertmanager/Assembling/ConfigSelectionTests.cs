@@ -1,6 +1,3 @@
-using System.Collections.Immutable;
-using GitOpsOperator.Monitoring.References;
-using GitOpsOperator.Specs;
 using static GitOpsOperator.Domains.Alertmanager.Tests.AlertmanagerTestStates;
 
 namespace GitOpsOperator.Domains.Alertmanager.Tests.Assembling;

@@ -1,10 +1,3 @@
-using System.Text;
-using GitOpsOperator.Domains.Alertmanager.Configuration;
-using GitOpsOperator.Domains.Alertmanager.Live;
-using GitOpsOperator.Domains.Alertmanager.Spec;
-using GitOpsOperator.Monitoring.References;
-using GitOpsOperator.Specs;
-
 namespace GitOpsOperator.Domains.Alertmanager.Tests.Assembling;
 
 /// <summary>An AlertmanagerConfig that is both in Git and in the cluster is loaded once, from Git.</summary>

@@ -1,12 +1,4 @@
-using System.Text;
-using GitOpsOperator.Domains.Alertmanager.Configuration;
-using GitOpsOperator.Domains.Alertmanager.Live;
-using GitOpsOperator.Domains.Alertmanager.Rendering;
-using GitOpsOperator.Domains.Alertmanager.Spec;
-using GitOpsOperator.Domains.Alertmanager.Steps;
-using GitOpsOperator.Monitoring.References;
 using GitOpsOperator.Monitoring.Reporting;
-using GitOpsOperator.Specs;
 using static GitOpsOperator.Domains.Alertmanager.Tests.AlertmanagerTestStates;
 
 namespace GitOpsOperator.Domains.Alertmanager.Tests.Assembling;

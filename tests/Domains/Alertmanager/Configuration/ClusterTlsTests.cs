@@ -1,5 +1,3 @@
-using GitOpsOperator.Domains.Alertmanager.Configuration;
-using GitOpsOperator.Specs;
 using static GitOpsOperator.Domains.Alertmanager.Tests.AlertmanagerTestStates;
 
 namespace GitOpsOperator.Domains.Alertmanager.Tests.Configuration;

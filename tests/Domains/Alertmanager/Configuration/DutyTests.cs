@@ -1,5 +1,3 @@
-using GitOpsOperator.Domains.Alertmanager.Configuration;
-
 namespace GitOpsOperator.Domains.Alertmanager.Tests.Configuration;
 
 public sealed class DutyTests

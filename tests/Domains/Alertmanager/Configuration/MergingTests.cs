@@ -1,10 +1,7 @@
 using System.Net;
 using GitOpsOperator.Domains.Alertmanager.Assembling;
 using GitOpsOperator.Domains.Alertmanager.Checking;
-using GitOpsOperator.Domains.Alertmanager.Configuration;
-using GitOpsOperator.Domains.Alertmanager.Live;
-using GitOpsOperator.Monitoring.References;
-using GitOpsOperator.Reconcile.Objects;
+using GitOpsOperator.Reconcile.Objects.Writing;
 using Microsoft.Extensions.Time.Testing;
 using static GitOpsOperator.Domains.Alertmanager.Tests.AlertmanagerTestStates;
 

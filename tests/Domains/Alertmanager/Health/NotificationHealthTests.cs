@@ -1,14 +1,7 @@
-using System.Text;
 using GitOpsOperator.Domains.Alertmanager.Health;
-using GitOpsOperator.Domains.Alertmanager.Live;
 using GitOpsOperator.Domains.Alertmanager.Live.Access;
-using GitOpsOperator.Domains.Alertmanager.Planning;
-using GitOpsOperator.Domains.Alertmanager.Rendering;
-using GitOpsOperator.Domains.Alertmanager.Steps;
 using GitOpsOperator.Monitoring.Health;
-using GitOpsOperator.Monitoring.Tests;
-using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Status;
+using GitOpsOperator.Reconcile.Status.Health;
 using Microsoft.Extensions.Time.Testing;
 using static GitOpsOperator.Domains.Alertmanager.Tests.AlertmanagerTestStates;
 

@@ -1,9 +1,6 @@
 using System.Net;
-using System.Text;
-using GitOpsOperator.Domains.Alertmanager.Live;
 using GitOpsOperator.Domains.Alertmanager.Live.Access;
 using GitOpsOperator.Monitoring.Live.Access;
-using GitOpsOperator.Monitoring.Tests;
 using Microsoft.Extensions.Time.Testing;
 
 namespace GitOpsOperator.Domains.Alertmanager.Tests.Live;

@@ -1,6 +1,3 @@
-using System.Collections.Immutable;
-using GitOpsOperator.Domains.Alertmanager.Configuration;
-using GitOpsOperator.Domains.Alertmanager.Live;
 using k8s.Models;
 
 namespace GitOpsOperator.Domains.Alertmanager.Tests.Live;

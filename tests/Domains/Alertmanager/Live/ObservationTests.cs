@@ -1,15 +1,8 @@
-using System.Text;
-using GitOpsOperator.Domains.Alertmanager.Configuration;
 using GitOpsOperator.Domains.Alertmanager.Drifts;
-using GitOpsOperator.Domains.Alertmanager.Live;
 using GitOpsOperator.Domains.Alertmanager.Live.Access;
-using GitOpsOperator.Domains.Alertmanager.Rendering;
-using GitOpsOperator.Domains.Alertmanager.Steps;
 using GitOpsOperator.Drift.Comparison;
 using GitOpsOperator.Monitoring.Live.Observing;
 using GitOpsOperator.Monitoring.Rendering;
-using GitOpsOperator.Monitoring.Tests;
-using GitOpsOperator.TestKit;
 using GitOpsOperator.TestKit.Drift;
 using k8s;
 using k8s.Models;

@@ -1,12 +1,3 @@
-using System.Collections.Immutable;
-using GitOpsOperator.Domains.Alertmanager.Configuration;
-using GitOpsOperator.Domains.Alertmanager.Live;
-using GitOpsOperator.Domains.Alertmanager.Planning;
-using GitOpsOperator.Domains.Alertmanager.Rendering;
-using GitOpsOperator.Domains.Alertmanager.Steps;
-using GitOpsOperator.Monitoring.Tests.ModelChecks;
-using GitOpsOperator.Reconcile.Decisions;
-
 namespace GitOpsOperator.Domains.Alertmanager.Tests.ModelChecks;
 
 /// <summary>A desired state of an Alertmanager for the model check. The work that the replicas must preserve is a single silence.</summary>

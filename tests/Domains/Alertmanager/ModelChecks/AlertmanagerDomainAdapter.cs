@@ -1,16 +1,7 @@
-using System.Collections.Immutable;
 using System.Text.Json.Nodes;
-using GitOpsOperator.Domains.Alertmanager.Live;
-using GitOpsOperator.Domains.Alertmanager.Planning;
-using GitOpsOperator.Domains.Alertmanager.Rendering;
-using GitOpsOperator.Domains.Alertmanager.Spec;
-using GitOpsOperator.Domains.Alertmanager.Steps;
 using GitOpsOperator.Drift.Owners;
-using GitOpsOperator.Monitoring.Tests.ModelChecks;
-using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Plans;
-using GitOpsOperator.Specs;
-using GitOpsOperator.Specs.Tests;
+using GitOpsOperator.Monitoring.Steps.Comparison;
+using GitOpsOperator.TestKit.Manifests;
 
 namespace GitOpsOperator.Domains.Alertmanager.Tests.ModelChecks;
 

@@ -1,6 +1,5 @@
 using System.Text.Json.Nodes;
-using GitOpsOperator.Monitoring.Tests.ModelChecks;
-using GitOpsOperator.Reconcile.Tests.ModelChecks;
+using GitOpsOperator.TestKit.ModelChecks;
 
 namespace GitOpsOperator.Domains.Alertmanager.Tests.ModelChecks;
 

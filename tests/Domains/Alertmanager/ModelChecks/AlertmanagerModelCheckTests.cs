@@ -1,7 +1,3 @@
-using System.Collections.Immutable;
-using GitOpsOperator.Monitoring.Tests.ModelChecks;
-using GitOpsOperator.Reconcile.Decisions;
-
 namespace GitOpsOperator.Domains.Alertmanager.Tests.ModelChecks;
 
 [Tier(Tier.Test)]

@@ -1,8 +1,3 @@
-using System.Collections.Immutable;
-using GitOpsOperator.Domains.Alertmanager.Live;
-using GitOpsOperator.Domains.Alertmanager.Steps;
-using GitOpsOperator.Monitoring.Tests.ModelChecks;
-
 namespace GitOpsOperator.Domains.Alertmanager.Tests.ModelChecks;
 
 /// <summary>Models the behavior of Alertmanager processes for the model check.</summary>

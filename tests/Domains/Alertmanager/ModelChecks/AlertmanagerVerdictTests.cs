@@ -1,5 +1,3 @@
-using GitOpsOperator.Monitoring.Tests.ModelChecks;
-
 namespace GitOpsOperator.Domains.Alertmanager.Tests.ModelChecks;
 
 /// <summary>Compares the verdicts of plans for an Alertmanager with the outcomes of simulated runs.</summary>

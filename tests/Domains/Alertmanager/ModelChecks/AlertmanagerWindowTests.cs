@@ -1,5 +1,3 @@
-using GitOpsOperator.Monitoring.Tests.ModelChecks;
-
 namespace GitOpsOperator.Domains.Alertmanager.Tests.ModelChecks;
 
 /// <summary>Checks that a closed maintenance window changes only replicas that fail.</summary>

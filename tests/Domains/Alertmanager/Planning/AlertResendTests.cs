@@ -1,9 +1,4 @@
-using GitOpsOperator.Domains.Alertmanager.Live;
-using GitOpsOperator.Domains.Alertmanager.Planning;
-using GitOpsOperator.Domains.Alertmanager.Rendering;
-using GitOpsOperator.Domains.Alertmanager.Steps;
-using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Status;
+using GitOpsOperator.Reconcile.Status.Health;
 using static GitOpsOperator.Domains.Alertmanager.Tests.AlertmanagerTestStates;
 
 namespace GitOpsOperator.Domains.Alertmanager.Tests.Planning;

@@ -1,10 +1,5 @@
-using GitOpsOperator.Domains.Alertmanager.Live;
-using GitOpsOperator.Domains.Alertmanager.Planning;
-using GitOpsOperator.Domains.Alertmanager.Rendering;
-using GitOpsOperator.Domains.Alertmanager.Steps;
 using GitOpsOperator.Drift.Comparison;
-using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Specs;
+using GitOpsOperator.Monitoring.Steps.Comparison;
 using static GitOpsOperator.Domains.Alertmanager.Tests.AlertmanagerTestStates;
 
 namespace GitOpsOperator.Domains.Alertmanager.Tests.Planning;

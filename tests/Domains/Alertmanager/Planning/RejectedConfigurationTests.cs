@@ -1,9 +1,3 @@
-using GitOpsOperator.Domains.Alertmanager.Configuration;
-using GitOpsOperator.Domains.Alertmanager.Live;
-using GitOpsOperator.Domains.Alertmanager.Planning;
-using GitOpsOperator.Domains.Alertmanager.Rendering;
-using GitOpsOperator.Domains.Alertmanager.Steps;
-using GitOpsOperator.Reconcile.Decisions;
 using static GitOpsOperator.Domains.Alertmanager.Tests.AlertmanagerTestStates;
 
 namespace GitOpsOperator.Domains.Alertmanager.Tests.Planning;

@@ -1,12 +1,7 @@
-using GitOpsOperator.Domains.Alertmanager.Configuration;
-using GitOpsOperator.Domains.Alertmanager.Live;
-using GitOpsOperator.Domains.Alertmanager.Rendering;
-using GitOpsOperator.Domains.Alertmanager.Steps;
 using GitOpsOperator.Drift.Cache;
-using GitOpsOperator.Monitoring.Tests;
-using GitOpsOperator.Reconcile.Engine;
-using GitOpsOperator.Reconcile.Objects;
-using GitOpsOperator.Reconcile.Plans;
+using GitOpsOperator.Drift.Cache.Api;
+using GitOpsOperator.Reconcile.Engine.Contract;
+using GitOpsOperator.Reconcile.Objects.Writing;
 using Microsoft.Extensions.Logging.Abstractions;
 using static GitOpsOperator.Domains.Alertmanager.Tests.AlertmanagerTestStates;
 

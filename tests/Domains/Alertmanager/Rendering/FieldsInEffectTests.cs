@@ -1,17 +1,9 @@
 using System.Collections;
-using System.Collections.Immutable;
 using System.Text.Json.Nodes;
 using GitOpsOperator.Domains.Alertmanager.Assembling;
 using GitOpsOperator.Domains.Alertmanager.Checking;
-using GitOpsOperator.Domains.Alertmanager.Configuration;
-using GitOpsOperator.Domains.Alertmanager.Live;
-using GitOpsOperator.Domains.Alertmanager.Rendering;
-using GitOpsOperator.Domains.Alertmanager.Spec;
 using GitOpsOperator.Drift.Owners;
-using GitOpsOperator.Monitoring.References;
-using GitOpsOperator.Reconcile.Objects;
-using GitOpsOperator.Specs;
-using GitOpsOperator.Specs.Tests;
+using GitOpsOperator.TestKit.Manifests;
 
 namespace GitOpsOperator.Domains.Alertmanager.Tests.Rendering;
 

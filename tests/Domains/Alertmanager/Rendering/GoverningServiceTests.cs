@@ -1,5 +1,4 @@
-using GitOpsOperator.Domains.Alertmanager.Rendering;
-using GitOpsOperator.Reconcile.Objects;
+using GitOpsOperator.Reconcile.Objects.Writing;
 using static GitOpsOperator.Domains.Alertmanager.Tests.AlertmanagerTestStates;
 
 namespace GitOpsOperator.Domains.Alertmanager.Tests.Rendering;

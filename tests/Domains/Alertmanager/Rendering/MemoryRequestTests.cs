@@ -1,5 +1,3 @@
-using GitOpsOperator.Domains.Alertmanager.Rendering;
-
 namespace GitOpsOperator.Domains.Alertmanager.Tests.Rendering;
 
 public sealed class MemoryRequestTests

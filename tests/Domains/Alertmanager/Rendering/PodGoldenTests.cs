@@ -1,9 +1,4 @@
-using GitOpsOperator.Domains.Alertmanager.Live;
-using GitOpsOperator.Domains.Alertmanager.Rendering;
-using GitOpsOperator.Domains.Alertmanager.Spec;
 using GitOpsOperator.Drift.Owners;
-using GitOpsOperator.Monitoring.Tests;
-using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Domains.Alertmanager.Tests.Rendering;
 

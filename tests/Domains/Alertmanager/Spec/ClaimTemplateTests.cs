@@ -1,5 +1,3 @@
-using GitOpsOperator.Monitoring.Tests.ModelChecks;
-
 namespace GitOpsOperator.Domains.Alertmanager.Tests.Spec;
 
 public sealed class ClaimTemplateTests

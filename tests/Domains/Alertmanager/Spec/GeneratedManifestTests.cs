@@ -1,11 +1,5 @@
 using System.Text.Json.Nodes;
-using GitOpsOperator.Domains.Alertmanager.Live;
-using GitOpsOperator.Domains.Alertmanager.Rendering;
-using GitOpsOperator.Domains.Alertmanager.Spec;
 using GitOpsOperator.Drift.Owners;
-using GitOpsOperator.Monitoring.References;
-using GitOpsOperator.Reconcile.Tests;
-using GitOpsOperator.Specs;
 using GitOpsOperator.TestKit.Manifests;
 using k8s.Models;
 

@@ -1,6 +1,4 @@
 using System.Diagnostics;
-using GitOpsOperator.Domains.Alertmanager.Spec;
-using GitOpsOperator.TestKit;
 
 namespace GitOpsOperator.Domains.Alertmanager.Tests.Spec;
 

@@ -1,9 +1,5 @@
-using System.Text;
 using System.Text.Json;
-using GitOpsOperator.Domains.Alertmanager.Spec;
-using GitOpsOperator.Monitoring.References;
 using GitOpsOperator.Monitoring.Upstream;
-using GitOpsOperator.Specs;
 using static GitOpsOperator.Domains.Alertmanager.Tests.AlertmanagerTestStates;
 
 namespace GitOpsOperator.Domains.Alertmanager.Tests.Spec;

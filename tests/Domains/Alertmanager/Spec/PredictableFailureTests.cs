@@ -1,7 +1,4 @@
-using System.Text;
 using GitOpsOperator.Domains.Alertmanager.Checking;
-using GitOpsOperator.Domains.Alertmanager.Spec;
-using GitOpsOperator.Specs;
 using static GitOpsOperator.Domains.Alertmanager.Tests.AlertmanagerTestStates;
 
 namespace GitOpsOperator.Domains.Alertmanager.Tests.Spec;

@@ -1,7 +1,4 @@
-using System.Text;
-using GitOpsOperator.Domains.Alertmanager.Spec;
 using GitOpsOperator.Monitoring.Upstream;
-using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Domains.Alertmanager.Tests.Spec;
 

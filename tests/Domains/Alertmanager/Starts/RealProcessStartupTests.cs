@@ -1,7 +1,3 @@
-using GitOpsOperator.Domains.Alertmanager.Live;
-using GitOpsOperator.Domains.Alertmanager.Rendering;
-using GitOpsOperator.Domains.Alertmanager.Spec;
-using GitOpsOperator.TestKit;
 using GitOpsOperator.TestKit.Manifests;
 using GitOpsOperator.TestKit.Pods;
 using static GitOpsOperator.Domains.Alertmanager.Tests.AlertmanagerTestStates;

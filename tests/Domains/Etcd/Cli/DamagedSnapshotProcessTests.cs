@@ -1,6 +1,4 @@
 using System.Diagnostics;
-using GitOpsOperator.TestKit;
-using GitOpsOperator.TestKit.Etcd;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Cli;
 

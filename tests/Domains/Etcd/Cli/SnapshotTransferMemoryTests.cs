@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Amazon.Runtime;
-using GitOpsOperator.Reconcile.Backups;
+using GitOpsOperator.Reconcile.Backups.Settings;
+using GitOpsOperator.Reconcile.Backups.Stores;
 using GitOpsOperator.Sandbox.Objects;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Cli;

@@ -1,10 +1,10 @@
 using System.Text.Json.Nodes;
+using GitOpsOperator.Domains.Etcd.Tests.Planning.Verdicts;
 using GitOpsOperator.Domains.Etcd.Tests.Simulation;
 using GitOpsOperator.Drift.Owners;
 using GitOpsOperator.TestKit.Drift;
-using k8s;
 
-namespace GitOpsOperator.Domains.Etcd.Tests.Verdicts;
+namespace GitOpsOperator.Domains.Etcd.Tests.Drifts;
 
 /// <summary>
 /// Edits or deletes every object that a converged cluster owns. Each edit must be reported, must count as corrected only when no object or

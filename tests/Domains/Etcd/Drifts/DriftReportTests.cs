@@ -1,11 +1,11 @@
 using System.Text.Json.Nodes;
+using GitOpsOperator.Domains.Etcd.Tests.Planning.Verdicts;
 using GitOpsOperator.Domains.Etcd.Tests.Simulation;
-using GitOpsOperator.Reconcile.Plans;
+using GitOpsOperator.Reconcile.Plans.Text;
 using GitOpsOperator.Sandbox.Api;
 using GitOpsOperator.TestKit.Drift;
-using k8s.Models;
 
-namespace GitOpsOperator.Domains.Etcd.Tests.Verdicts;
+namespace GitOpsOperator.Domains.Etcd.Tests.Drifts;
 
 /// <summary>Checks the drift report of the real reconcile loop in the simulation.</summary>
 [Tier(Tier.Long)]

@@ -1,13 +1,11 @@
+using GitOpsOperator.Domains.Etcd.Tests.Planning.Verdicts;
 using GitOpsOperator.Domains.Etcd.Tests.Simulation;
 using GitOpsOperator.Drift.Ledger;
-using GitOpsOperator.Reconcile.Plans;
-using GitOpsOperator.Reconcile.Tests.ModelChecks;
 using GitOpsOperator.Sandbox.Api;
 using GitOpsOperator.TestKit.Drift;
-using GitOpsOperator.TestKit.Manifests;
-using k8s.Models;
+using GitOpsOperator.TestKit.ModelChecks;
 
-namespace GitOpsOperator.Domains.Etcd.Tests.Verdicts;
+namespace GitOpsOperator.Domains.Etcd.Tests.Drifts;
 
 /// <summary>Commits the lines of the drift report, and compares the plan with the run of the real reconcile loop.</summary>
 [Tier(Tier.Test)]

@@ -1,7 +1,4 @@
 using GitOpsOperator.Domains.Etcd.Faults;
-using GitOpsOperator.Domains.Etcd.Live;
-using GitOpsOperator.Domains.Etcd.Steps;
-using GitOpsOperator.Domains.Etcd.Tests.Planning;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Faults;
 

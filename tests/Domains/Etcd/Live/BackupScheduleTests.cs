@@ -1,7 +1,6 @@
 using System.Globalization;
-using GitOpsOperator.Domains.Etcd.Live;
-using GitOpsOperator.Domains.Etcd.Tests.Planning;
-using GitOpsOperator.Reconcile.Backups;
+using GitOpsOperator.Domains.Etcd.Live.Timers;
+using GitOpsOperator.Reconcile.Backups.Settings;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Live;
 

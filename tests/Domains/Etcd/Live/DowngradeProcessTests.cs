@@ -1,8 +1,3 @@
-using GitOpsOperator.Domains.Etcd.Live.Access;
-using GitOpsOperator.Domains.Etcd.Spec;
-using GitOpsOperator.TestKit;
-using GitOpsOperator.TestKit.Etcd;
-
 namespace GitOpsOperator.Domains.Etcd.Tests.Live;
 
 /// <summary>

@@ -1,9 +1,5 @@
 using System.Diagnostics;
-using GitOpsOperator.Domains.Etcd.Live;
-using GitOpsOperator.Domains.Etcd.Live.Access;
-using GitOpsOperator.Domains.Etcd.Tests.Execution;
-using GitOpsOperator.TestKit;
-using GitOpsOperator.TestKit.Etcd;
+using GitOpsOperator.Domains.Etcd.Tests.Steps.Execution;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Live;
 

@@ -1,6 +1,6 @@
 using System.Globalization;
-using GitOpsOperator.Domains.Etcd.Live;
-using GitOpsOperator.Specs;
+using GitOpsOperator.Domains.Etcd.Live.Timers;
+using GitOpsOperator.Specs.Values;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Live;
 

@@ -1,4 +1,4 @@
-using GitOpsOperator.Domains.Etcd.Live;
+using GitOpsOperator.Domains.Etcd.Live.Observing;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Live;
 

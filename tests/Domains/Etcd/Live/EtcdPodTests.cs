@@ -1,6 +1,5 @@
-using GitOpsOperator.Domains.Etcd.Live;
-using GitOpsOperator.Domains.Etcd.Planning;
-using k8s.Models;
+using GitOpsOperator.Domains.Etcd.Live.Observing;
+using GitOpsOperator.Domains.Etcd.Planning.Membership;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Live;
 

@@ -1,11 +1,7 @@
 using System.Text.Json.Nodes;
-using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Reporting;
-using GitOpsOperator.Domains.Etcd.Spec;
-using GitOpsOperator.Domains.Etcd.Tests.Planning;
-using GitOpsOperator.Reconcile.Members;
-using GitOpsOperator.Specs;
-using k8s.Models;
+using GitOpsOperator.Reconcile.Members.Settings;
+using GitOpsOperator.Specs.Values;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Live;
 

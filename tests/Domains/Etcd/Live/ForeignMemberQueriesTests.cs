@@ -1,8 +1,6 @@
-using GitOpsOperator.Domains.Etcd.Live;
-using GitOpsOperator.Domains.Etcd.Live.Access;
-using GitOpsOperator.Domains.Etcd.Tests.Planning;
-using GitOpsOperator.Reconcile.Objects;
-using GitOpsOperator.Specs;
+using GitOpsOperator.Domains.Etcd.Live.Observing;
+using GitOpsOperator.Reconcile.Objects.References;
+using GitOpsOperator.Specs.Findings;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Live;
 

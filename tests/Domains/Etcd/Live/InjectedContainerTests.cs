@@ -1,10 +1,6 @@
 using System.Text.Json;
-using GitOpsOperator.Domains.Etcd.Live;
-using GitOpsOperator.Domains.Etcd.Rendering;
-using GitOpsOperator.Domains.Etcd.Spec;
-using GitOpsOperator.Domains.Etcd.Tests.Planning;
+using GitOpsOperator.Domains.Etcd.Spec.Backups;
 using GitOpsOperator.Reconcile.Backups;
-using k8s.Models;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Live;
 

@@ -1,6 +1,3 @@
-using GitOpsOperator.Domains.Etcd.Live;
-using GitOpsOperator.Domains.Etcd.Tests.Planning;
-
 namespace GitOpsOperator.Domains.Etcd.Tests.Live;
 
 public sealed class MemberHealthTests

@@ -1,5 +1,3 @@
-using GitOpsOperator.Domains.Etcd.Live;
-
 namespace GitOpsOperator.Domains.Etcd.Tests.Live;
 
 /// <summary>Two operators that write the record alternately must report a conflict. A takeover by one operator is not a conflict.</summary>

@@ -1,6 +1,4 @@
-using GitOpsOperator.Domains.Etcd.Live;
-using GitOpsOperator.Domains.Etcd.Live.Access;
-using GitOpsOperator.Domains.Etcd.Planning;
+using GitOpsOperator.Domains.Etcd.Planning.Membership;
 using Grpc.Core;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Live;

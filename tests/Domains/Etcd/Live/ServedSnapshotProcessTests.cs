@@ -1,10 +1,6 @@
 using Etcdserverpb;
 using GitOpsOperator.Domains.Etcd.Cli;
-using GitOpsOperator.Domains.Etcd.Live;
-using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Reconcile.Commands;
-using GitOpsOperator.TestKit;
-using GitOpsOperator.TestKit.Etcd;
 using Google.Protobuf;
 using Grpc.Net.Client;
 

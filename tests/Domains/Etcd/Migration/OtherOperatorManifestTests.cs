@@ -1,8 +1,6 @@
 using GitOpsOperator.Domains.Etcd.Migration;
-using GitOpsOperator.Domains.Etcd.Spec;
-using GitOpsOperator.Reconcile.Members;
-using GitOpsOperator.Specs;
-using GitOpsOperator.Specs.Tests;
+using GitOpsOperator.Reconcile.Members.Settings;
+using GitOpsOperator.Specs.Findings;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Migration;
 
@@ -130,5 +128,5 @@ public sealed class OtherOperatorManifestTests
         return Assert.IsType<EtcdClusterManifest>(Assert.Single(state.Manifests));
     }
 
-    private static ManifestReader Others() => new([.. ManifestKinds.All, .. new EtcdModule().ForeignKinds]);
+    private static ManifestReader Others() => new([.. ManifestKinds.Etcd, .. new EtcdModule().ForeignKinds]);
 }

@@ -1,5 +1,3 @@
-using GitOpsOperator.Domains.Etcd.Live;
-using GitOpsOperator.Domains.Etcd.Steps;
 using GitOpsOperator.Reconcile.Decisions;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.ModelChecks;

@@ -1,7 +1,4 @@
-using GitOpsOperator.Domains.Etcd.Live;
-using GitOpsOperator.Domains.Etcd.Planning;
-using GitOpsOperator.Domains.Etcd.Steps;
-using GitOpsOperator.Domains.Etcd.Tests.Planning;
+using GitOpsOperator.Domains.Etcd.Planning.Membership;
 using GitOpsOperator.Reconcile.Decisions;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.ModelChecks;

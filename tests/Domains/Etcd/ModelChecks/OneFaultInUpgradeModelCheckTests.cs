@@ -1,5 +1,3 @@
-using GitOpsOperator.Domains.Etcd.Tests.Planning;
-
 namespace GitOpsOperator.Domains.Etcd.Tests.ModelChecks;
 
 /// <summary>

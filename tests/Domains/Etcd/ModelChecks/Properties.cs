@@ -1,6 +1,4 @@
-using GitOpsOperator.Domains.Etcd.Live;
-using GitOpsOperator.Domains.Etcd.Steps;
-using GitOpsOperator.Reconcile.Members;
+using GitOpsOperator.Reconcile.Members.Settings;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.ModelChecks;
 

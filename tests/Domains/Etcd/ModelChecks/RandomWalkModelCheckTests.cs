@@ -1,4 +1,3 @@
-using GitOpsOperator.Domains.Etcd.Tests.Planning;
 using GitOpsOperator.TestKit.Runs;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.ModelChecks;

@@ -1,13 +1,8 @@
 using GitOpsOperator.Domains.Etcd.Faults;
-using GitOpsOperator.Domains.Etcd.Live;
-using GitOpsOperator.Domains.Etcd.Planning;
-using GitOpsOperator.Domains.Etcd.Rendering;
-using GitOpsOperator.Domains.Etcd.Steps;
-using GitOpsOperator.Domains.Etcd.Tests.Planning;
 using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Engine;
-using GitOpsOperator.Reconcile.Preflight;
-using GitOpsOperator.Reconcile.Tests.ModelChecks;
+using GitOpsOperator.Reconcile.Engine.Loop.Recording;
+using GitOpsOperator.Reconcile.Preflight.Restarts;
+using GitOpsOperator.TestKit.ModelChecks;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.ModelChecks;

@@ -1,10 +1,7 @@
 using System.Collections.Immutable;
 using System.Text;
-using GitOpsOperator.Domains.Etcd.Live;
-using GitOpsOperator.Domains.Etcd.Planning;
-using GitOpsOperator.Domains.Etcd.Spec;
-using GitOpsOperator.Domains.Etcd.Steps;
-using GitOpsOperator.Domains.Etcd.Tests.Planning;
+using GitOpsOperator.Domains.Etcd.Planning.Membership;
+using GitOpsOperator.Domains.Etcd.Spec.Pods;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.ModelChecks;
 

@@ -1,5 +1,3 @@
-using GitOpsOperator.Reconcile.Tests;
-
 namespace GitOpsOperator.Domains.Etcd.Tests.Planning;
 
 /// <summary>Compares text with a file in <c>golden-plans/</c> and requires an exact match.</summary>

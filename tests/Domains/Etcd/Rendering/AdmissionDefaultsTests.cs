@@ -1,10 +1,6 @@
-using GitOpsOperator.Domains.Etcd.Rendering;
-using GitOpsOperator.Domains.Etcd.Tests.Planning;
+using GitOpsOperator.Domains.Etcd.Drifts;
 using GitOpsOperator.Drift.Cache;
-using GitOpsOperator.TestKit;
 using GitOpsOperator.TestKit.Drift;
-using k8s;
-using k8s.Models;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Rendering;
 

@@ -1,6 +1,3 @@
-using GitOpsOperator.Domains.Etcd.Rendering;
-using GitOpsOperator.Domains.Etcd.Tests.Planning;
-
 namespace GitOpsOperator.Domains.Etcd.Tests.Rendering;
 
 public sealed class BackupPodTests

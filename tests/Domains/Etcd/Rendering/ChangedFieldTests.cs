@@ -1,10 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using GitOpsOperator.Domains.Etcd.Rendering;
-using GitOpsOperator.Domains.Etcd.Tests.Planning;
 using GitOpsOperator.Drift.Comparison;
-using k8s;
-using k8s.Models;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Rendering;
 

@@ -1,10 +1,6 @@
-using GitOpsOperator.Domains.Etcd.Live;
-using GitOpsOperator.Domains.Etcd.Planning;
-using GitOpsOperator.Domains.Etcd.Rendering;
-using GitOpsOperator.Domains.Etcd.Spec;
-using GitOpsOperator.Domains.Etcd.Tests.Planning;
 using GitOpsOperator.Drift.Owners;
-using GitOpsOperator.Reconcile.Members;
+using GitOpsOperator.Reconcile.Members.Certificates;
+using GitOpsOperator.Reconcile.Members.Settings;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Rendering;
 

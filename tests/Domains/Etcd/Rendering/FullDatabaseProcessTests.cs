@@ -1,9 +1,6 @@
 using System.Globalization;
 using Etcdserverpb;
-using GitOpsOperator.Domains.Etcd.Spec;
-using GitOpsOperator.Specs.Tests;
-using GitOpsOperator.TestKit;
-using GitOpsOperator.TestKit.Etcd;
+using GitOpsOperator.Domains.Etcd.Spec.Pods;
 using Google.Protobuf;
 using Grpc.Core;
 using Grpc.Net.Client;

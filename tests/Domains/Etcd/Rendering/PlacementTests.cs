@@ -1,11 +1,6 @@
-using GitOpsOperator.Domains.Etcd.Live;
-using GitOpsOperator.Domains.Etcd.Rendering;
-using GitOpsOperator.Domains.Etcd.Spec;
-using GitOpsOperator.Domains.Etcd.Tests.Planning;
+using GitOpsOperator.Domains.Etcd.Drifts;
+using GitOpsOperator.Domains.Etcd.Spec.Pods;
 using GitOpsOperator.Drift.Owners;
-using GitOpsOperator.Specs;
-using GitOpsOperator.Specs.Tests;
-using k8s.Models;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Rendering;
 

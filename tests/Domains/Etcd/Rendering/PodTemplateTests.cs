@@ -1,10 +1,5 @@
-using GitOpsOperator.Domains.Etcd.Live;
-using GitOpsOperator.Domains.Etcd.Rendering;
-using GitOpsOperator.Domains.Etcd.Tests.Planning;
 using GitOpsOperator.Drift.Owners;
-using GitOpsOperator.Specs;
-using GitOpsOperator.Specs.Tests;
-using k8s.Models;
+using GitOpsOperator.Specs.Findings;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Rendering;
 

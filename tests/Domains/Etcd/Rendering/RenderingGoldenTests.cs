@@ -1,13 +1,7 @@
 using System.Collections.Immutable;
-using GitOpsOperator.Domains.Etcd.Live;
-using GitOpsOperator.Domains.Etcd.Rendering;
-using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Drift.Owners;
-using GitOpsOperator.Reconcile.Members;
-using GitOpsOperator.Reconcile.Tests;
-using GitOpsOperator.Specs;
-using k8s;
-using k8s.Models;
+using GitOpsOperator.Reconcile.Members.Settings;
+using GitOpsOperator.Specs.Values;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Rendering;
 

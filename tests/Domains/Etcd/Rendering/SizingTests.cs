@@ -1,12 +1,8 @@
 using System.Globalization;
-using GitOpsOperator.Domains.Etcd.Live;
-using GitOpsOperator.Domains.Etcd.Planning;
-using GitOpsOperator.Domains.Etcd.Rendering;
-using GitOpsOperator.Domains.Etcd.Spec;
-using GitOpsOperator.Domains.Etcd.Tests.Planning;
-using GitOpsOperator.Specs.Tests;
-using GitOpsOperator.TestKit;
-using k8s.Models;
+using GitOpsOperator.Domains.Etcd.Planning.Lifecycle;
+using GitOpsOperator.Domains.Etcd.Planning.Membership;
+using GitOpsOperator.Domains.Etcd.Spec.Backups;
+using GitOpsOperator.Domains.Etcd.Tests.Planning.Forecasting;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Rendering;
 

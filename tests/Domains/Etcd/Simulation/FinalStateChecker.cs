@@ -1,8 +1,6 @@
-using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Members;
+using GitOpsOperator.Reconcile.Members.Certificates;
 using GitOpsOperator.Reconcile.Status;
-using k8s.Models;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Simulation;
 

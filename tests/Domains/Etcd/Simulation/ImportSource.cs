@@ -1,5 +1,3 @@
-using GitOpsOperator.Domains.Etcd.Live;
-
 namespace GitOpsOperator.Domains.Etcd.Tests.Simulation;
 
 /// <summary>A simulated etcd cluster with one member that runs outside Kubernetes, so that the operator can import it.</summary>

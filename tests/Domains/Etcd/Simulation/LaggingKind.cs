@@ -1,7 +1,6 @@
 using GitOpsOperator.Drift.Cache;
+using GitOpsOperator.Drift.Cache.Watching;
 using GitOpsOperator.Sandbox.Api;
-using k8s;
-using k8s.Models;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Simulation;
 

@@ -1,4 +1,3 @@
-using GitOpsOperator.TestKit.Manifests;
 using GitOpsOperator.TestKit.Runs;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Simulation;

@@ -3,9 +3,6 @@ using System.Text.Json.Nodes;
 using GitOpsOperator.Drift.Comparison;
 using GitOpsOperator.Reconcile.Decisions;
 using GitOpsOperator.Sandbox.Api;
-using GitOpsOperator.Specs;
-using GitOpsOperator.TestKit;
-using GitOpsOperator.TestKit.Manifests;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Simulation;
 

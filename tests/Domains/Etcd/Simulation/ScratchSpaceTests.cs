@@ -1,6 +1,5 @@
-using GitOpsOperator.Domains.Etcd.Live;
+using GitOpsOperator.Domains.Etcd.Live.Timers;
 using GitOpsOperator.Domains.Etcd.Tests.Rendering;
-using k8s.Models;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Simulation;
 

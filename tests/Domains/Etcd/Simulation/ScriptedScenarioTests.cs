@@ -1,5 +1,3 @@
-using GitOpsOperator.TestKit;
-
 namespace GitOpsOperator.Domains.Etcd.Tests.Simulation;
 
 /// <summary>

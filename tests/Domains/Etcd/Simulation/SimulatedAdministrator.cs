@@ -1,5 +1,3 @@
-using GitOpsOperator.Domains.Etcd.Spec;
-using GitOpsOperator.Domains.Etcd.Steps;
 using GitOpsOperator.Reconcile.Decisions;
 using GitOpsOperator.Sandbox.Api;
 

@@ -4,7 +4,6 @@ using GitOpsOperator.Sandbox.Api;
 using GitOpsOperator.Sandbox.Api.Access;
 using GitOpsOperator.Sandbox.Api.Definitions;
 using GitOpsOperator.Sandbox.Api.Http;
-using k8s;
 using Microsoft.AspNetCore.Http;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Simulation;

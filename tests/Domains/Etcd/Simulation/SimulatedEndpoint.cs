@@ -1,8 +1,5 @@
 using System.Diagnostics;
 using System.Security.Cryptography.X509Certificates;
-using GitOpsOperator.Domains.Etcd.Live;
-using GitOpsOperator.Domains.Etcd.Live.Access;
-using GitOpsOperator.Domains.Etcd.Spec;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Simulation;
 

@@ -1,5 +1,3 @@
-using GitOpsOperator.Domains.Etcd.Live;
-
 namespace GitOpsOperator.Domains.Etcd.Tests.Simulation;
 
 /// <summary>The stored state of a cluster at one point in time.</summary>

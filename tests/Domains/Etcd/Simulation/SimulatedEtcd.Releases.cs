@@ -1,5 +1,4 @@
 using System.Globalization;
-using GitOpsOperator.Domains.Etcd.Live.Access;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Simulation;
 

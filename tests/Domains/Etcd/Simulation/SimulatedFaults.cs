@@ -1,6 +1,4 @@
 using System.Collections.Immutable;
-using GitOpsOperator.Domains.Etcd.Live.Access;
-using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Sandbox.Api;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Simulation;

@@ -1,7 +1,6 @@
 using System.Text.RegularExpressions;
-using GitOpsOperator.Domains.Etcd.Live;
-using GitOpsOperator.Reconcile.Members;
-using k8s.Models;
+using GitOpsOperator.Domains.Etcd.Live.Observing;
+using GitOpsOperator.Reconcile.Members.Certificates;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Simulation;
 

@@ -1,6 +1,4 @@
 using System.Text.RegularExpressions;
-using GitOpsOperator.Sandbox.Api;
-using k8s.Models;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Simulation;
 

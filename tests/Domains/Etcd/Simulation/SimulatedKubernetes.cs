@@ -1,14 +1,11 @@
 using System.Globalization;
 using System.Runtime.CompilerServices;
 using System.Text.Json.Nodes;
-using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Drift.Owners;
 using GitOpsOperator.Sandbox.Api;
 using GitOpsOperator.Sandbox.Api.Disruptions;
 using GitOpsOperator.Sandbox.Controllers.Scheduling;
 using GitOpsOperator.Sandbox.Controllers.StatefulSets;
-using k8s;
-using k8s.Models;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Simulation;
 

@@ -1,15 +1,13 @@
-using GitOpsOperator.Domains.Etcd.Live;
-using GitOpsOperator.Domains.Etcd.Live.Access;
-using GitOpsOperator.Domains.Etcd.Planning;
-using GitOpsOperator.Domains.Etcd.Rendering;
+using GitOpsOperator.Domains.Etcd.Drifts;
+using GitOpsOperator.Domains.Etcd.Live.Observing;
+using GitOpsOperator.Domains.Etcd.Planning.Recovery;
 using GitOpsOperator.Domains.Etcd.Reporting;
-using GitOpsOperator.Domains.Etcd.Steps;
-using GitOpsOperator.Domains.Etcd.Tests.Planning;
+using GitOpsOperator.Domains.Etcd.Steps.Execution;
 using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Objects;
+using GitOpsOperator.Reconcile.Decisions.Steps;
+using GitOpsOperator.Reconcile.Objects.References;
 using GitOpsOperator.Sandbox.Api;
-using k8s;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Simulation;
 

@@ -1,5 +1,3 @@
-using GitOpsOperator.Domains.Etcd.Live;
-
 namespace GitOpsOperator.Domains.Etcd.Tests.Simulation;
 
 /// <summary>

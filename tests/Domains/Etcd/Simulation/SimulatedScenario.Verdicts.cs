@@ -1,9 +1,5 @@
-using GitOpsOperator.Domains.Etcd.Live;
-using GitOpsOperator.Domains.Etcd.Planning;
-using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Status;
-using GitOpsOperator.Reconcile.Tests.ModelChecks;
-using GitOpsOperator.TestKit;
+using GitOpsOperator.TestKit.ModelChecks;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Simulation;
 

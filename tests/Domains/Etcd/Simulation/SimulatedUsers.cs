@@ -1,7 +1,3 @@
-using GitOpsOperator.Domains.Etcd.Live;
-using GitOpsOperator.Domains.Etcd.Live.Access;
-using GitOpsOperator.Domains.Etcd.Spec;
-
 namespace GitOpsOperator.Domains.Etcd.Tests.Simulation;
 
 /// <summary>Manages the users and roles of a simulated cluster through one member.</summary>

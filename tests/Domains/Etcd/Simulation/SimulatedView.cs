@@ -1,6 +1,5 @@
 using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Sandbox.Api;
-using k8s.Models;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Simulation;
 

@@ -1,7 +1,6 @@
 using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Engine;
-using GitOpsOperator.Specs;
+using GitOpsOperator.Reconcile.Engine.Loop;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Simulation;
 

@@ -1,5 +1,4 @@
 using System.Text.RegularExpressions;
-using GitOpsOperator.Domains.Etcd.Live;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Simulation;
 

@@ -1,8 +1,6 @@
 using System.Text;
 using System.Text.Json.Nodes;
 using GitOpsOperator.Sandbox.Api;
-using k8s;
-using k8s.Models;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Simulation;
 

@@ -1,7 +1,4 @@
-using GitOpsOperator.Domains.Etcd.Live;
-using GitOpsOperator.Domains.Etcd.Planning;
-using GitOpsOperator.Domains.Etcd.Tests.ModelChecks;
-using GitOpsOperator.Reconcile.Engine;
+using GitOpsOperator.Reconcile.Engine.Loop.Recording;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Simulation;
 

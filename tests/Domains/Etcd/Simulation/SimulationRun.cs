@@ -1,5 +1,3 @@
-using GitOpsOperator.Domains.Etcd.Spec;
-
 namespace GitOpsOperator.Domains.Etcd.Tests.Simulation;
 
 /// <summary>The result of a simulation run.</summary>

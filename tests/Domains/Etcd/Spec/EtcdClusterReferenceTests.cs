@@ -1,7 +1,5 @@
-using GitOpsOperator.Domains.Etcd.Spec;
+using GitOpsOperator.Domains.Etcd.Spec.Options;
 using GitOpsOperator.Specs.Kubernetes;
-using GitOpsOperator.TestKit;
-using GitOpsOperator.TestKit.Manifests;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Spec;
 

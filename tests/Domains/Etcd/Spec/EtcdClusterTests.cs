@@ -1,7 +1,6 @@
-using GitOpsOperator.Domains.Etcd.Spec;
-using GitOpsOperator.Reconcile.Members;
-using GitOpsOperator.Specs;
-using GitOpsOperator.Specs.Tests;
+using GitOpsOperator.Reconcile.Members.Settings;
+using GitOpsOperator.Specs.Findings;
+using GitOpsOperator.Specs.Values;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Spec;
 

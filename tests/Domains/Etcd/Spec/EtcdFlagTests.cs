@@ -1,7 +1,6 @@
 using System.Text.RegularExpressions;
-using GitOpsOperator.Domains.Etcd.Spec;
-using GitOpsOperator.Specs;
-using GitOpsOperator.Specs.Tests;
+using GitOpsOperator.Domains.Etcd.Spec.Options;
+using GitOpsOperator.Specs.Findings;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Spec;
 

@@ -1,7 +1,3 @@
-using GitOpsOperator.Domains.Etcd.Spec;
-using GitOpsOperator.Specs.Tests;
-using GitOpsOperator.TestKit.Manifests;
-
 namespace GitOpsOperator.Domains.Etcd.Tests.Spec;
 
 public sealed class EtcdSpecFieldsTests

@@ -1,7 +1,5 @@
 using System.Text.Json;
-using GitOpsOperator.Domains.Etcd.Spec;
-using GitOpsOperator.Reconcile.Members;
-using GitOpsOperator.Specs.Tests;
+using GitOpsOperator.Reconcile.Members.Certificates;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Spec;
 

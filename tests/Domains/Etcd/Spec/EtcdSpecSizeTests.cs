@@ -1,6 +1,3 @@
-using GitOpsOperator.Domains.Etcd.Live;
-using GitOpsOperator.Specs.Tests;
-
 namespace GitOpsOperator.Domains.Etcd.Tests.Spec;
 
 /// <summary>

@@ -1,4 +1,3 @@
-using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Sandbox.Binaries;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Spec;

@@ -2,16 +2,8 @@ using System.Collections.Immutable;
 using System.Security.Cryptography.X509Certificates;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
-using GitOpsOperator.Domains.Etcd.Live;
-using GitOpsOperator.Domains.Etcd.Planning;
-using GitOpsOperator.Domains.Etcd.Rendering;
-using GitOpsOperator.Domains.Etcd.Spec;
-using GitOpsOperator.Domains.Etcd.Tests.Planning;
 using GitOpsOperator.Drift.Owners;
-using GitOpsOperator.Reconcile.Members;
-using GitOpsOperator.TestKit.Manifests;
-using k8s;
-using k8s.Models;
+using GitOpsOperator.Reconcile.Members.Certificates;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Spec;
 

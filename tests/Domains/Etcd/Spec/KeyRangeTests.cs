@@ -1,5 +1,4 @@
 using System.Text;
-using GitOpsOperator.Domains.Etcd.Spec;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Spec;
 

@@ -1,7 +1,5 @@
 using System.Text.Json;
-using GitOpsOperator.Domains.Etcd.Spec;
-using GitOpsOperator.Reconcile.Backups;
-using GitOpsOperator.Specs.Tests;
+using GitOpsOperator.Reconcile.Backups.Settings;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Spec;
 

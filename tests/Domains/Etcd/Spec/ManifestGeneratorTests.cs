@@ -1,4 +1,3 @@
-using GitOpsOperator.TestKit.Manifests;
 using Xunit.Sdk;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Spec;

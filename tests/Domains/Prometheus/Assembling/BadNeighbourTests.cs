@@ -1,14 +1,5 @@
-using System.Collections.Immutable;
-using GitOpsOperator.Domains.Prometheus.Assembling;
-using GitOpsOperator.Domains.Prometheus.Checking;
-using GitOpsOperator.Domains.Prometheus.Live;
-using GitOpsOperator.Domains.Prometheus.Spec;
-using GitOpsOperator.Domains.Prometheus.Tests.Planning;
 using GitOpsOperator.Monitoring.Checking;
-using GitOpsOperator.Monitoring.References;
-using GitOpsOperator.Reconcile.Objects;
-using GitOpsOperator.Specs;
-using GitOpsOperator.TestKit;
+using GitOpsOperator.Reconcile.Objects.References;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Assembling;
 

@@ -1,8 +1,6 @@
-using System.Collections.Immutable;
 using GitOpsOperator.Domains.Prometheus.Configuration;
-using GitOpsOperator.Domains.Prometheus.Live;
-using GitOpsOperator.Domains.Prometheus.Planning;
 using GitOpsOperator.Reconcile.Plans;
+using GitOpsOperator.Reconcile.Plans.Text;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Assembling;
 

@@ -1,9 +1,4 @@
-using GitOpsOperator.Domains.Prometheus.Assembling;
-using GitOpsOperator.Domains.Prometheus.Checking;
-using GitOpsOperator.Domains.Prometheus.Tests.Planning;
-using GitOpsOperator.Monitoring.References;
-using GitOpsOperator.Reconcile.Objects;
-using GitOpsOperator.TestKit;
+using GitOpsOperator.Reconcile.Objects.References;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Assembling;
 

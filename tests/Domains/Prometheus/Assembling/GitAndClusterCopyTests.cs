@@ -1,11 +1,3 @@
-using System.Text;
-using GitOpsOperator.Domains.Prometheus.Assembling;
-using GitOpsOperator.Domains.Prometheus.Checking;
-using GitOpsOperator.Domains.Prometheus.Live;
-using GitOpsOperator.Domains.Prometheus.Spec;
-using GitOpsOperator.Monitoring.References;
-using GitOpsOperator.Specs;
-
 namespace GitOpsOperator.Domains.Prometheus.Tests.Assembling;
 
 /// <summary>A monitor or rule that is both in Git and in the cluster is loaded once, from Git.</summary>

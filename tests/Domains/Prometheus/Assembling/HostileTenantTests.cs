@@ -1,10 +1,4 @@
-using System.Text;
-using GitOpsOperator.Domains.Prometheus.Assembling;
-using GitOpsOperator.Domains.Prometheus.Checking;
-using GitOpsOperator.Domains.Prometheus.Live;
-using GitOpsOperator.Domains.Prometheus.Spec;
-using GitOpsOperator.Specs;
-using GitOpsOperator.TestKit;
+using GitOpsOperator.Specs.Configuration;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Assembling;
 

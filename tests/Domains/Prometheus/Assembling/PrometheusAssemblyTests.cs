@@ -1,14 +1,6 @@
-using System.Collections.Immutable;
 using System.Net;
-using System.Text;
-using GitOpsOperator.Domains.Prometheus.Assembling;
-using GitOpsOperator.Domains.Prometheus.Checking;
-using GitOpsOperator.Domains.Prometheus.Live;
-using GitOpsOperator.Domains.Prometheus.Rendering;
-using GitOpsOperator.Domains.Prometheus.Tests.Planning;
-using GitOpsOperator.Monitoring.References;
-using GitOpsOperator.Reconcile.Objects;
-using k8s.Models;
+using GitOpsOperator.Reconcile.Objects.References;
+using GitOpsOperator.Reconcile.Objects.Writing;
 using Microsoft.Extensions.Time.Testing;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Assembling;

@@ -1,5 +1,3 @@
-using GitOpsOperator.Domains.Prometheus.Checking;
-
 namespace GitOpsOperator.Domains.Prometheus.Tests.Assembling;
 
 /// <summary>

@@ -1,13 +1,5 @@
-using System.Collections.Immutable;
-using System.Text;
-using GitOpsOperator.Domains.Prometheus.Assembling;
-using GitOpsOperator.Domains.Prometheus.Checking;
-using GitOpsOperator.Domains.Prometheus.Live;
-using GitOpsOperator.Domains.Prometheus.Spec;
-using GitOpsOperator.Domains.Prometheus.Tests.Planning;
-using GitOpsOperator.Monitoring.References;
 using GitOpsOperator.Monitoring.Reporting;
-using GitOpsOperator.Specs;
+using GitOpsOperator.Specs.Findings;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Assembling;
 

@@ -1,10 +1,3 @@
-using System.Text;
-using GitOpsOperator.Domains.Prometheus.Assembling;
-using GitOpsOperator.Domains.Prometheus.Checking;
-using GitOpsOperator.Domains.Prometheus.Live;
-using GitOpsOperator.Domains.Prometheus.Spec;
-using GitOpsOperator.Specs;
-
 namespace GitOpsOperator.Domains.Prometheus.Tests.Assembling;
 
 /// <summary>

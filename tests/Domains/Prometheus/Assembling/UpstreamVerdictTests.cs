@@ -1,14 +1,9 @@
-using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using GitOpsOperator.Domains.Prometheus.Assembling;
-using GitOpsOperator.Domains.Prometheus.Checking;
 using GitOpsOperator.Domains.Prometheus.Configuration;
-using GitOpsOperator.Domains.Prometheus.Spec;
+using GitOpsOperator.Domains.Prometheus.Configuration.Selection;
 using GitOpsOperator.Monitoring.Checking;
-using GitOpsOperator.Monitoring.References;
-using GitOpsOperator.Reconcile.Objects;
-using GitOpsOperator.TestKit;
+using GitOpsOperator.Reconcile.Objects.References;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Assembling;
 

@@ -1,9 +1,5 @@
-using GitOpsOperator.Domains.Prometheus.Assembling;
-using GitOpsOperator.Domains.Prometheus.Checking;
-using GitOpsOperator.Domains.Prometheus.Live;
-using GitOpsOperator.Domains.Prometheus.Tests.Planning;
-using GitOpsOperator.Monitoring.References;
-using GitOpsOperator.Reconcile.Objects;
+using GitOpsOperator.Reconcile.Objects.References;
+using GitOpsOperator.Specs.Configuration;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Assembling;
 

@@ -1,14 +1,9 @@
-using System.Collections.Immutable;
 using GitOpsOperator.Domains.Prometheus.Bindings;
-using GitOpsOperator.Domains.Prometheus.Spec;
 using GitOpsOperator.Drift.Cache;
-using GitOpsOperator.Monitoring.References;
-using GitOpsOperator.Reconcile.Objects;
+using GitOpsOperator.Drift.Cache.Api;
+using GitOpsOperator.Reconcile.Objects.Writing;
 using GitOpsOperator.Sandbox.Api;
-using GitOpsOperator.Specs;
-using GitOpsOperator.TestKit;
 using k8s;
-using k8s.Models;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Bindings;

@@ -1,6 +1,5 @@
 using System.Text.Json.Nodes;
 using GitOpsOperator.Domains.Prometheus.Bindings;
-using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Bindings;
 

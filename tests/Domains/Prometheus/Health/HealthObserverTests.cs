@@ -1,9 +1,6 @@
-using System.Collections.Immutable;
 using GitOpsOperator.Domains.Prometheus.Health;
-using GitOpsOperator.Domains.Prometheus.Live;
 using GitOpsOperator.Monitoring.Health;
-using GitOpsOperator.Monitoring.Live.Access;
-using GitOpsOperator.Reconcile.Status;
+using GitOpsOperator.Reconcile.Status.Health;
 using Microsoft.Extensions.Time.Testing;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Health;

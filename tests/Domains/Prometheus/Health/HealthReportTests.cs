@@ -1,11 +1,8 @@
 using GitOpsOperator.Domains.Prometheus.Health;
-using GitOpsOperator.Domains.Prometheus.Live;
-using GitOpsOperator.Domains.Prometheus.Live.Access;
-using GitOpsOperator.Domains.Prometheus.Planning;
 using GitOpsOperator.Domains.Prometheus.Reporting;
 using GitOpsOperator.Monitoring.Health;
 using GitOpsOperator.Reconcile.Status;
-using GitOpsOperator.TestKit;
+using GitOpsOperator.Reconcile.Status.Health;
 using static GitOpsOperator.Domains.Prometheus.Tests.Health.HealthTestStates;
 using static GitOpsOperator.Domains.Prometheus.Tests.Planning.PrometheusTestStates;
 

@@ -1,11 +1,8 @@
-using System.Text;
 using System.Text.Json;
 using GitOpsOperator.Domains.Prometheus.Health;
-using GitOpsOperator.Domains.Prometheus.Live;
-using GitOpsOperator.Domains.Prometheus.Live.Access;
 using GitOpsOperator.Monitoring.Health;
-using GitOpsOperator.Monitoring.Tests;
-using GitOpsOperator.Reconcile.Status;
+using GitOpsOperator.Reconcile.Status.Health;
+using GitOpsOperator.TestKit.Servers;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Health;
 

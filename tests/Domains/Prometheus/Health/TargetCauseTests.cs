@@ -1,5 +1,5 @@
 using GitOpsOperator.Domains.Prometheus.Health;
-using GitOpsOperator.Domains.Prometheus.Spec;
+using GitOpsOperator.Specs.Configuration;
 using static GitOpsOperator.Domains.Prometheus.Tests.Planning.PrometheusTestStates;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Health;

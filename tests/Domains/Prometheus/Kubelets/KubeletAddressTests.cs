@@ -1,6 +1,5 @@
 using System.Globalization;
 using GitOpsOperator.Domains.Prometheus.Kubelets;
-using k8s.Models;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Kubelets;
 

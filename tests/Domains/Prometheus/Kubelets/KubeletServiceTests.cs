@@ -1,8 +1,7 @@
 using GitOpsOperator.Domains.Prometheus.Kubelets;
-using GitOpsOperator.Reconcile.Objects;
+using GitOpsOperator.Reconcile.Objects.Writing;
 using GitOpsOperator.Sandbox.Api;
 using k8s;
-using k8s.Models;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 

@@ -1,8 +1,5 @@
-using System.Text;
 using System.Text.Json;
-using GitOpsOperator.Domains.Prometheus.Live;
-using GitOpsOperator.Domains.Prometheus.Live.Access;
-using GitOpsOperator.Monitoring.Tests;
+using GitOpsOperator.TestKit.Servers;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Live;
 

@@ -1,20 +1,14 @@
 using System.Collections.Concurrent;
-using GitOpsOperator.Domains.Prometheus.Live;
-using GitOpsOperator.Domains.Prometheus.Rendering;
-using GitOpsOperator.Domains.Prometheus.Spec;
-using GitOpsOperator.Domains.Prometheus.Tests.Planning;
 using GitOpsOperator.Drift.Cache;
+using GitOpsOperator.Drift.Cache.Api;
 using GitOpsOperator.Drift.Comparison;
 using GitOpsOperator.Drift.Owners;
 using GitOpsOperator.Monitoring.Upstream;
-using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Engine;
-using GitOpsOperator.Reconcile.Objects;
+using GitOpsOperator.Reconcile.Engine.Contract;
+using GitOpsOperator.Reconcile.Engine.Loop;
+using GitOpsOperator.Reconcile.Objects.Writing;
 using GitOpsOperator.Sandbox.Api;
-using GitOpsOperator.Specs;
-using GitOpsOperator.TestKit;
 using k8s;
-using k8s.Models;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Live;

@@ -1,8 +1,5 @@
 using System.Globalization;
 using System.Net;
-using System.Text;
-using GitOpsOperator.Domains.Prometheus.Live.Access;
-using GitOpsOperator.TestKit;
 using Microsoft.Extensions.Time.Testing;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Live;

@@ -1,6 +1,3 @@
-using GitOpsOperator.Domains.Prometheus.Live;
-using k8s.Models;
-
 namespace GitOpsOperator.Domains.Prometheus.Tests.Live;
 
 /// <summary>

@@ -1,10 +1,7 @@
 using System.Net;
-using GitOpsOperator.Domains.Prometheus.Spec;
 using GitOpsOperator.Drift.Cache;
-using GitOpsOperator.Drift.Tests.Cache;
-using GitOpsOperator.Monitoring.References;
-using GitOpsOperator.Specs;
-using GitOpsOperator.TestKit;
+using GitOpsOperator.Specs.Findings;
+using GitOpsOperator.TestKit.Drift;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 

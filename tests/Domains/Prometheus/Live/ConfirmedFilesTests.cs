@@ -1,6 +1,4 @@
 using System.IO.Compression;
-using GitOpsOperator.Domains.Prometheus.Live;
-using k8s.Models;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Live;
 

@@ -1,7 +1,5 @@
 using System.Net;
-using GitOpsOperator.Domains.Prometheus.Live.Access;
-using GitOpsOperator.Monitoring.Live.Access;
-using GitOpsOperator.Monitoring.Tests;
+using GitOpsOperator.TestKit.Servers;
 using Microsoft.Extensions.Time.Testing;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Live;

@@ -1,6 +1,4 @@
 using System.Security.Cryptography;
-using System.Text;
-using GitOpsOperator.Domains.Prometheus.Live;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Live;
 

@@ -1,5 +1,3 @@
-using k8s.Models;
-
 namespace GitOpsOperator.Domains.Prometheus.Tests.Live;
 
 public sealed class NodeSetTests

@@ -1,13 +1,9 @@
 using GitOpsOperator.Domains.Prometheus.Drifts;
-using GitOpsOperator.Domains.Prometheus.Live;
-using GitOpsOperator.Domains.Prometheus.Live.Access;
-using GitOpsOperator.Domains.Prometheus.Rendering;
-using GitOpsOperator.Domains.Prometheus.Steps;
 using GitOpsOperator.Drift.Comparison;
 using GitOpsOperator.Drift.Owners;
 using GitOpsOperator.Monitoring.Live.Observing;
-using GitOpsOperator.Monitoring.Tests;
 using GitOpsOperator.TestKit.Drift;
+using GitOpsOperator.TestKit.Servers;
 using static GitOpsOperator.Domains.Prometheus.Tests.Planning.PrometheusTestStates;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Live;

@@ -1,6 +1,5 @@
 using GitOpsOperator.Domains.Prometheus.Configuration;
-using GitOpsOperator.Reconcile.Objects;
-using k8s.Models;
+using GitOpsOperator.Reconcile.Objects.Pods;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Live;
 

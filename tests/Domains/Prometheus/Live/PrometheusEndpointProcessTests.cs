@@ -1,10 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
-using GitOpsOperator.Domains.Prometheus.Assembling;
-using GitOpsOperator.Domains.Prometheus.Live;
-using GitOpsOperator.Domains.Prometheus.Live.Access;
-using GitOpsOperator.Monitoring.Live.Access;
-using GitOpsOperator.TestKit;
+using GitOpsOperator.Specs.Configuration;
 using GitOpsOperator.TestKit.Etcd;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Live;

@@ -1,12 +1,9 @@
-using GitOpsOperator.Domains.Prometheus.Live;
-using GitOpsOperator.Domains.Prometheus.Steps;
 using GitOpsOperator.Drift.Comparison;
-using GitOpsOperator.Monitoring.Live.Access;
-using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Objects;
+using GitOpsOperator.Monitoring.Steps.Execution;
+using GitOpsOperator.Reconcile.Decisions.Steps;
+using GitOpsOperator.Reconcile.Objects.Writing;
 using GitOpsOperator.TestKit.Drift;
 using k8s;
-using k8s.Models;
 using Microsoft.Extensions.Time.Testing;
 using static GitOpsOperator.Domains.Prometheus.Tests.Planning.PrometheusTestStates;
 

@@ -1,11 +1,7 @@
-using System.Collections.Immutable;
-using GitOpsOperator.Domains.Prometheus.Live;
-using GitOpsOperator.Domains.Prometheus.Live.Access;
 using GitOpsOperator.Drift.Cache;
-using GitOpsOperator.Monitoring.Live.Access;
 using GitOpsOperator.Monitoring.Live.Observing;
+using GitOpsOperator.Monitoring.Steps.Comparison;
 using GitOpsOperator.TestKit.Drift;
-using k8s.Models;
 using Microsoft.Extensions.Time.Testing;
 using static GitOpsOperator.Domains.Prometheus.Tests.Planning.PrometheusTestStates;
 

@@ -1,7 +1,5 @@
-using GitOpsOperator.Domains.Prometheus.Tests.Planning;
 using GitOpsOperator.Drift.Owners;
 using GitOpsOperator.Monitoring.Live.Observing;
-using k8s.Models;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Live;
 

@@ -1,5 +1,4 @@
-using GitOpsOperator.Domains.Prometheus.Rendering;
-using GitOpsOperator.Reconcile.Objects;
+using GitOpsOperator.Reconcile.Objects.Writing;
 using GitOpsOperator.TestKit.Drift;
 using k8s;
 using static GitOpsOperator.Domains.Prometheus.Tests.Planning.PrometheusTestStates;

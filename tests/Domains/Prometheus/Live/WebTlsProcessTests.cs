@@ -1,10 +1,6 @@
 using System.Diagnostics;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using GitOpsOperator.Domains.Prometheus.Live;
-using GitOpsOperator.Domains.Prometheus.Live.Access;
-using GitOpsOperator.Monitoring.Live.Access;
-using GitOpsOperator.TestKit;
 using GitOpsOperator.TestKit.Etcd;
 using static GitOpsOperator.Domains.Prometheus.Tests.Planning.PrometheusTestStates;
 

@@ -1,10 +1,5 @@
-using GitOpsOperator.Domains.Prometheus.Live;
-using GitOpsOperator.Domains.Prometheus.Planning;
-using GitOpsOperator.Domains.Prometheus.Rendering;
-using GitOpsOperator.Domains.Prometheus.Steps;
-using GitOpsOperator.Domains.Prometheus.Tests.Planning;
-using GitOpsOperator.Monitoring.Tests.ModelChecks;
-using GitOpsOperator.Reconcile.Decisions;
+using GitOpsOperator.Monitoring.Rendering;
+using GitOpsOperator.TestKit.Servers.ModelChecks;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.ModelChecks;
 

@@ -1,20 +1,12 @@
 using System.Collections.Concurrent;
-using System.Collections.Immutable;
 using System.Runtime.CompilerServices;
-using System.Text;
 using System.Text.Json.Nodes;
-using GitOpsOperator.Domains.Prometheus.Live;
-using GitOpsOperator.Domains.Prometheus.Planning;
-using GitOpsOperator.Domains.Prometheus.Rendering;
-using GitOpsOperator.Domains.Prometheus.Spec;
-using GitOpsOperator.Domains.Prometheus.Steps;
-using GitOpsOperator.Domains.Prometheus.Tests.Planning;
 using GitOpsOperator.Drift.Owners;
-using GitOpsOperator.Monitoring.Tests.ModelChecks;
-using GitOpsOperator.Reconcile.Decisions;
+using GitOpsOperator.Monitoring.Steps.Comparison;
 using GitOpsOperator.Reconcile.Plans;
-using GitOpsOperator.Specs;
-using GitOpsOperator.Specs.Tests;
+using GitOpsOperator.Specs.Findings;
+using GitOpsOperator.TestKit.Manifests;
+using GitOpsOperator.TestKit.Servers.ModelChecks;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.ModelChecks;
 

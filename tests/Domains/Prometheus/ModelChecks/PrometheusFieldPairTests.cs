@@ -1,9 +1,7 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
-using GitOpsOperator.Domains.Prometheus.Live;
-using GitOpsOperator.Domains.Prometheus.Rendering;
-using GitOpsOperator.Monitoring.Tests.ModelChecks;
-using GitOpsOperator.Reconcile.Tests.ModelChecks;
+using GitOpsOperator.TestKit.ModelChecks;
+using GitOpsOperator.TestKit.Servers.ModelChecks;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.ModelChecks;
 

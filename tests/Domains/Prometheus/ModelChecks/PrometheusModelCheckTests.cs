@@ -1,7 +1,4 @@
-using System.Collections.Immutable;
-using GitOpsOperator.Domains.Prometheus.Live;
-using GitOpsOperator.Monitoring.Tests.ModelChecks;
-using GitOpsOperator.Reconcile.Decisions;
+using GitOpsOperator.TestKit.Servers.ModelChecks;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.ModelChecks;
 

@@ -1,8 +1,4 @@
-using System.Collections.Immutable;
-using GitOpsOperator.Domains.Prometheus.Live;
-using GitOpsOperator.Domains.Prometheus.Rendering;
-using GitOpsOperator.Domains.Prometheus.Steps;
-using GitOpsOperator.Monitoring.Tests.ModelChecks;
+using GitOpsOperator.TestKit.Servers.ModelChecks;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.ModelChecks;
 

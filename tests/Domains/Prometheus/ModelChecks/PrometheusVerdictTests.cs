@@ -1,4 +1,4 @@
-using GitOpsOperator.Monitoring.Tests.ModelChecks;
+using GitOpsOperator.TestKit.Servers.ModelChecks;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.ModelChecks;
 

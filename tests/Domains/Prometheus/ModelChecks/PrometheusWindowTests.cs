@@ -1,5 +1,5 @@
-using GitOpsOperator.Monitoring.Tests.ModelChecks;
-using GitOpsOperator.Reconcile.Decisions;
+using GitOpsOperator.Monitoring.Steps.Comparison;
+using GitOpsOperator.TestKit.Servers.ModelChecks;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.ModelChecks;
 

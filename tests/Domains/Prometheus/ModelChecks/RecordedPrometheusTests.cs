@@ -1,10 +1,7 @@
-using GitOpsOperator.Domains.Prometheus.Live;
-using GitOpsOperator.Domains.Prometheus.Planning;
-using GitOpsOperator.Domains.Prometheus.Steps;
-using GitOpsOperator.Domains.Prometheus.Tests.Planning;
-using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Engine;
-using GitOpsOperator.Reconcile.Tests.ModelChecks;
+using GitOpsOperator.Monitoring.Planning;
+using GitOpsOperator.Reconcile.Engine.Loop.Recording;
+using GitOpsOperator.TestKit.ModelChecks;
+using GitOpsOperator.TestKit.Servers;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.ModelChecks;
 

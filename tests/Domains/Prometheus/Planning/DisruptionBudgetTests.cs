@@ -1,4 +1,3 @@
-using GitOpsOperator.Domains.Prometheus.Rendering;
 using static GitOpsOperator.Domains.Prometheus.Tests.Planning.PrometheusTestStates;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Planning;

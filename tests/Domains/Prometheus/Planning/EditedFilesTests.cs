@@ -1,9 +1,4 @@
-using GitOpsOperator.Domains.Prometheus.Live;
-using GitOpsOperator.Domains.Prometheus.Live.Access;
-using GitOpsOperator.Domains.Prometheus.Planning;
-using GitOpsOperator.Domains.Prometheus.Rendering;
 using GitOpsOperator.Drift.Comparison;
-using GitOpsOperator.Reconcile.Decisions;
 using static GitOpsOperator.Domains.Prometheus.Tests.Planning.PrometheusTestStates;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Planning;

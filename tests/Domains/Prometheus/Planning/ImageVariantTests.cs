@@ -1,5 +1,3 @@
-using GitOpsOperator.Domains.Prometheus.Rendering;
-using GitOpsOperator.Domains.Prometheus.Spec;
 using static GitOpsOperator.Domains.Prometheus.Tests.Planning.PrometheusTestStates;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Planning;

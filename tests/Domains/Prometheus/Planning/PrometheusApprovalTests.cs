@@ -1,10 +1,5 @@
 using System.Text.RegularExpressions;
-using GitOpsOperator.Domains.Prometheus.Live;
-using GitOpsOperator.Domains.Prometheus.Planning;
-using GitOpsOperator.Domains.Prometheus.Steps;
-using GitOpsOperator.Reconcile.Decisions;
 using GitOpsOperator.Reconcile.Plans;
-using GitOpsOperator.TestKit;
 using static GitOpsOperator.Domains.Prometheus.Tests.Planning.PrometheusTestStates;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Planning;

@@ -1,9 +1,5 @@
-using GitOpsOperator.Domains.Prometheus.Live;
-using GitOpsOperator.Domains.Prometheus.Planning;
-using GitOpsOperator.Domains.Prometheus.Rendering;
-using GitOpsOperator.Domains.Prometheus.Steps;
-using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Preflight;
+using GitOpsOperator.Monitoring.Rendering;
+using GitOpsOperator.Reconcile.Preflight.Restarts;
 using GitOpsOperator.Reconcile.Reviews;
 using static GitOpsOperator.Domains.Prometheus.Tests.Planning.PrometheusTestStates;
 

@@ -1,7 +1,5 @@
-using GitOpsOperator.Domains.Prometheus.Planning;
-using GitOpsOperator.Domains.Prometheus.Steps;
-using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Specs;
+using GitOpsOperator.Reconcile.Decisions.Steps;
+using GitOpsOperator.Specs.Values;
 using static GitOpsOperator.Domains.Prometheus.Tests.Planning.PrometheusTestStates;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Planning;

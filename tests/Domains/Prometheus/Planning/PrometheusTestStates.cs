@@ -1,15 +1,5 @@
-using System.Collections.Immutable;
-using System.Text;
-using GitOpsOperator.Domains.Prometheus.Assembling;
-using GitOpsOperator.Domains.Prometheus.Checking;
-using GitOpsOperator.Domains.Prometheus.Live;
-using GitOpsOperator.Domains.Prometheus.Planning;
-using GitOpsOperator.Domains.Prometheus.Rendering;
-using GitOpsOperator.Domains.Prometheus.Spec;
-using GitOpsOperator.Domains.Prometheus.Steps;
 using GitOpsOperator.Drift.Owners;
-using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Specs;
+using GitOpsOperator.Specs.Findings;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Planning;
 

@@ -1,11 +1,7 @@
-using GitOpsOperator.Domains.Prometheus.Live;
-using GitOpsOperator.Domains.Prometheus.Live.Access;
-using GitOpsOperator.Domains.Prometheus.Planning;
-using GitOpsOperator.Domains.Prometheus.Steps;
-using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Objects;
+using GitOpsOperator.Monitoring.Steps.Comparison;
+using GitOpsOperator.Reconcile.Objects.References;
 using GitOpsOperator.Reconcile.Plans;
-using GitOpsOperator.Specs;
+using GitOpsOperator.Specs.Configuration;
 using static GitOpsOperator.Domains.Prometheus.Tests.Planning.PrometheusTestStates;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Planning;

@@ -1,7 +1,4 @@
 using GitOpsOperator.Domains.Prometheus.Configuration;
-using GitOpsOperator.Domains.Prometheus.Live;
-using GitOpsOperator.Domains.Prometheus.Planning;
-using GitOpsOperator.Domains.Prometheus.Steps;
 using static GitOpsOperator.Domains.Prometheus.Tests.Planning.PrometheusTestStates;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Planning;

@@ -1,3 +1,4 @@
+using GitOpsOperator.Specs.Configuration;
 using YamlDotNet.Core;
 using YamlDotNet.RepresentationModel;
 

@@ -1,3 +1,4 @@
+using GitOpsOperator.Specs.Configuration;
 using static GitOpsOperator.Domains.Prometheus.Tests.Planning.PrometheusTestStates;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Rendering;

@@ -1,17 +1,10 @@
-using System.Collections.Immutable;
-using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using GitOpsOperator.Domains.Prometheus.Assembling;
-using GitOpsOperator.Domains.Prometheus.Checking;
-using GitOpsOperator.Domains.Prometheus.Live;
-using GitOpsOperator.Domains.Prometheus.Rendering;
-using GitOpsOperator.Domains.Prometheus.Spec;
+using GitOpsOperator.Domains.Prometheus.Spec.Validation;
 using GitOpsOperator.Drift.Owners;
-using GitOpsOperator.Monitoring.References;
-using GitOpsOperator.Reconcile.Objects;
-using GitOpsOperator.Specs;
-using GitOpsOperator.Specs.Tests;
+using GitOpsOperator.Reconcile.Objects.References;
+using GitOpsOperator.Specs.Findings;
+using GitOpsOperator.TestKit.Manifests;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Rendering;
 

@@ -1,8 +1,6 @@
-using System.Collections.Immutable;
 using GitOpsOperator.Domains.Prometheus.Configuration;
-using GitOpsOperator.Domains.Prometheus.Spec;
-using GitOpsOperator.Reconcile.Tests;
-using GitOpsOperator.Specs;
+using GitOpsOperator.Domains.Prometheus.Configuration.Selection;
+using GitOpsOperator.TestKit.Manifests;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Rendering;
 

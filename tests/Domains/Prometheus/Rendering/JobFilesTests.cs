@@ -1,22 +1,8 @@
-using System.Collections.Immutable;
 using System.Diagnostics;
 using System.Globalization;
-using System.Text;
 using System.Text.RegularExpressions;
-using GitOpsOperator.Domains.Prometheus.Assembling;
-using GitOpsOperator.Domains.Prometheus.Checking;
-using GitOpsOperator.Domains.Prometheus.Configuration;
-using GitOpsOperator.Domains.Prometheus.Live;
-using GitOpsOperator.Domains.Prometheus.Live.Access;
-using GitOpsOperator.Domains.Prometheus.Planning;
-using GitOpsOperator.Domains.Prometheus.Rendering;
-using GitOpsOperator.Domains.Prometheus.Spec;
-using GitOpsOperator.Domains.Prometheus.Steps;
+using GitOpsOperator.Domains.Prometheus.Configuration.Jobs;
 using GitOpsOperator.Domains.Prometheus.Tests.Live;
-using GitOpsOperator.Domains.Prometheus.Tests.Planning;
-using GitOpsOperator.Monitoring.Live.Access;
-using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.TestKit;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Rendering;
 

@@ -1,5 +1,3 @@
-using GitOpsOperator.Domains.Prometheus.Rendering;
-using k8s.Models;
 using static GitOpsOperator.Domains.Prometheus.Tests.Planning.PrometheusTestStates;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Rendering;

@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using GitOpsOperator.Domains.Prometheus.Spec;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Rendering;
 

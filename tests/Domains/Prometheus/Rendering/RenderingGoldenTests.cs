@@ -1,5 +1,5 @@
 using GitOpsOperator.Domains.Prometheus.Configuration;
-using GitOpsOperator.Reconcile.Tests;
+using GitOpsOperator.TestKit.Manifests;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Rendering;
 

@@ -1,11 +1,5 @@
-using System.Collections.Immutable;
 using System.Globalization;
-using GitOpsOperator.Domains.Prometheus.Configuration;
-using GitOpsOperator.Domains.Prometheus.Live;
-using GitOpsOperator.Domains.Prometheus.Planning;
-using GitOpsOperator.Domains.Prometheus.Steps;
-using GitOpsOperator.Domains.Prometheus.Tests.Planning;
-using GitOpsOperator.Reconcile.Decisions;
+using GitOpsOperator.Domains.Prometheus.Configuration.Rules;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Rendering;
 

@@ -1,6 +1,6 @@
 using System.Diagnostics;
-using GitOpsOperator.Domains.Prometheus.Configuration;
-using GitOpsOperator.TestKit;
+using GitOpsOperator.Domains.Prometheus.Configuration.Rules;
+using GitOpsOperator.Domains.Prometheus.Configuration.Selection;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Rendering;
 

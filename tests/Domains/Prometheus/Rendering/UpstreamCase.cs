@@ -1,12 +1,8 @@
 using System.Buffers.Text;
-using System.Collections.Immutable;
-using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using GitOpsOperator.Domains.Prometheus.Configuration;
-using GitOpsOperator.Domains.Prometheus.Spec;
 using GitOpsOperator.Specs.Kubernetes;
-using GitOpsOperator.TestKit;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Rendering;
 

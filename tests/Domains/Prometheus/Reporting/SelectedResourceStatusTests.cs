@@ -1,8 +1,4 @@
-using System.Collections.Immutable;
-using GitOpsOperator.Domains.Prometheus.Live;
-using GitOpsOperator.Domains.Prometheus.Planning;
 using GitOpsOperator.Domains.Prometheus.Reporting;
-using GitOpsOperator.Domains.Prometheus.Tests.Planning;
 using GitOpsOperator.Reconcile.Status;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Reporting;

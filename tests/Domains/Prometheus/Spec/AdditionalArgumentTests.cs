@@ -1,12 +1,7 @@
-using System.Collections.Immutable;
 using System.Diagnostics;
-using GitOpsOperator.Domains.Prometheus.Rendering;
-using GitOpsOperator.Domains.Prometheus.Spec;
-using GitOpsOperator.Domains.Prometheus.Tests.Planning;
-using GitOpsOperator.Specs;
-using GitOpsOperator.Specs.Tests;
-using GitOpsOperator.TestKit;
-using k8s.Models;
+using GitOpsOperator.Domains.Prometheus.Spec.Validation;
+using GitOpsOperator.Specs.Findings;
+using GitOpsOperator.TestKit.Manifests;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Spec;
 

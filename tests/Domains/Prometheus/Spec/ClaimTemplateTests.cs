@@ -1,7 +1,4 @@
-using System.Text;
-using GitOpsOperator.Domains.Prometheus.Spec;
-using GitOpsOperator.Monitoring.Tests.ModelChecks;
-using GitOpsOperator.Specs;
+using GitOpsOperator.TestKit.Servers.ModelChecks;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Spec;
 

@@ -1,13 +1,6 @@
 using System.Text.Json.Nodes;
-using GitOpsOperator.Domains.Prometheus.Assembling;
-using GitOpsOperator.Domains.Prometheus.Checking;
-using GitOpsOperator.Domains.Prometheus.Live;
-using GitOpsOperator.Domains.Prometheus.Rendering;
-using GitOpsOperator.Domains.Prometheus.Spec;
 using GitOpsOperator.Drift.Owners;
-using GitOpsOperator.Monitoring.References;
-using GitOpsOperator.Reconcile.Tests;
-using GitOpsOperator.Specs;
+using GitOpsOperator.Specs.Findings;
 using GitOpsOperator.TestKit.Manifests;
 using k8s;
 

@@ -1,5 +1,3 @@
-using GitOpsOperator.Domains.Prometheus.Spec;
-
 namespace GitOpsOperator.Domains.Prometheus.Tests.Spec;
 
 public sealed class MonitorSelectionTests

@@ -1,9 +1,6 @@
-using GitOpsOperator.Domains.Prometheus.Spec;
-using GitOpsOperator.Reconcile.Tests;
-using GitOpsOperator.Specs;
+using GitOpsOperator.Specs.Findings;
 using GitOpsOperator.Specs.Kubernetes;
-using GitOpsOperator.Specs.Tests;
-using GitOpsOperator.TestKit;
+using GitOpsOperator.TestKit.Manifests;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Spec;
 

@@ -1,8 +1,5 @@
-using System.Collections.Immutable;
-using GitOpsOperator.Domains.Prometheus.Live;
-using GitOpsOperator.Domains.Prometheus.Rendering;
-using GitOpsOperator.Specs;
-using GitOpsOperator.Specs.Tests;
+using GitOpsOperator.Specs.Findings;
+using GitOpsOperator.TestKit.Manifests;
 using static GitOpsOperator.Domains.Prometheus.Tests.Planning.PrometheusTestStates;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Spec;

@@ -1,4 +1,3 @@
-using GitOpsOperator.Domains.Prometheus.Spec;
 using GitOpsOperator.Monitoring.Spec;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Spec;

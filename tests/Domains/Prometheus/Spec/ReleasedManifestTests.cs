@@ -1,5 +1,5 @@
-using GitOpsOperator.Specs;
-using GitOpsOperator.Specs.Tests;
+using GitOpsOperator.Specs.Findings;
+using GitOpsOperator.TestKit.Manifests;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Spec;
 

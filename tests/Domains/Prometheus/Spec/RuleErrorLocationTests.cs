@@ -1,10 +1,6 @@
-using GitOpsOperator.Domains.Prometheus.Checking;
 using GitOpsOperator.Domains.Prometheus.Cli;
-using GitOpsOperator.Domains.Prometheus.Configuration;
-using GitOpsOperator.Domains.Prometheus.Spec;
-using GitOpsOperator.Domains.Prometheus.Tests.Planning;
+using GitOpsOperator.Domains.Prometheus.Configuration.Rules;
 using GitOpsOperator.Monitoring.Checking;
-using GitOpsOperator.TestKit;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Spec;
 

@@ -1,9 +1,4 @@
-using GitOpsOperator.Domains.Prometheus.Assembling;
-using GitOpsOperator.Domains.Prometheus.Checking;
-using GitOpsOperator.Domains.Prometheus.Live;
-using GitOpsOperator.Domains.Prometheus.Rendering;
-using GitOpsOperator.Domains.Prometheus.Spec;
-using GitOpsOperator.TestKit;
+using GitOpsOperator.Domains.Prometheus.Spec.Validation;
 using GitOpsOperator.TestKit.Manifests;
 using GitOpsOperator.TestKit.Pods;
 using static GitOpsOperator.Domains.Prometheus.Tests.Planning.PrometheusTestStates;

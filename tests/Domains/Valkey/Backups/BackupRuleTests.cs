@@ -1,12 +1,11 @@
 using System.Text;
 using GitOpsOperator.Domains.Valkey.Backups;
-using GitOpsOperator.Domains.Valkey.Live;
-using GitOpsOperator.Domains.Valkey.Planning;
 using GitOpsOperator.Domains.Valkey.Rendering;
-using GitOpsOperator.Domains.Valkey.Steps;
-using GitOpsOperator.Reconcile.Backups;
-using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Preflight;
+using GitOpsOperator.Domains.Valkey.Steps.Backups;
+using GitOpsOperator.Reconcile.Backups.Catalog;
+using GitOpsOperator.Reconcile.Backups.Scheduling;
+using GitOpsOperator.Reconcile.Decisions.Steps;
+using GitOpsOperator.Reconcile.Preflight.Admission;
 using k8s.Models;
 
 namespace GitOpsOperator.Domains.Valkey.Tests.Backups;

@@ -1,11 +1,6 @@
-using GitOpsOperator.Domains.Valkey.Live;
-using GitOpsOperator.Domains.Valkey.Live.Access;
-using GitOpsOperator.Domains.Valkey.Live.Observing;
-using GitOpsOperator.Domains.Valkey.Planning;
-using GitOpsOperator.Domains.Valkey.Steps;
 using GitOpsOperator.Drift.Comparison;
-using GitOpsOperator.Reconcile.Decisions;
 using GitOpsOperator.Reconcile.Status;
+using GitOpsOperator.Reconcile.Status.History;
 using static GitOpsOperator.Domains.Valkey.Planning.ValkeyForecast;
 using static GitOpsOperator.Domains.Valkey.Tests.ValkeyTestStates;
 

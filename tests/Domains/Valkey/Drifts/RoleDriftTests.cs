@@ -1,4 +1,3 @@
-using GitOpsOperator.Domains.Valkey.Live.Observing;
 using GitOpsOperator.Drift.Comparison;
 using static GitOpsOperator.Domains.Valkey.Tests.ValkeyTestStates;
 

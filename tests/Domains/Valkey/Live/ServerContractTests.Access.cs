@@ -1,9 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Text;
-using GitOpsOperator.Domains.Valkey.Live;
-using GitOpsOperator.Domains.Valkey.Spec;
-using GitOpsOperator.TestKit;
 using GitOpsOperator.TestKit.Runs;
 
 namespace GitOpsOperator.Domains.Valkey.Tests.Live;

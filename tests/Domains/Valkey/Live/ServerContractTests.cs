@@ -1,12 +1,6 @@
 using System.Diagnostics;
 using System.Net.Sockets;
-using GitOpsOperator.Domains.Valkey.Live;
-using GitOpsOperator.Domains.Valkey.Live.Access;
-using GitOpsOperator.Domains.Valkey.Planning;
-using GitOpsOperator.Domains.Valkey.Spec;
-using GitOpsOperator.Domains.Valkey.Steps;
 using GitOpsOperator.Domains.Valkey.Steps.Execution;
-using GitOpsOperator.TestKit;
 
 namespace GitOpsOperator.Domains.Valkey.Tests.Live;
 

@@ -1,5 +1,3 @@
-using GitOpsOperator.Domains.Valkey.Steps;
-
 namespace GitOpsOperator.Domains.Valkey.Tests.ModelChecks;
 
 /// <summary>

@@ -1,7 +1,3 @@
-using GitOpsOperator.Domains.Valkey.Live;
-using GitOpsOperator.Domains.Valkey.Steps;
-using GitOpsOperator.Reconcile.Decisions;
-
 namespace GitOpsOperator.Domains.Valkey.Tests.ModelChecks;
 
 /// <summary>Runs the real planner and the writes of the real steps on a <see cref="World"/>.</summary>

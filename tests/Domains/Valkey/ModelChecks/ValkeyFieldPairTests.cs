@@ -1,13 +1,8 @@
 using System.Text;
 using System.Text.Json.Nodes;
-using GitOpsOperator.Domains.Valkey.Live;
-using GitOpsOperator.Domains.Valkey.Planning;
-using GitOpsOperator.Domains.Valkey.Spec;
-using GitOpsOperator.Domains.Valkey.Steps;
-using GitOpsOperator.Reconcile.Plans;
-using GitOpsOperator.Reconcile.Tests.ModelChecks;
-using GitOpsOperator.Specs;
+using GitOpsOperator.Specs.Manifests;
 using GitOpsOperator.TestKit.Manifests;
+using GitOpsOperator.TestKit.ModelChecks;
 
 namespace GitOpsOperator.Domains.Valkey.Tests.ModelChecks;
 

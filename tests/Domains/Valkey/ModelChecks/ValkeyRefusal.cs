@@ -1,9 +1,4 @@
-using GitOpsOperator.Domains.Valkey.Live;
-using GitOpsOperator.Domains.Valkey.Planning;
-using GitOpsOperator.Domains.Valkey.Steps;
-using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Plans;
-using GitOpsOperator.Specs;
+using GitOpsOperator.Specs.Values;
 
 namespace GitOpsOperator.Domains.Valkey.Tests.ModelChecks;
 

@@ -1,8 +1,4 @@
-using GitOpsOperator.Domains.Valkey.Live;
 using GitOpsOperator.Domains.Valkey.Rendering;
-using GitOpsOperator.Domains.Valkey.Steps;
-using GitOpsOperator.Reconcile.Plans;
-using GitOpsOperator.TestKit;
 using k8s.Models;
 using static GitOpsOperator.Domains.Valkey.Planning.ValkeyForecast;
 using static GitOpsOperator.Domains.Valkey.Tests.ValkeyTestStates;

@@ -1,10 +1,5 @@
-using GitOpsOperator.Domains.Valkey.Live;
-using GitOpsOperator.Domains.Valkey.Live.Observing;
-using GitOpsOperator.Domains.Valkey.Planning;
-using GitOpsOperator.Domains.Valkey.Steps;
-using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Plans;
-using GitOpsOperator.TestKit;
+using GitOpsOperator.Reconcile.Decisions.Steps;
+using GitOpsOperator.Reconcile.Plans.Text;
 using static GitOpsOperator.Domains.Valkey.Tests.ValkeyTestStates;
 
 namespace GitOpsOperator.Domains.Valkey.Tests.Planning;
@@ -308,7 +303,12 @@ public sealed class PlanTests
     [InlineData("restore: {file: a.rdb}", "recreate a.rdb")]
     public void Approval_of_a_lost_cluster_keeps_its_digest(string field, string effect) =>
         Assert.Equal(
-            Reconcile.Decisions.ApprovalDigest.Compute(Desired.Cluster, [""], [new(effect, "earlier", "")], usedApprovalCount: 0),
+            GitOpsOperator.Reconcile.Decisions.Approvals.ApprovalDigest.Compute(
+                Desired.Cluster,
+                [""],
+                [new(effect, "earlier", "")],
+                usedApprovalCount: 0
+            ),
             DecideForLostCluster(field).Blocker!.Approval
         );
 

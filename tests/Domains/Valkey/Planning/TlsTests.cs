@@ -1,11 +1,4 @@
-using GitOpsOperator.Domains.Valkey.Live;
-using GitOpsOperator.Domains.Valkey.Live.Access;
-using GitOpsOperator.Domains.Valkey.Planning;
-using GitOpsOperator.Domains.Valkey.Steps;
-using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Plans;
-using GitOpsOperator.Specs;
-using GitOpsOperator.TestKit;
+using GitOpsOperator.Specs.Findings;
 using static GitOpsOperator.Domains.Valkey.Planning.ValkeyForecast;
 using static GitOpsOperator.Domains.Valkey.Tests.ValkeyTestStates;
 

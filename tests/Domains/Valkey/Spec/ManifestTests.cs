@@ -1,9 +1,6 @@
-using GitOpsOperator.Domains.Valkey.Live;
 using GitOpsOperator.Domains.Valkey.Rendering;
-using GitOpsOperator.Domains.Valkey.Spec;
-using GitOpsOperator.Specs;
+using GitOpsOperator.Specs.Findings;
 using GitOpsOperator.Specs.Kubernetes;
-using GitOpsOperator.TestKit;
 using GitOpsOperator.TestKit.Manifests;
 
 namespace GitOpsOperator.Domains.Valkey.Tests.Spec;

@@ -1,8 +1,3 @@
-using GitOpsOperator.Domains.Valkey.Planning;
-using GitOpsOperator.Domains.Valkey.Spec;
-using GitOpsOperator.Domains.Valkey.Steps;
-using GitOpsOperator.Reconcile.Plans;
-using GitOpsOperator.TestKit;
 using static GitOpsOperator.Domains.Valkey.Tests.ValkeyTestStates;
 
 namespace GitOpsOperator.Domains.Valkey.Tests.Spec;

@@ -1,7 +1,4 @@
-using System.Text.RegularExpressions;
-using GitOpsOperator.Demo;
-
-namespace GitOpsOperator.EndToEnd.Tests;
+namespace GitOpsOperator.EndToEnd.Tests.Etcd.Backups;
 
 /// <summary>Tests scheduled backups.</summary>
 public sealed partial class BackupTests

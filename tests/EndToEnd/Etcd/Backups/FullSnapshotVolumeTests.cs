@@ -1,6 +1,4 @@
-using GitOpsOperator.Demo;
-
-namespace GitOpsOperator.EndToEnd.Tests;
+namespace GitOpsOperator.EndToEnd.Tests.Etcd.Backups;
 
 /// <summary>Tests backups on a file system of the PVC's size, which holds three snapshots and cannot expand.</summary>
 public sealed class FullSnapshotVolumeTests

@@ -1,7 +1,6 @@
-using GitOpsOperator.Demo;
 using GitOpsOperator.EndToEnd.Tests.Valkey;
 
-namespace GitOpsOperator.EndToEnd.Tests;
+namespace GitOpsOperator.EndToEnd.Tests.Etcd.Backups;
 
 /// <summary>Tests backups in object storage, which can restore a cluster that has lost all of its volumes.</summary>
 public sealed class ObjectStoreTests

@@ -1,7 +1,6 @@
-using GitOpsOperator.Demo;
 using GitOpsOperator.Sandbox.Api;
 
-namespace GitOpsOperator.EndToEnd.Tests;
+namespace GitOpsOperator.EndToEnd.Tests.Etcd.Failures;
 
 /// <summary>Describes a cluster change during which a test injects a fault. The <c>idle</c> case changes no settings.</summary>
 /// <param name="Held">The resource whose write the API server holds to pause a step. Null if there is no change.</param>

@@ -1,4 +1,4 @@
-namespace GitOpsOperator.EndToEnd.Tests;
+namespace GitOpsOperator.EndToEnd.Tests.Etcd.Failures;
 
 /// <summary>Kills the operator at every write of each change (<see cref="CrashAtEveryWrite"/>).</summary>
 [Tier(Tier.Nightly)]

@@ -1,4 +1,4 @@
-namespace GitOpsOperator.EndToEnd.Tests;
+namespace GitOpsOperator.EndToEnd.Tests.Etcd.Failures;
 
 /// <summary>
 /// The kubelet can start a container before the pod's DNS record exists. With TLS, etcd rejects a peer that has no DNS record.

@@ -1,6 +1,4 @@
-using System.Text.RegularExpressions;
-
-namespace GitOpsOperator.EndToEnd.Tests;
+namespace GitOpsOperator.EndToEnd.Tests.Etcd.Failures;
 
 /// <summary>
 /// Tests three voters in which each voter cannot open a connection to the next one. Raft keeps working over the connections in the opposite

@@ -1,4 +1,4 @@
-namespace GitOpsOperator.EndToEnd.Tests;
+namespace GitOpsOperator.EndToEnd.Tests.Etcd.Failures;
 
 /// <summary>
 /// Pauses or partitions a member temporarily, during each kind of change and in an idle cluster. The change must complete after the member

@@ -1,4 +1,4 @@
-namespace GitOpsOperator.EndToEnd.Tests;
+namespace GitOpsOperator.EndToEnd.Tests.Etcd.Failures;
 
 /// <summary>
 /// Tests changes that prevent etcd from starting. Such a change must reach at most one member, and reverting it in Git must repair the

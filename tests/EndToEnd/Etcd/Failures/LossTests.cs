@@ -1,6 +1,4 @@
-using System.Text.RegularExpressions;
-
-namespace GitOpsOperator.EndToEnd.Tests;
+namespace GitOpsOperator.EndToEnd.Tests.Etcd.Failures;
 
 /// <summary>
 /// Deletes the operator's record of a cluster, and later the whole cluster. Losing only the record is harmless. If the whole cluster is

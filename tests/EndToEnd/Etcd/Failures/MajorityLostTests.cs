@@ -1,6 +1,4 @@
-using GitOpsOperator.Demo;
-
-namespace GitOpsOperator.EndToEnd.Tests;
+namespace GitOpsOperator.EndToEnd.Tests.Etcd.Failures;
 
 /// <summary>Makes two of three members unreachable for longer than the grace period.</summary>
 public sealed class MajorityLostTests

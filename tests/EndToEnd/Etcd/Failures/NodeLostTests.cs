@@ -1,7 +1,6 @@
 using System.Diagnostics;
-using System.Text.RegularExpressions;
 
-namespace GitOpsOperator.EndToEnd.Tests;
+namespace GitOpsOperator.EndToEnd.Tests.Etcd.Failures;
 
 /// <summary>
 /// Takes down a member's node, during each kind of change and in an idle cluster. The member's data is on that node, and the operator

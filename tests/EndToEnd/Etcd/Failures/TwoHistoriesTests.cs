@@ -1,7 +1,4 @@
-using System.Text.Json;
-using System.Text.RegularExpressions;
-
-namespace GitOpsOperator.EndToEnd.Tests;
+namespace GitOpsOperator.EndToEnd.Tests.Etcd.Failures;
 
 /// <summary>
 /// Creates a split brain by partitioning a follower and restarting it as a single-member cluster with the same cluster ID. After the

@@ -1,6 +1,6 @@
 using GitOpsOperator.Sandbox.Api;
 
-namespace GitOpsOperator.EndToEnd.Tests;
+namespace GitOpsOperator.EndToEnd.Tests.Etcd.Failures;
 
 /// <summary>Injects faults during an upgrade. The upgrade must complete without losing an acknowledged write.</summary>
 public sealed class UpgradeFaultTests

@@ -1,6 +1,4 @@
-using System.Text.RegularExpressions;
-
-namespace GitOpsOperator.EndToEnd.Tests;
+namespace GitOpsOperator.EndToEnd.Tests.Etcd.Lifecycle;
 
 /// <summary>Tests tombstones. The operator deletes a cluster only if its manifest in Git has a tombstone annotation.</summary>
 public sealed partial class DeletionTests

@@ -1,7 +1,4 @@
-using System.Text.Json;
-using GitOpsOperator.Demo;
-
-namespace GitOpsOperator.EndToEnd.Tests;
+namespace GitOpsOperator.EndToEnd.Tests.Etcd.Lifecycle;
 
 /// <summary>Tests manual changes to a running cluster, made through both Kubernetes and etcd.</summary>
 public sealed class DriftTests

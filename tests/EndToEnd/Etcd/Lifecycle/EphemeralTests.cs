@@ -1,6 +1,4 @@
-using System.Text.RegularExpressions;
-
-namespace GitOpsOperator.EndToEnd.Tests;
+namespace GitOpsOperator.EndToEnd.Tests.Etcd.Lifecycle;
 
 /// <summary>Tests that a cluster with ephemeral storage becomes usable again after it loses its data.</summary>
 public sealed partial class EphemeralTests

@@ -1,4 +1,4 @@
-namespace GitOpsOperator.EndToEnd.Tests;
+namespace GitOpsOperator.EndToEnd.Tests.Etcd.Lifecycle;
 
 /// <summary>A cluster's first manifest often contains a mistake. The next commit must be able to fix it without manual cleanup.</summary>
 public sealed class FirstManifestTests

@@ -1,6 +1,4 @@
-using System.Text.Json;
-
-namespace GitOpsOperator.EndToEnd.Tests;
+namespace GitOpsOperator.EndToEnd.Tests.Etcd.Lifecycle;
 
 /// <summary>
 /// Provides an etcd cluster named <c>shop</c> that the operator does not manage. Like a typical Helm chart, it has one StatefulSet and its

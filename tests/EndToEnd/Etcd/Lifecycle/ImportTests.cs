@@ -1,4 +1,6 @@
-namespace GitOpsOperator.EndToEnd.Tests;
+using GitOpsOperator.EndToEnd.Tests.Etcd.Security;
+
+namespace GitOpsOperator.EndToEnd.Tests.Etcd.Lifecycle;
 
 /// <summary>Imports a running, unmanaged etcd cluster while a client writes to it.</summary>
 public sealed class ImportTests

@@ -1,4 +1,4 @@
-namespace GitOpsOperator.EndToEnd.Tests;
+namespace GitOpsOperator.EndToEnd.Tests.Etcd.Lifecycle;
 
 /// <summary>Tests that removing a manifest from Git does not delete the cluster.</summary>
 public sealed class OrphanTests

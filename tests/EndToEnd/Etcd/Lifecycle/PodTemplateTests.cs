@@ -1,6 +1,4 @@
-using System.Text.Json.Nodes;
-
-namespace GitOpsOperator.EndToEnd.Tests;
+namespace GitOpsOperator.EndToEnd.Tests.Etcd.Lifecycle;
 
 /// <summary>Tests running members with third-party images and with pod fields that only <c>podTemplate</c> can set.</summary>
 public sealed class PodTemplateTests

@@ -1,4 +1,4 @@
-namespace GitOpsOperator.EndToEnd.Tests;
+namespace GitOpsOperator.EndToEnd.Tests.Etcd.Lifecycle;
 
 /// <summary>Tests rolling restarts for reasons other than an upgrade, and a commit that combines several changes.</summary>
 public sealed class RollingChangeTests

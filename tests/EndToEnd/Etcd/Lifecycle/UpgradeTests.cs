@@ -1,6 +1,4 @@
-using System.Text.RegularExpressions;
-
-namespace GitOpsOperator.EndToEnd.Tests;
+namespace GitOpsOperator.EndToEnd.Tests.Etcd.Lifecycle;
 
 /// <summary>Upgrades real etcd members while a client writes to them.</summary>
 public sealed partial class UpgradeTests

@@ -1,4 +1,4 @@
-namespace GitOpsOperator.EndToEnd.Tests;
+namespace GitOpsOperator.EndToEnd.Tests.Etcd.Security;
 
 /// <summary>Tests that etcd enforces the users and roles that are declared in Git.</summary>
 public sealed class AuthTests

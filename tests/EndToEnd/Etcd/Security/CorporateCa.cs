@@ -1,7 +1,7 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 
-namespace GitOpsOperator.EndToEnd.Tests;
+namespace GitOpsOperator.EndToEnd.Tests.Etcd.Security;
 
 /// <summary>Simulates an external CA, such as a corporate CA or a cert-manager issuer.</summary>
 internal sealed class CorporateCa : IDisposable

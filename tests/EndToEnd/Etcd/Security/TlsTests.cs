@@ -1,4 +1,4 @@
-namespace GitOpsOperator.EndToEnd.Tests;
+namespace GitOpsOperator.EndToEnd.Tests.Etcd.Security;
 
 /// <summary>Tests clusters that authenticate peers and clients with TLS certificates.</summary>
 public sealed class TlsTests

@@ -1,6 +1,4 @@
-using System.Text.RegularExpressions;
-
-namespace GitOpsOperator.EndToEnd.Tests;
+namespace GitOpsOperator.EndToEnd.Tests.Operations.EverydayTasks;
 
 /// <summary>Runs each everyday task on every kind of cluster, with real servers.</summary>
 public sealed partial class EverydayTaskTests(ITestOutputHelper output)

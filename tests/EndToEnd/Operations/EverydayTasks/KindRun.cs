@@ -1,7 +1,4 @@
-using GitOpsOperator.Demo;
-using GitOpsOperator.Demo.Environments;
-
-namespace GitOpsOperator.EndToEnd.Tests;
+namespace GitOpsOperator.EndToEnd.Tests.Operations.EverydayTasks;
 
 /// <summary>The smallest cluster of one kind that stores its data on a PVC.</summary>
 /// <param name="Domain">The kind as commands name it.</param>

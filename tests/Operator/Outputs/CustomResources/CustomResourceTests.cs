@@ -1,13 +1,9 @@
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using GitOpsOperator.Domains.Etcd.Spec;
-using GitOpsOperator.Operator.Tests.Deploy;
-using GitOpsOperator.Operator.Tests.Running;
-using GitOpsOperator.Specs;
-using GitOpsOperator.TestKit;
+using GitOpsOperator.OperatorKit.Deploy;
+using GitOpsOperator.OperatorKit.Tools;
 using GitOpsOperator.TestKit.Manifests;
-using k8s;
-using k8s.Models;
 
 namespace GitOpsOperator.Operator.Tests.Outputs.CustomResources;
 

@@ -1,11 +1,7 @@
 using System.Text.Json.Nodes;
 using GitOpsOperator.Domains.Valkey;
 using GitOpsOperator.Drift.Cache;
-using GitOpsOperator.Operator.Configuration;
-using GitOpsOperator.Operator.Tests.Deploy;
-using GitOpsOperator.Operator.Tests.Running;
-using GitOpsOperator.TestKit;
-using Microsoft.Extensions.DependencyInjection;
+using GitOpsOperator.OperatorKit.Deploy;
 using Microsoft.Extensions.Hosting;
 
 namespace GitOpsOperator.Operator.Tests.Outputs.CustomResources;

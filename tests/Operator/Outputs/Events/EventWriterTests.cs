@@ -1,12 +1,7 @@
-using System.Net;
 using GitOpsOperator.Operator.Outputs.Events;
-using GitOpsOperator.Operator.Tests.Running;
-using GitOpsOperator.Reconcile.Objects;
-using GitOpsOperator.Reconcile.Status;
+using GitOpsOperator.Reconcile.Objects.Writing;
+using GitOpsOperator.Reconcile.Status.History;
 using GitOpsOperator.Sandbox.Api;
-using GitOpsOperator.Specs;
-using k8s;
-using k8s.Models;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace GitOpsOperator.Operator.Tests.Outputs.Events;

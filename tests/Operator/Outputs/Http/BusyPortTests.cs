@@ -1,18 +1,12 @@
-using System.Net;
 using System.Net.Sockets;
-using System.Text;
 using GitOpsOperator.Operator.Outputs.Http;
-using GitOpsOperator.Operator.Tests.Running;
-using Microsoft.Extensions.DependencyInjection;
+using GitOpsOperator.OperatorKit.Deploy;
 
 namespace GitOpsOperator.Operator.Tests.Outputs.Http;
 
 /// <summary>Any client can use up the connections of the web UI port. This must not cause the health probes to fail.</summary>
 public sealed class BusyPortTests
 {
-    /// <summary>The probe timeout that deploy/ configures.</summary>
-    internal static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(3);
-
     /// <summary>The number of consecutive probe failures after which the kubelet acts.</summary>
     private const int FailureThreshold = 3;
 
@@ -135,7 +129,7 @@ public sealed class BusyPortTests
     /// <summary>Probes like the kubelet, with a new connection and the probe timeout.</summary>
     private static async Task<bool> RespondsAsync(Uri address, string path)
     {
-        using var client = new HttpClient { BaseAddress = address, Timeout = ProbeTimeout };
+        using var client = new HttpClient { BaseAddress = address, Timeout = DeployCopy.ProbeTimeout };
         try
         {
             using var response = await client.GetAsync(path, Token);

@@ -1,4 +1,3 @@
-using System.Net;
 using GitOpsOperator.Operator.Outputs.Http;
 using Microsoft.AspNetCore.Builder;
 

@@ -1,14 +1,9 @@
-using System.Net;
 using System.Text.RegularExpressions;
 using GitOpsOperator.Domains.Etcd;
 using GitOpsOperator.Domains.Etcd.Live.Access;
 using GitOpsOperator.Operator.Outputs.Http;
-using GitOpsOperator.Operator.State;
-using GitOpsOperator.Operator.Tests.Running;
-using GitOpsOperator.Reconcile.Status;
+using GitOpsOperator.OperatorKit.Tools;
 using GitOpsOperator.Sandbox.Api;
-using GitOpsOperator.TestKit;
-using Microsoft.Extensions.DependencyInjection;
 
 namespace GitOpsOperator.Operator.Tests.Outputs.Http;
 

@@ -1,5 +1,4 @@
 using GitOpsOperator.Operator.Outputs.Http;
-using GitOpsOperator.Operator.State;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Time.Testing;
 

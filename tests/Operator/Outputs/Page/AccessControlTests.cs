@@ -1,14 +1,9 @@
-using System.Net;
 using System.Net.Sockets;
-using GitOpsOperator.Operator.Configuration;
 using GitOpsOperator.Operator.Outputs;
 using GitOpsOperator.Operator.Outputs.Commands;
 using GitOpsOperator.Operator.Outputs.Http;
 using GitOpsOperator.Operator.Outputs.Viewers;
-using GitOpsOperator.Operator.Tests.Applied;
-using GitOpsOperator.Operator.Tests.Running;
-using GitOpsOperator.Specs;
-using Microsoft.Extensions.DependencyInjection;
+using GitOpsOperator.OperatorKit.Applied;
 using Microsoft.Extensions.Hosting;
 
 namespace GitOpsOperator.Operator.Tests.Outputs.Page;

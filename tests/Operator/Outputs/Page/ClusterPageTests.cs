@@ -1,8 +1,6 @@
-using GitOpsOperator.Operator.Tests.Running;
+using GitOpsOperator.OperatorKit.Page;
 using GitOpsOperator.Reconcile.Decisions;
 using GitOpsOperator.Reconcile.Plans;
-using GitOpsOperator.Reconcile.Status;
-using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.Tests.Outputs.Page;
 

@@ -1,5 +1,4 @@
 using GitOpsOperator.Operator.Outputs.Page.Charts;
-using GitOpsOperator.Reconcile.Status;
 
 namespace GitOpsOperator.Operator.Tests.Outputs.Page;
 

@@ -1,11 +1,10 @@
 using System.Diagnostics;
-using System.Text;
 using System.Text.RegularExpressions;
 using GitOpsOperator.Drift.Comparison;
 using GitOpsOperator.Drift.Ledger;
 using GitOpsOperator.Operator.Outputs.Page;
-using GitOpsOperator.Operator.State;
-using GitOpsOperator.Reconcile.Status;
+using GitOpsOperator.OperatorKit.Page;
+using GitOpsOperator.Reconcile.Status.Text;
 
 namespace GitOpsOperator.Operator.Tests.Outputs.Page;
 

@@ -1,10 +1,6 @@
-using System.Net;
-using GitOpsOperator.Operator.Configuration;
 using GitOpsOperator.Operator.Election;
 using GitOpsOperator.Operator.Outputs.Http;
-using GitOpsOperator.Operator.Tests.Running;
-using k8s;
-using Microsoft.Extensions.DependencyInjection;
+using GitOpsOperator.OperatorKit.Page;
 
 namespace GitOpsOperator.Operator.Tests.Outputs.Page;
 

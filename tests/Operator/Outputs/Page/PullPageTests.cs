@@ -1,10 +1,7 @@
-using System.Net;
 using System.Text.RegularExpressions;
-using GitOpsOperator.Operator.State;
-using GitOpsOperator.Operator.Tests.Running;
+using GitOpsOperator.OperatorKit.Page;
 using GitOpsOperator.Reconcile.Reviews;
-using GitOpsOperator.Specs;
-using GitOpsOperator.TestKit;
+using GitOpsOperator.Reconcile.Reviews.Text;
 
 namespace GitOpsOperator.Operator.Tests.Outputs.Page;
 

@@ -1,8 +1,7 @@
-using System.Net;
 using System.Net.Http.Headers;
-using System.Text;
 using GitOpsOperator.Operator.Outputs.Commands;
 using GitOpsOperator.Operator.Outputs.Viewers;
+using GitOpsOperator.OperatorKit.Page;
 
 namespace GitOpsOperator.Operator.Tests.Outputs.Page;
 

@@ -2,9 +2,6 @@ using System.Collections.Immutable;
 using GitOpsOperator.Drift.Comparison;
 using GitOpsOperator.Drift.Ledger;
 using GitOpsOperator.Operator.Outputs.StatusBranch;
-using GitOpsOperator.Reconcile.Status;
-using GitOpsOperator.Specs;
-using GitOpsOperator.TestKit;
 
 namespace GitOpsOperator.Operator.Tests.Outputs.StatusBranch;
 

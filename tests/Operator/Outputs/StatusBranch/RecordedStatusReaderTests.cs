@@ -1,8 +1,5 @@
 using System.Collections.Immutable;
 using GitOpsOperator.Operator.Outputs.StatusBranch;
-using GitOpsOperator.Operator.State;
-using GitOpsOperator.Reconcile.Status;
-using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.Tests.Outputs.StatusBranch;
 

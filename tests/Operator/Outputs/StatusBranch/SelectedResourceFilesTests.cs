@@ -1,5 +1,4 @@
 using GitOpsOperator.Operator.Outputs.StatusBranch;
-using GitOpsOperator.Reconcile.Status;
 
 namespace GitOpsOperator.Operator.Tests.Outputs.StatusBranch;
 

@@ -1,13 +1,8 @@
-using GitOpsOperator.Operator.Clusters;
 using GitOpsOperator.Operator.Outputs.StatusBranch;
-using GitOpsOperator.Operator.State;
 using GitOpsOperator.Operator.Tests.Repositories;
-using GitOpsOperator.Reconcile.Status;
-using GitOpsOperator.Specs;
 using GitOpsOperator.Sync.Git;
 using GitOpsOperator.Sync.Git.Mirror;
 using GitOpsOperator.Sync.Git.Network;
-using GitOpsOperator.TestKit.Git;
 using Microsoft.Extensions.Logging.Abstractions;
 using Branch = GitOpsOperator.Sync.Git.Status.StatusBranch;
 

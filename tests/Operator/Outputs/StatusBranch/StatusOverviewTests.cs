@@ -2,8 +2,6 @@ using System.Collections.Immutable;
 using System.Text.RegularExpressions;
 using GitOpsOperator.Drift.Comparison;
 using GitOpsOperator.Operator.Outputs.StatusBranch;
-using GitOpsOperator.Operator.State;
-using GitOpsOperator.Reconcile.Status;
 
 namespace GitOpsOperator.Operator.Tests.Outputs.StatusBranch;
 

@@ -1,6 +1,6 @@
 using GitOpsOperator.Operator.ChangeControl;
 using GitOpsOperator.Operator.Outputs.StatusBranch;
-using GitOpsOperator.Reconcile.Status;
+using GitOpsOperator.Reconcile.Status.Health;
 
 namespace GitOpsOperator.Operator.Tests.Outputs.StatusBranch;
 

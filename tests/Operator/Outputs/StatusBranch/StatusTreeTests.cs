@@ -1,10 +1,7 @@
 using System.Collections.Immutable;
 using GitOpsOperator.Drift.Ledger;
 using GitOpsOperator.Operator.Outputs.StatusBranch;
-using GitOpsOperator.Operator.State;
 using GitOpsOperator.Reconcile.Plans;
-using GitOpsOperator.Reconcile.Status;
-using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.Tests.Outputs.StatusBranch;
 

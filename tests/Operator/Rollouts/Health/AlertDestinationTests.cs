@@ -1,10 +1,8 @@
-using System.Text;
 using GitOpsOperator.Domains.Alertmanager.Spec;
 using GitOpsOperator.Domains.Prometheus.Spec;
 using GitOpsOperator.Monitoring.Spec;
-using GitOpsOperator.Specs;
 
-namespace GitOpsOperator.Operator.Tests.Health;
+namespace GitOpsOperator.Operator.Tests.Rollouts.Health;
 
 public sealed class AlertDestinationTests
 {

@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Text;
 using GitOpsOperator.Domains.Prometheus.Health;
 using GitOpsOperator.Domains.Prometheus.Live;
 using GitOpsOperator.Domains.Prometheus.Live.Access;
@@ -7,12 +6,10 @@ using GitOpsOperator.Domains.Prometheus.Spec;
 using GitOpsOperator.Monitoring.Health;
 using GitOpsOperator.Monitoring.Live;
 using GitOpsOperator.Monitoring.Live.Access;
-using GitOpsOperator.Reconcile.Status;
-using GitOpsOperator.Specs;
-using GitOpsOperator.TestKit;
+using GitOpsOperator.Reconcile.Status.Health;
 using Microsoft.Extensions.Time.Testing;
 
-namespace GitOpsOperator.Operator.Tests.Health;
+namespace GitOpsOperator.Operator.Tests.Rollouts.Health;
 
 /// <summary>A real Prometheus whose health checks use a clock that runs three times as fast.</summary>
 internal sealed class CanaryPrometheus : IAsyncDisposable

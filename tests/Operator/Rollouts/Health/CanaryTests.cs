@@ -1,4 +1,3 @@
-using GitOpsOperator.Operator.Clusters;
 using GitOpsOperator.Operator.Outputs.StatusBranch;
 using GitOpsOperator.Operator.Repositories;
 using GitOpsOperator.Operator.Tests.Repositories;
@@ -7,10 +6,8 @@ using GitOpsOperator.Sync.Git;
 using GitOpsOperator.Sync.Git.Mirror;
 using GitOpsOperator.Sync.Git.Network;
 using GitOpsOperator.Sync.Git.Status;
-using GitOpsOperator.TestKit;
-using GitOpsOperator.TestKit.Git;
 
-namespace GitOpsOperator.Operator.Tests.Canaries;
+namespace GitOpsOperator.Operator.Tests.Rollouts.Health;
 
 /// <summary>
 /// Checks that a token is redacted from every output when a failing child process prints it. The tests also require the surrounding text

@@ -1,11 +1,11 @@
 using System.Diagnostics.Metrics;
 using GitOpsOperator.Operator.Outputs.Metrics;
 using GitOpsOperator.Operator.Tests.Outputs.Http;
-using GitOpsOperator.Operator.Tests.Outputs.Page;
+using GitOpsOperator.OperatorKit.Page;
 using GitOpsOperator.Reconcile.Plans;
-using GitOpsOperator.Reconcile.Status;
+using GitOpsOperator.Reconcile.Status.Health;
 
-namespace GitOpsOperator.Operator.Tests.Health;
+namespace GitOpsOperator.Operator.Tests.Rollouts.Health;
 
 /// <summary>Tests how health checks appear in the operator's metrics and in the web UI.</summary>
 [Collection(OneOperator.Name)]

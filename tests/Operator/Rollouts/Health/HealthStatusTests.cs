@@ -1,10 +1,10 @@
-using GitOpsOperator.Cli.Running;
+using GitOpsOperator.Cli.Status;
 using GitOpsOperator.Operator.Outputs.Reports;
 using GitOpsOperator.Operator.Outputs.StatusBranch;
 using GitOpsOperator.Reconcile.Commands;
-using GitOpsOperator.Reconcile.Status;
+using GitOpsOperator.Reconcile.Status.Health;
 
-namespace GitOpsOperator.Operator.Tests.Health;
+namespace GitOpsOperator.Operator.Tests.Rollouts.Health;
 
 /// <summary>Tests how failed health checks appear in <c>status</c> and on the status branch.</summary>
 public sealed class HealthStatusTests

@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
-using System.Text;
 using GitOpsOperator.Domains.Alertmanager.Health;
 using GitOpsOperator.Domains.Alertmanager.Live;
 using GitOpsOperator.Domains.Alertmanager.Live.Access;
@@ -11,13 +10,10 @@ using GitOpsOperator.Domains.Prometheus.Spec;
 using GitOpsOperator.Monitoring.Health;
 using GitOpsOperator.Monitoring.Live;
 using GitOpsOperator.Monitoring.Live.Access;
-using GitOpsOperator.Operator.Tests.Rollouts;
-using GitOpsOperator.Reconcile.Status;
-using GitOpsOperator.Specs;
-using GitOpsOperator.TestKit;
+using GitOpsOperator.Reconcile.Status.Health;
 using Microsoft.Extensions.Time.Testing;
 
-namespace GitOpsOperator.Operator.Tests.Health;
+namespace GitOpsOperator.Operator.Tests.Rollouts.Health;
 
 /// <summary>Proves the API fields and metric names of the health checks. Only the clock of the checks is simulated.</summary>
 [Tier(Tier.Test)]

@@ -1,11 +1,9 @@
-using GitOpsOperator.Operator.Tests.Rollouts;
-using GitOpsOperator.Reconcile.Status;
-using GitOpsOperator.TestKit;
+using GitOpsOperator.Reconcile.Status.Health;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
 
-namespace GitOpsOperator.Operator.Tests.Health;
+namespace GitOpsOperator.Operator.Tests.Rollouts.Health;
 
 /// <summary>Judges a wave by the health of a real Prometheus before and after a reload. The cases wait concurrently.</summary>
 [Tier(Tier.Long)]

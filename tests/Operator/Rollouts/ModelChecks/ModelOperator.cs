@@ -1,11 +1,9 @@
 using System.Collections.Immutable;
-using GitOpsOperator.Operator.Clusters;
 using GitOpsOperator.Operator.PullRequests;
+using GitOpsOperator.Operator.PullRequests.Changes;
 using GitOpsOperator.Operator.Rollouts;
 using GitOpsOperator.Reconcile.Decisions;
 using GitOpsOperator.Reconcile.Reviews;
-using GitOpsOperator.Reconcile.Status;
-using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.Tests.Rollouts.ModelChecks;
 

@@ -1,9 +1,6 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using System.Globalization;
-using GitOpsOperator.Operator.Clusters;
-using GitOpsOperator.Operator.Tests.Toy;
-using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.Tests.Rollouts.ModelChecks;
 

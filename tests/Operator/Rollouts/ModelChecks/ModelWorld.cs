@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using System.Globalization;
-using System.Text;
 using GitOpsOperator.Operator.Rollouts;
 using GitOpsOperator.Reconcile.Decisions;
 

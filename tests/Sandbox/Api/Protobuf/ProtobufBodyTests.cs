@@ -1,4 +1,3 @@
-using System.Text;
 using System.Text.Json.Nodes;
 using GitOpsOperator.Sandbox.Api;
 using GitOpsOperator.Sandbox.Api.Fields;

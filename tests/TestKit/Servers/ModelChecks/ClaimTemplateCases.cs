@@ -1,6 +1,6 @@
-using GitOpsOperator.Specs;
+using GitOpsOperator.Specs.Findings;
 
-namespace GitOpsOperator.Monitoring.Tests.ModelChecks;
+namespace GitOpsOperator.TestKit.Servers.ModelChecks;
 
 /// <summary>Values of <c>spec.storage</c>, which Prometheus, PrometheusAgent and Alertmanager must validate alike.</summary>
 internal static class ClaimTemplateCases
@@ -56,13 +56,16 @@ internal static class ClaimTemplateCases
                 if (findings.Count == 0 && Render(testCase.Storage) is { } claim)
                 {
                     Assert.NotEmpty(claim.Spec.AccessModes);
-                    Assert.True(Spec.ClaimTemplate.GetSize(claim).IsPositive);
+                    Assert.True(GitOpsOperator.Monitoring.Spec.Pods.ClaimTemplate.GetSize(claim).IsPositive);
                 }
             }
         );
 
     private static k8s.Models.V1PersistentVolumeClaim? Render(string storage) =>
-        Spec.StorageFields.RenderClaim(Specs.Kubernetes.SpecNode.Parse(ServerScenario.Parse($"{{{storage}}}").ToJsonString()), "data");
+        GitOpsOperator.Monitoring.Spec.Pods.StorageFields.RenderClaim(
+            GitOpsOperator.Specs.Kubernetes.SpecNode.Parse(ServerScenario.Parse($"{{{storage}}}").ToJsonString()),
+            "data"
+        );
 
     private static string Claim(string spec) => $"volumeClaimTemplate: {{spec: {{{spec}}}}}";
 

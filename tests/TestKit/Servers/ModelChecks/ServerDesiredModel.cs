@@ -1,6 +1,7 @@
+using GitOpsOperator.Monitoring.Steps;
 using GitOpsOperator.Reconcile.Decisions;
 
-namespace GitOpsOperator.Monitoring.Tests.ModelChecks;
+namespace GitOpsOperator.TestKit.Servers.ModelChecks;
 
 /// <summary>A desired state for the model check, with its rendered files and hashes computed in advance.</summary>
 /// <param name="isRefused">Whether the processes reject the configuration of this desired state.</param>

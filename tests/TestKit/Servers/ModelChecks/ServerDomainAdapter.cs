@@ -1,12 +1,12 @@
 using System.Collections.Immutable;
-using System.Text.Json.Nodes;
+using GitOpsOperator.Monitoring.Steps;
+using GitOpsOperator.Monitoring.Steps.Comparison;
 using GitOpsOperator.Reconcile.Decisions;
 using GitOpsOperator.Reconcile.Plans;
-using GitOpsOperator.Reconcile.Tests.ModelChecks;
-using GitOpsOperator.Specs.Tests;
 using GitOpsOperator.TestKit.Manifests;
+using GitOpsOperator.TestKit.ModelChecks;
 
-namespace GitOpsOperator.Monitoring.Tests.ModelChecks;
+namespace GitOpsOperator.TestKit.Servers.ModelChecks;
 
 /// <summary>Connects the simulation of servers with one domain, such as Prometheus.</summary>
 internal abstract class ServerDomainAdapter

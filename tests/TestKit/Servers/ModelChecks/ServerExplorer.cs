@@ -1,7 +1,8 @@
+using GitOpsOperator.Monitoring.Steps;
 using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Tests.ModelChecks;
+using GitOpsOperator.TestKit.ModelChecks;
 
-namespace GitOpsOperator.Monitoring.Tests.ModelChecks;
+namespace GitOpsOperator.TestKit.Servers.ModelChecks;
 
 /// <summary>
 /// Model-checks the logic in <c>src/Monitoring</c> for each domain that uses it. Explores every state that is reachable from an empty

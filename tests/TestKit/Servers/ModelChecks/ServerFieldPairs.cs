@@ -1,10 +1,10 @@
-using System.Text.Json.Nodes;
 using GitOpsOperator.Monitoring.Live.Access;
+using GitOpsOperator.Monitoring.Steps;
 using GitOpsOperator.Reconcile.Decisions;
 using GitOpsOperator.Reconcile.Plans;
-using GitOpsOperator.Reconcile.Tests.ModelChecks;
+using GitOpsOperator.TestKit.ModelChecks;
 
-namespace GitOpsOperator.Monitoring.Tests.ModelChecks;
+namespace GitOpsOperator.TestKit.Servers.ModelChecks;
 
 /// <summary>Runs pairs of fields in <see cref="SimulatedShards"/>. A top-level field without listed values gets a generated one.</summary>
 internal abstract class ServerFieldPairs(ServerDomainAdapter subject, string baseFields)

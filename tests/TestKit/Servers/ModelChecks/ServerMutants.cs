@@ -1,6 +1,7 @@
+using GitOpsOperator.Monitoring.Steps;
 using GitOpsOperator.Reconcile.Decisions;
 
-namespace GitOpsOperator.Monitoring.Tests.ModelChecks;
+namespace GitOpsOperator.TestKit.Servers.ModelChecks;
 
 /// <summary>Planners that each contain one deliberate defect. They verify that the model check detects violations.</summary>
 internal static class ServerMutants

@@ -1,6 +1,8 @@
+using GitOpsOperator.Monitoring.Steps;
+using GitOpsOperator.Monitoring.Steps.Comparison;
 using GitOpsOperator.Reconcile.Decisions;
 
-namespace GitOpsOperator.Monitoring.Tests.ModelChecks;
+namespace GitOpsOperator.TestKit.Servers.ModelChecks;
 
 /// <summary>The properties that must hold for every operator step and in every terminal state.</summary>
 internal static class ServerProperties

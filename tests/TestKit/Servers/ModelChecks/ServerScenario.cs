@@ -1,12 +1,12 @@
 using System.Collections.Immutable;
-using System.Text.Json.Nodes;
+using GitOpsOperator.Monitoring.Steps;
 using GitOpsOperator.Reconcile.Decisions;
 using GitOpsOperator.Reconcile.Plans;
-using GitOpsOperator.Reconcile.Tests.ModelChecks;
-using GitOpsOperator.Specs;
+using GitOpsOperator.Specs.Manifests;
 using GitOpsOperator.TestKit.Manifests;
+using GitOpsOperator.TestKit.ModelChecks;
 
-namespace GitOpsOperator.Monitoring.Tests.ModelChecks;
+namespace GitOpsOperator.TestKit.Servers.ModelChecks;
 
 /// <summary>
 /// Runs reconcile passes against <see cref="SimulatedShards"/> and compares the verdicts of plans with the outcome. Each pass renders the

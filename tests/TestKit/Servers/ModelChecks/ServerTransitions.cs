@@ -1,6 +1,8 @@
 using System.Collections.Immutable;
+using GitOpsOperator.Monitoring.Steps;
+using GitOpsOperator.Monitoring.Steps.Comparison;
 
-namespace GitOpsOperator.Monitoring.Tests.ModelChecks;
+namespace GitOpsOperator.TestKit.Servers.ModelChecks;
 
 /// <summary>Generates the state transitions of the model check, such as spontaneous events, faults and commits.</summary>
 /// <param name="wishes">All desired states that a commit can request.</param>

@@ -1,6 +1,4 @@
-using System.Text.Json.Nodes;
-
-namespace GitOpsOperator.Monitoring.Tests.ModelChecks;
+namespace GitOpsOperator.TestKit.Servers.ModelChecks;
 
 /// <summary>Checks the verdicts of plans for a change to every top-level field of a manifest, from every lifecycle state.</summary>
 /// <param name="newerVersion">A version to which the subject's manifest can be upgraded.</param>

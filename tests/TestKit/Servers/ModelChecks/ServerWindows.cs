@@ -1,6 +1,8 @@
+using GitOpsOperator.Monitoring.Steps;
+using GitOpsOperator.Monitoring.Steps.Comparison;
 using GitOpsOperator.Reconcile.Decisions;
 
-namespace GitOpsOperator.Monitoring.Tests.ModelChecks;
+namespace GitOpsOperator.TestKit.Servers.ModelChecks;
 
 /// <summary>The scenarios that check maintenance windows for each domain.</summary>
 /// <param name="newerVersion">A version to which the subject's manifest can be upgraded.</param>

@@ -1,8 +1,7 @@
 using System.Collections.Immutable;
-using System.Globalization;
-using System.Text;
+using GitOpsOperator.Monitoring.Steps.Comparison;
 
-namespace GitOpsOperator.Monitoring.Tests.ModelChecks;
+namespace GitOpsOperator.TestKit.Servers.ModelChecks;
 
 /// <summary>
 /// One state of the model check. It contains the desired state, the true state of the servers, and the work that each process performs.

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
+using GitOpsOperator.Monitoring.Steps;
 
-namespace GitOpsOperator.Monitoring.Tests.ModelChecks;
+namespace GitOpsOperator.TestKit.Servers.ModelChecks;
 
 /// <summary>
 /// Simulates the StatefulSet controller, the kubelet and the volume provisioner, independently of <see cref="ServerModel.Advance"/>. Pods

@@ -1,6 +1,5 @@
 using System.Net;
 using System.Text.Json;
-using GitOpsOperator.Monitoring.Live.Access;
 using GitOpsOperator.Reconcile.Connecting;
 
 namespace GitOpsOperator.Domains.Alertmanager.Live.Access;

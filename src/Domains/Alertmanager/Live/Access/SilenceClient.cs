@@ -1,6 +1,5 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using GitOpsOperator.Monitoring.Live.Access;
 
 namespace GitOpsOperator.Domains.Alertmanager.Live.Access;
 

@@ -1,5 +1,4 @@
 using Etcdserverpb;
-using GitOpsOperator.Domains.Etcd.Spec;
 
 namespace GitOpsOperator.Domains.Etcd.Live.Access;
 

@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 using Etcdserverpb;
-using GitOpsOperator.Domains.Etcd.Spec;
+using GitOpsOperator.Specs.Values;
 using Google.Protobuf;
 using Grpc.Core;
 using Grpc.Net.Client;

@@ -1,6 +1,5 @@
 using Authpb;
 using Etcdserverpb;
-using GitOpsOperator.Domains.Etcd.Spec;
 using Google.Protobuf;
 using Grpc.Core;
 

@@ -1,5 +1,3 @@
-using GitOpsOperator.Domains.Etcd.Spec;
-
 namespace GitOpsOperator.Domains.Etcd.Live.Access;
 
 /// <summary>

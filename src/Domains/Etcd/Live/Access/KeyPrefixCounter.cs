@@ -1,5 +1,4 @@
 using Etcdserverpb;
-using GitOpsOperator.Domains.Etcd.Spec;
 using Google.Protobuf;
 using Grpc.Core;
 

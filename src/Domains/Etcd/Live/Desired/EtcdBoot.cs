@@ -1,4 +1,4 @@
-namespace GitOpsOperator.Domains.Etcd.Live;
+namespace GitOpsOperator.Domains.Etcd.Live.Desired;
 
 /// <summary>Parses a member's boot ConfigMap, which contains environment variables that etcd reads at every container start.</summary>
 public static class EtcdBoot

@@ -1,4 +1,4 @@
-namespace GitOpsOperator.Domains.Etcd.Live;
+namespace GitOpsOperator.Domains.Etcd.Live.Desired;
 
 /// <summary>
 /// The choices in a member's pod that do not come from the manifest, but from the operator's release and configuration. A member keeps the

@@ -1,10 +1,9 @@
 using System.Text.Json.Serialization;
-using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Drift.Owners;
 using GitOpsOperator.Reconcile.Decisions;
 using GitOpsOperator.Reconcile.Reviews;
 
-namespace GitOpsOperator.Domains.Etcd.Live;
+namespace GitOpsOperator.Domains.Etcd.Live.Desired;
 
 /// <summary>
 /// What Git requests for one cluster, including approvals and a requested deletion. The operator may not have accepted this manifest yet,

@@ -1,8 +1,6 @@
-using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Drift.Owners;
-using k8s.Models;
 
-namespace GitOpsOperator.Domains.Etcd.Live;
+namespace GitOpsOperator.Domains.Etcd.Live.Desired;
 
 /// <summary>Derives the object names and addresses of an etcd cluster from the cluster name and the member index.</summary>
 public readonly record struct EtcdNames(ClusterKey Cluster)

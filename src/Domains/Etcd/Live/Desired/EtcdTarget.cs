@@ -1,9 +1,9 @@
-using GitOpsOperator.Domains.Etcd.Spec;
+using GitOpsOperator.Domains.Etcd.Live.Observing;
+using GitOpsOperator.Domains.Etcd.Spec.Pods;
 using GitOpsOperator.Drift.Owners;
 using GitOpsOperator.Reconcile.Members;
-using k8s.Models;
 
-namespace GitOpsOperator.Domains.Etcd.Live;
+namespace GitOpsOperator.Domains.Etcd.Live.Desired;
 
 /// <summary>
 /// Everything from which Kubernetes objects are rendered: one manifest, adapted to the cluster's current state.

@@ -1,9 +1,7 @@
 using System.Text.Json.Serialization;
-using GitOpsOperator.Domains.Etcd.Spec;
-using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Members;
+using GitOpsOperator.Reconcile.Decisions.Approvals;
 
-namespace GitOpsOperator.Domains.Etcd.Live;
+namespace GitOpsOperator.Domains.Etcd.Live.Desired;
 
 /// <summary>
 /// The TLS configuration for a cluster's peer and client connections. The manifest defines the target configuration. The operator does not

@@ -1,6 +1,4 @@
-using GitOpsOperator.Domains.Etcd.Spec;
-
-namespace GitOpsOperator.Domains.Etcd.Live;
+namespace GitOpsOperator.Domains.Etcd.Live.Facts;
 
 /// <summary>The authentication state that etcd reports. This type never contains a password or a hash of a password.</summary>
 /// <param name="Revision">The authentication revision, which changes whenever a user or role changes. 0 if it is unknown.</param>

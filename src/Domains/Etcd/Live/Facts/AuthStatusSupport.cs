@@ -1,6 +1,6 @@
-using GitOpsOperator.Domains.Etcd.Spec;
+using GitOpsOperator.Domains.Etcd.Spec.Pods;
 
-namespace GitOpsOperator.Domains.Etcd.Live;
+namespace GitOpsOperator.Domains.Etcd.Live.Facts;
 
 /// <summary>
 /// Determines whether the operator may call etcd's AuthStatus. The call adds an entry to the Raft log, and every member applies that entry.

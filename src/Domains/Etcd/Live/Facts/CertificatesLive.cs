@@ -1,7 +1,6 @@
 using System.Text.Json.Serialization;
-using GitOpsOperator.Reconcile.Members;
 
-namespace GitOpsOperator.Domains.Etcd.Live;
+namespace GitOpsOperator.Domains.Etcd.Live.Facts;
 
 /// <summary>The certificates in a cluster's Secrets. This type never contains private keys.</summary>
 public sealed record CertificatesLive

@@ -1,7 +1,6 @@
 using System.Text.Json.Serialization;
-using GitOpsOperator.Domains.Etcd.Spec;
 
-namespace GitOpsOperator.Domains.Etcd.Live;
+namespace GitOpsOperator.Domains.Etcd.Live.Facts;
 
 /// <summary>An etcd alarm, which remains active until it is disarmed.</summary>
 /// <param name="MemberId">The ID of the affected member, or 0 if etcd cannot identify the member.</param>

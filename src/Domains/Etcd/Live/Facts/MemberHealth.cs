@@ -1,6 +1,4 @@
-using GitOpsOperator.Domains.Etcd.Spec;
-
-namespace GitOpsOperator.Domains.Etcd.Live;
+namespace GitOpsOperator.Domains.Etcd.Live.Facts;
 
 /// <summary>
 /// Pure functions that classify a member's health for rules, steps and reports. A member in an unknown state is not considered healthy.

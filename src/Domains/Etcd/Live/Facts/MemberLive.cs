@@ -1,7 +1,7 @@
 using System.Text.Json.Serialization;
-using GitOpsOperator.Reconcile.Members;
+using GitOpsOperator.Specs.Values;
 
-namespace GitOpsOperator.Domains.Etcd.Live;
+namespace GitOpsOperator.Domains.Etcd.Live.Facts;
 
 /// <summary>The state of one member, combined from Kubernetes, etcd's member list and the member's own endpoint.</summary>
 public sealed record MemberLive(int Index)

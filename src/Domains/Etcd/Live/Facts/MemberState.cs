@@ -1,4 +1,4 @@
-namespace GitOpsOperator.Domains.Etcd.Live;
+namespace GitOpsOperator.Domains.Etcd.Live.Facts;
 
 /// <summary>
 /// The state of a member's etcd process. All states after <see cref="Starting"/> mean that the member has been unresponsive for longer than

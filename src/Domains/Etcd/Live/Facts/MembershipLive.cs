@@ -1,6 +1,6 @@
 using System.Text.Json.Serialization;
 
-namespace GitOpsOperator.Domains.Etcd.Live;
+namespace GitOpsOperator.Domains.Etcd.Live.Facts;
 
 /// <summary>The etcd member list and the ID of the cluster that reported it.</summary>
 public sealed record MembershipLive(ulong ClusterId, ImmutableArray<MemberEntry> Entries)

@@ -1,4 +1,4 @@
-namespace GitOpsOperator.Domains.Etcd.Live;
+namespace GitOpsOperator.Domains.Etcd.Live.Facts;
 
 /// <summary>Calculates etcd's quorum, which is a majority of the voters.</summary>
 public static class Quorum

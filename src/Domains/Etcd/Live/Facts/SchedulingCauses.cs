@@ -1,4 +1,4 @@
-namespace GitOpsOperator.Domains.Etcd.Live;
+namespace GitOpsOperator.Domains.Etcd.Live.Facts;
 
 /// <summary>The reasons for which the scheduler rejected nodes. Decisions use these flags, because the displayed text is cut.</summary>
 [Flags]

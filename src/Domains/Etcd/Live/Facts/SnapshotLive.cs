@@ -1,8 +1,10 @@
 using System.Text.Json.Serialization;
-using GitOpsOperator.Reconcile.Backups;
-using k8s.Models;
+using GitOpsOperator.Domains.Etcd.Live.Observing;
+using GitOpsOperator.Reconcile.Backups.Catalog;
+using GitOpsOperator.Reconcile.Backups.Settings;
+using GitOpsOperator.Specs.Values;
 
-namespace GitOpsOperator.Domains.Etcd.Live;
+namespace GitOpsOperator.Domains.Etcd.Live.Facts;
 
 /// <summary>The state of a snapshot in progress, read from its pod.</summary>
 /// <param name="File">The snapshot's file name, or null if the pod does not specify it.</param>

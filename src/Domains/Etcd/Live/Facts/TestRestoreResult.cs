@@ -1,8 +1,8 @@
 using System.Text.Json.Serialization;
-using GitOpsOperator.Domains.Etcd.Spec;
-using GitOpsOperator.Reconcile.Backups;
+using GitOpsOperator.Reconcile.Backups.Catalog;
+using GitOpsOperator.Reconcile.Backups.Settings;
 
-namespace GitOpsOperator.Domains.Etcd.Live;
+namespace GitOpsOperator.Domains.Etcd.Live.Facts;
 
 /// <summary>The result of a test restore, in which an isolated, single-member etcd server starts from a copy of a snapshot.</summary>
 /// <param name="Seconds">The time from the start of the restore to the server's first response.</param>

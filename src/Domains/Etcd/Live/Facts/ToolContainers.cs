@@ -1,8 +1,8 @@
 using System.Collections.Frozen;
-using GitOpsOperator.Reconcile.Objects;
-using k8s.Models;
+using GitOpsOperator.Domains.Etcd.Live.Observing;
+using GitOpsOperator.Reconcile.Objects.Pods;
 
-namespace GitOpsOperator.Domains.Etcd.Live;
+namespace GitOpsOperator.Domains.Etcd.Live.Facts;
 
 /// <summary>
 /// The container statuses of a snapshot or restore pod, without the containers that an admission webhook injected. A service mesh's proxy

@@ -1,4 +1,4 @@
-namespace GitOpsOperator.Domains.Etcd.Live;
+namespace GitOpsOperator.Domains.Etcd.Live.Facts;
 
 /// <summary>Simulates the observed state of an unresponsive member.</summary>
 internal static class UnresponsiveMember

@@ -1,4 +1,4 @@
-namespace GitOpsOperator.Domains.Etcd.Live;
+namespace GitOpsOperator.Domains.Etcd.Live.Facts;
 
 /// <summary>A problem with a PVC that Kubernetes does not repair.</summary>
 public enum VolumeProblem

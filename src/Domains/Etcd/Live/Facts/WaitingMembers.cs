@@ -1,6 +1,7 @@
 using System.Text.Json.Serialization;
+using GitOpsOperator.Specs.Values;
 
-namespace GitOpsOperator.Domains.Etcd.Live;
+namespace GitOpsOperator.Domains.Etcd.Live.Facts;
 
 /// <summary>
 /// The members that still run the previous manifest during a rollout. Each member switches to the accepted manifest when the rollout

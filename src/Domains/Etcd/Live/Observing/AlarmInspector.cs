@@ -1,4 +1,4 @@
-namespace GitOpsOperator.Domains.Etcd.Live;
+namespace GitOpsOperator.Domains.Etcd.Live.Observing;
 
 /// <summary>
 /// Queries the causes of a cluster's alarms, and caches the slow results. On a large database, these queries make an observation too old to

@@ -1,6 +1,6 @@
-using k8s.Models;
+using GitOpsOperator.Domains.Etcd.Live.Timers;
 
-namespace GitOpsOperator.Domains.Etcd.Live;
+namespace GitOpsOperator.Domains.Etcd.Live.Observing;
 
 public sealed partial class EtcdObserver
 {

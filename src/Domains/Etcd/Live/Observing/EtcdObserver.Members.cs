@@ -1,6 +1,7 @@
+using GitOpsOperator.Domains.Etcd.Live.Timers;
 using GitOpsOperator.Drift.Cache;
 
-namespace GitOpsOperator.Domains.Etcd.Live;
+namespace GitOpsOperator.Domains.Etcd.Live.Observing;
 
 // Combines a member's response with information from Kubernetes and from earlier observations.
 public sealed partial class EtcdObserver

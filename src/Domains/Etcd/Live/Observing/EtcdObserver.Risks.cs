@@ -1,4 +1,4 @@
-namespace GitOpsOperator.Domains.Etcd.Live;
+namespace GitOpsOperator.Domains.Etcd.Live.Observing;
 
 // Observes the facts that matter only for the risk of losing data or quorum.
 public sealed partial class EtcdObserver

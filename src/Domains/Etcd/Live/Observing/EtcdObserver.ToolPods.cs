@@ -1,6 +1,7 @@
-using GitOpsOperator.Domains.Etcd.Spec;
+using GitOpsOperator.Domains.Etcd.Live.Timers;
+using GitOpsOperator.Domains.Etcd.Spec.Pods;
 
-namespace GitOpsOperator.Domains.Etcd.Live;
+namespace GitOpsOperator.Domains.Etcd.Live.Observing;
 
 // Combines the status of a snapshot or restore pod with the state of its node and with earlier observations.
 public sealed partial class EtcdObserver

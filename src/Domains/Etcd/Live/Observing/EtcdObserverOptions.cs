@@ -1,4 +1,6 @@
-namespace GitOpsOperator.Domains.Etcd.Live;
+using GitOpsOperator.Specs.Values;
+
+namespace GitOpsOperator.Domains.Etcd.Live.Observing;
 
 /// <summary>Options for observing etcd clusters.</summary>
 public sealed record EtcdObserverOptions

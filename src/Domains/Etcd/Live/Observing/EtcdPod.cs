@@ -1,9 +1,7 @@
 using GitOpsOperator.Drift.Owners;
-using GitOpsOperator.Reconcile.Members;
-using GitOpsOperator.Reconcile.Objects;
-using k8s.Models;
+using GitOpsOperator.Reconcile.Objects.Pods;
 
-namespace GitOpsOperator.Domains.Etcd.Live;
+namespace GitOpsOperator.Domains.Etcd.Live.Observing;
 
 /// <summary>Reads a member's state from its pod.</summary>
 internal static class EtcdPod

@@ -1,8 +1,8 @@
-using GitOpsOperator.Domains.Etcd.Spec;
+using GitOpsOperator.Domains.Etcd.Spec.Backups;
 using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Drift.Owners;
 
-namespace GitOpsOperator.Domains.Etcd.Live;
+namespace GitOpsOperator.Domains.Etcd.Live.Observing;
 
 /// <summary>Reads the records of clusters from the watch cache, without querying any member.</summary>
 internal sealed class EtcdRecordReader(KubernetesView view, OwnerId owner)

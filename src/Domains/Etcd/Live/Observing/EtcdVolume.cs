@@ -1,6 +1,4 @@
-using GitOpsOperator.Reconcile.Members;
-
-namespace GitOpsOperator.Domains.Etcd.Live;
+namespace GitOpsOperator.Domains.Etcd.Live.Observing;
 
 /// <summary>Determines whether a member can keep its volume when the storage settings change.</summary>
 public static class EtcdVolume

@@ -1,8 +1,6 @@
-using GitOpsOperator.Domains.Etcd.Spec;
-using GitOpsOperator.Reconcile.Objects;
-using k8s.Models;
+using GitOpsOperator.Reconcile.Objects.References;
 
-namespace GitOpsOperator.Domains.Etcd.Live;
+namespace GitOpsOperator.Domains.Etcd.Live.Observing;
 
 /// <summary>
 /// The externally managed Secrets that a manifest references. Each property contains either the Secret or the reason why the Secret could

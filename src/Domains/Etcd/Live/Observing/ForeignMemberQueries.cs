@@ -1,11 +1,9 @@
 using GitOpsOperator.Domains.Etcd.Live.Access;
-using GitOpsOperator.Domains.Etcd.Spec;
-using GitOpsOperator.Reconcile.Backups;
-using GitOpsOperator.Reconcile.Members;
-using GitOpsOperator.Reconcile.Objects;
-using k8s.Models;
+using GitOpsOperator.Domains.Etcd.Spec.Backups;
+using GitOpsOperator.Reconcile.Backups.Settings;
+using GitOpsOperator.Reconcile.Objects.References;
 
-namespace GitOpsOperator.Domains.Etcd.Live;
+namespace GitOpsOperator.Domains.Etcd.Live.Observing;
 
 /// <summary>
 /// Queries the original members of an imported cluster at the client URLs in the etcd member list. Only the manifest in Git determines

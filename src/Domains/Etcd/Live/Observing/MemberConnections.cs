@@ -1,6 +1,7 @@
 using GitOpsOperator.Domains.Etcd.Live.Access;
+using GitOpsOperator.Domains.Etcd.Live.Timers;
 
-namespace GitOpsOperator.Domains.Etcd.Live;
+namespace GitOpsOperator.Domains.Etcd.Live.Observing;
 
 /// <summary>Keeps the operator's connections to one cluster consistent with the cluster's pods and certificates.</summary>
 internal sealed class MemberConnections(EtcdEndpoints endpoints, EtcdNames names, EtcdHistory history)

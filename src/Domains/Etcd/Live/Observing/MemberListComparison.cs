@@ -1,4 +1,4 @@
-namespace GitOpsOperator.Domains.Etcd.Live;
+namespace GitOpsOperator.Domains.Etcd.Live.Observing;
 
 /// <summary>
 /// Compares the etcd member lists that individual members return. A linearizable read normally guarantees a correct list. However, a member

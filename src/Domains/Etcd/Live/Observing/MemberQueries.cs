@@ -1,6 +1,6 @@
 using GitOpsOperator.Domains.Etcd.Live.Access;
 
-namespace GitOpsOperator.Domains.Etcd.Live;
+namespace GitOpsOperator.Domains.Etcd.Live.Observing;
 
 /// <summary>
 /// Queries a cluster's members, each at its own address. If a member does not respond, its state is unknown, and the operator does not act

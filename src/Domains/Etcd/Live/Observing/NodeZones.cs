@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using GitOpsOperator.Drift.Cache;
 
-namespace GitOpsOperator.Domains.Etcd.Live;
+namespace GitOpsOperator.Domains.Etcd.Live.Observing;
 
 /// <summary>Caches the zones of nodes for all clusters. Nodes are not watched, and a node's zone hardly ever changes.</summary>
 internal sealed class NodeZones(NodeStates nodes, TimeProvider time)

@@ -1,9 +1,7 @@
 using System.Text;
 using System.Text.Unicode;
-using GitOpsOperator.Domains.Etcd.Spec;
-using k8s.Models;
 
-namespace GitOpsOperator.Domains.Etcd.Live;
+namespace GitOpsOperator.Domains.Etcd.Live.Observing;
 
 /// <summary>Reads a user's password from a Secret.</summary>
 internal static class PasswordSecret

@@ -1,8 +1,6 @@
 using GitOpsOperator.Domains.Etcd.Live.Access;
-using GitOpsOperator.Domains.Etcd.Spec;
-using k8s.Models;
 
-namespace GitOpsOperator.Domains.Etcd.Live;
+namespace GitOpsOperator.Domains.Etcd.Live.Observing;
 
 /// <summary>
 /// Compares the passwords in one cluster with their Secrets. etcd never returns a password or its hash, so the verifier logs in as the

@@ -1,6 +1,6 @@
-using GitOpsOperator.Domains.Etcd.Spec;
+using GitOpsOperator.Domains.Etcd.Spec.Pods;
 
-namespace GitOpsOperator.Domains.Etcd.Live;
+namespace GitOpsOperator.Domains.Etcd.Live.Observing;
 
 /// <summary>
 /// Follows the growth of a database, and chooses the revision to compact before the quota is reached. etcd does not report how much space

@@ -1,4 +1,4 @@
-namespace GitOpsOperator.Domains.Etcd.Live;
+namespace GitOpsOperator.Domains.Etcd.Live.Observing;
 
 /// <summary>
 /// Identifies the volumes of removed members. A replaced member's volume is deleted only after the replacement becomes a voter, so a failed

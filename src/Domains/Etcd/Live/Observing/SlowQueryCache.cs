@@ -1,4 +1,4 @@
-namespace GitOpsOperator.Domains.Etcd.Live;
+namespace GitOpsOperator.Domains.Etcd.Live.Observing;
 
 /// <summary>
 /// Reuses the result of a query for five minutes if the query took more than a second. A fast query runs every time, so that its result is

@@ -1,8 +1,7 @@
 using System.Text.Json.Serialization;
-using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Reconcile.Reviews;
 
-namespace GitOpsOperator.Domains.Etcd.Live;
+namespace GitOpsOperator.Domains.Etcd.Live.Record;
 
 /// <summary>A change from Git that is on hold, together with the plan that reviewers saw.</summary>
 public sealed record HeldChange(

@@ -1,9 +1,8 @@
 using GitOpsOperator.Drift.Owners;
 using GitOpsOperator.Reconcile.Members;
 using k8s;
-using k8s.Models;
 
-namespace GitOpsOperator.Domains.Etcd.Live;
+namespace GitOpsOperator.Domains.Etcd.Live.Record;
 
 /// <summary>Writes cluster records with compare-and-swap, so that at most one of two competing operators can proceed.</summary>
 /// <param name="writer">The name of this operator process, which is stored in an annotation on the record ConfigMap.</param>

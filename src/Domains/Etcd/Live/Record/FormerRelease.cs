@@ -1,7 +1,8 @@
 using System.Text.Json.Serialization;
-using GitOpsOperator.Domains.Etcd.Spec;
+using GitOpsOperator.Domains.Etcd.Spec.Options;
+using GitOpsOperator.Domains.Etcd.Spec.Pods;
 
-namespace GitOpsOperator.Domains.Etcd.Live;
+namespace GitOpsOperator.Domains.Etcd.Live.Record;
 
 /// <summary>The etcd release that a cluster's members ran before a downgrade to an older minor release.</summary>
 public sealed record FormerRelease(

@@ -1,6 +1,6 @@
 using System.Security.Cryptography;
 
-namespace GitOpsOperator.Domains.Etcd.Live;
+namespace GitOpsOperator.Domains.Etcd.Live.Record;
 
 /// <summary>
 /// Detects a second operator that writes a cluster's record ConfigMap. Operators that share a leader election lease never write

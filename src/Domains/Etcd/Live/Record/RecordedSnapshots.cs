@@ -1,8 +1,10 @@
 using System.Text.Json.Serialization;
-using GitOpsOperator.Domains.Etcd.Spec;
-using GitOpsOperator.Reconcile.Backups;
+using GitOpsOperator.Reconcile.Backups.Catalog;
+using GitOpsOperator.Reconcile.Backups.Scheduling;
+using GitOpsOperator.Reconcile.Backups.Settings;
+using GitOpsOperator.Specs.Values;
 
-namespace GitOpsOperator.Domains.Etcd.Live;
+namespace GitOpsOperator.Domains.Etcd.Live.Record;
 
 /// <summary>A verified snapshot on the cluster's snapshot PVC.</summary>
 /// <param name="Version">The etcd version of the source member. Use the same version to restore the snapshot.</param>

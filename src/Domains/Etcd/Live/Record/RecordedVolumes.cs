@@ -1,6 +1,7 @@
 using System.Text.Json.Serialization;
+using GitOpsOperator.Specs.Values;
 
-namespace GitOpsOperator.Domains.Etcd.Live;
+namespace GitOpsOperator.Domains.Etcd.Live.Record;
 
 /// <summary>
 /// The members and volumes that the operator deletes because of a tombstone annotation (deletion request). The operator records the names

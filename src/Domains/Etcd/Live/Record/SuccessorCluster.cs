@@ -1,7 +1,7 @@
 using System.Text.Json.Serialization;
-using GitOpsOperator.Domains.Etcd.Spec;
+using GitOpsOperator.Domains.Etcd.Spec.Backups;
 
-namespace GitOpsOperator.Domains.Etcd.Live;
+namespace GitOpsOperator.Domains.Etcd.Live.Record;
 
 /// <summary>
 /// A new cluster that is restored from a snapshot to replace an existing cluster. The operator stops the old members only after the restore

@@ -1,6 +1,6 @@
 using System.Text.Json.Serialization;
 
-namespace GitOpsOperator.Domains.Etcd.Live;
+namespace GitOpsOperator.Domains.Etcd.Live.Record;
 
 /// <summary>The progress of replacing running members whose PVCs were deleted or lost.</summary>
 /// <param name="Voters">The number of voters to maintain. It differs from <c>spec.size</c> while a change of the size is pending.</param>

@@ -1,4 +1,6 @@
-namespace GitOpsOperator.Domains.Etcd.Live;
+using GitOpsOperator.Specs.Values;
+
+namespace GitOpsOperator.Domains.Etcd.Live.Timers;
 
 /// <summary>Delays the next defragmentation of a member after a failure, because each attempt pauses the member.</summary>
 internal sealed class DefragmentationFailures(Backoff retry, TimeProvider time)

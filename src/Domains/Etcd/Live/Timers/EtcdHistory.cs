@@ -1,8 +1,9 @@
-using GitOpsOperator.Domains.Etcd.Spec;
+using GitOpsOperator.Domains.Etcd.Live.Observing;
+using GitOpsOperator.Domains.Etcd.Spec.Pods;
 using GitOpsOperator.Reconcile.Members;
-using k8s.Models;
+using GitOpsOperator.Specs.Values;
 
-namespace GitOpsOperator.Domains.Etcd.Live;
+namespace GitOpsOperator.Domains.Etcd.Live.Timers;
 
 /// <summary>
 /// The in-memory state that the operator keeps between observations of a cluster, mainly to measure how long a condition has lasted. Grace

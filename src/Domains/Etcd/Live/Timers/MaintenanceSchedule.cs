@@ -1,4 +1,4 @@
-namespace GitOpsOperator.Domains.Etcd.Live;
+namespace GitOpsOperator.Domains.Etcd.Live.Timers;
 
 /// <summary>Determines whether scheduled maintenance is due, so that the planner does not need a clock.</summary>
 internal static class MaintenanceSchedule

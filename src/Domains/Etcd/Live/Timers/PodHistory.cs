@@ -1,6 +1,6 @@
 using GitOpsOperator.Reconcile.Members;
 
-namespace GitOpsOperator.Domains.Etcd.Live;
+namespace GitOpsOperator.Domains.Etcd.Live.Timers;
 
 /// <summary>Tracks across observations whether a cluster's pods are missing, waiting, starting or terminating.</summary>
 internal sealed class PodHistory

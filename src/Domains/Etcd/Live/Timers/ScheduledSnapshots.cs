@@ -1,6 +1,7 @@
-using GitOpsOperator.Reconcile.Backups;
+using GitOpsOperator.Reconcile.Backups.Scheduling;
+using GitOpsOperator.Reconcile.Backups.Settings;
 
-namespace GitOpsOperator.Domains.Etcd.Live;
+namespace GitOpsOperator.Domains.Etcd.Live.Timers;
 
 /// <summary>Connects the record to the <see cref="BackupSchedule"/>. A scheduled snapshot's name contains its start time.</summary>
 internal static class ScheduledSnapshots

@@ -1,6 +1,6 @@
 using GitOpsOperator.Reconcile.Members;
 
-namespace GitOpsOperator.Domains.Etcd.Live;
+namespace GitOpsOperator.Domains.Etcd.Live.Timers;
 
 /// <summary>Measures how long a cluster's membership, leader and health have been stable.</summary>
 internal sealed class SettleTimer

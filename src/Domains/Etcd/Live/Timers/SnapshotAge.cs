@@ -1,4 +1,4 @@
-namespace GitOpsOperator.Domains.Etcd.Live;
+namespace GitOpsOperator.Domains.Etcd.Live.Timers;
 
 /// <summary>
 /// Determines whether a verified snapshot is too old to serve as a rollback point. If a snapshot appears while the operator is running, its

@@ -1,4 +1,4 @@
-namespace GitOpsOperator.Domains.Etcd.Live;
+namespace GitOpsOperator.Domains.Etcd.Live.Timers;
 
 /// <summary>
 /// Measures how long a member has been unresponsive. The timer tracks the total duration and, separately, the portion during which

@@ -1,7 +1,7 @@
 using GitOpsOperator.Domains.Etcd.Live.Access;
-using GitOpsOperator.Reconcile.Objects;
+using GitOpsOperator.Reconcile.Objects.Pods;
 
-namespace GitOpsOperator.Domains.Etcd.Live;
+namespace GitOpsOperator.Domains.Etcd.Live.Timers;
 
 /// <summary>The time limits for the waits of one cluster.</summary>
 /// <param name="Grace">How long a member may be unresponsive after it has started.</param>

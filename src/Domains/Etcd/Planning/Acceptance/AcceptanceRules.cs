@@ -1,13 +1,14 @@
-using GitOpsOperator.Domains.Etcd.Live;
-using GitOpsOperator.Domains.Etcd.Rendering;
-using GitOpsOperator.Domains.Etcd.Spec;
-using GitOpsOperator.Domains.Etcd.Steps;
+using GitOpsOperator.Domains.Etcd.Drifts;
+using GitOpsOperator.Domains.Etcd.Planning.Forecasting;
+using GitOpsOperator.Domains.Etcd.Planning.Ownership;
+using GitOpsOperator.Domains.Etcd.Planning.Rollout;
+using GitOpsOperator.Domains.Etcd.Planning.Security;
+using GitOpsOperator.Domains.Etcd.Spec.Options;
 using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Members;
-using GitOpsOperator.Reconcile.Plans;
+using GitOpsOperator.Reconcile.Plans.Text;
 using static GitOpsOperator.Domains.Etcd.Planning.CommonDecisions;
 
-namespace GitOpsOperator.Domains.Etcd.Planning;
+namespace GitOpsOperator.Domains.Etcd.Planning.Acceptance;
 
 /// <summary>
 /// Decides when the operator accepts a newer manifest from Git. The operator applies only the accepted manifest. Acceptance runs before the

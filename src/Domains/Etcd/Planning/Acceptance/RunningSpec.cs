@@ -1,8 +1,7 @@
-using GitOpsOperator.Domains.Etcd.Live;
-using GitOpsOperator.Domains.Etcd.Spec;
-using GitOpsOperator.Reconcile.Members;
+using GitOpsOperator.Domains.Etcd.Spec.Options;
+using GitOpsOperator.Domains.Etcd.Spec.Pods;
 
-namespace GitOpsOperator.Domains.Etcd.Planning;
+namespace GitOpsOperator.Domains.Etcd.Planning.Acceptance;
 
 /// <summary>
 /// Reconstructs the spec of a running cluster whose record ConfigMap is missing. The spec is inferred from the live members and the

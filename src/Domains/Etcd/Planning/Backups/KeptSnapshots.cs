@@ -1,12 +1,12 @@
-using GitOpsOperator.Domains.Etcd.Live;
-using GitOpsOperator.Domains.Etcd.Spec;
-using GitOpsOperator.Domains.Etcd.Steps;
-using GitOpsOperator.Reconcile.Backups;
+using GitOpsOperator.Domains.Etcd.Planning.Recovery;
+using GitOpsOperator.Domains.Etcd.Spec.Backups;
+using GitOpsOperator.Reconcile.Backups.Catalog;
+using GitOpsOperator.Reconcile.Backups.Scheduling;
 using GitOpsOperator.Reconcile.Decisions;
 using static GitOpsOperator.Domains.Etcd.Planning.CommonDecisions;
 using static GitOpsOperator.Reconcile.Decisions.Decision<GitOpsOperator.Domains.Etcd.Steps.EtcdStep>;
 
-namespace GitOpsOperator.Domains.Etcd.Planning;
+namespace GitOpsOperator.Domains.Etcd.Planning.Backups;
 
 /// <summary>Takes snapshots and maintains the list of snapshots in the cluster record.</summary>
 internal static class KeptSnapshots

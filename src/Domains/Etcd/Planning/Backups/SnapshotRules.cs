@@ -1,13 +1,10 @@
-using GitOpsOperator.Domains.Etcd.Live;
-using GitOpsOperator.Domains.Etcd.Spec;
-using GitOpsOperator.Domains.Etcd.Steps;
+using GitOpsOperator.Domains.Etcd.Planning.Membership;
 using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Members;
-using GitOpsOperator.Reconcile.Plans;
+using GitOpsOperator.Reconcile.Plans.Text;
 using static GitOpsOperator.Domains.Etcd.Planning.CommonDecisions;
 using static GitOpsOperator.Reconcile.Decisions.Decision<GitOpsOperator.Domains.Etcd.Steps.EtcdStep>;
 
-namespace GitOpsOperator.Domains.Etcd.Planning;
+namespace GitOpsOperator.Domains.Etcd.Planning.Backups;
 
 /// <summary>
 /// Takes and verifies a snapshot before the first member restarts with a different version. Once all members are upgraded, the old version

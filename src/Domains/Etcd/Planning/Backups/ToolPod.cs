@@ -1,10 +1,9 @@
-using GitOpsOperator.Domains.Etcd.Live;
-using GitOpsOperator.Domains.Etcd.Steps;
-using GitOpsOperator.Reconcile.Backups;
+using GitOpsOperator.Domains.Etcd.Planning.Membership;
+using GitOpsOperator.Reconcile.Backups.Catalog;
 using GitOpsOperator.Reconcile.Decisions;
 using static GitOpsOperator.Reconcile.Decisions.Decision<GitOpsOperator.Domains.Etcd.Steps.EtcdStep>;
 
-namespace GitOpsOperator.Domains.Etcd.Planning;
+namespace GitOpsOperator.Domains.Etcd.Planning.Backups;
 
 internal enum ToolPodState
 {

@@ -1,11 +1,7 @@
-using GitOpsOperator.Domains.Etcd.Live;
-using GitOpsOperator.Domains.Etcd.Spec;
-using GitOpsOperator.Domains.Etcd.Steps;
-using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Members;
+using GitOpsOperator.Domains.Etcd.Planning.Security;
 using GitOpsOperator.Reconcile.Plans;
 
-namespace GitOpsOperator.Domains.Etcd.Planning;
+namespace GitOpsOperator.Domains.Etcd.Planning.Forecasting;
 
 /// <summary>
 /// Determines how a manifest change affects clients. A step contains only the new settings, so the previous manifest is needed to find the

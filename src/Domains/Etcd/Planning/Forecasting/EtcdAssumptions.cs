@@ -1,10 +1,10 @@
-using GitOpsOperator.Domains.Etcd.Live;
-using GitOpsOperator.Domains.Etcd.Spec;
-using GitOpsOperator.Domains.Etcd.Steps;
+using GitOpsOperator.Domains.Etcd.Planning.Backups;
+using GitOpsOperator.Domains.Etcd.Planning.Rollout;
+using GitOpsOperator.Domains.Etcd.Spec.Backups;
 using GitOpsOperator.Reconcile.Plans;
-using GitOpsOperator.Reconcile.Status;
+using GitOpsOperator.Reconcile.Status.Text;
 
-namespace GitOpsOperator.Domains.Etcd.Planning;
+namespace GitOpsOperator.Domains.Etcd.Planning.Forecasting;
 
 /// <summary>Lists the assumptions that are specific to one change. The manual lists those that apply to every plan.</summary>
 internal static class EtcdAssumptions

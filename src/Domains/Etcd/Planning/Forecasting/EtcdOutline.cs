@@ -1,8 +1,6 @@
-using GitOpsOperator.Domains.Etcd.Steps;
-using GitOpsOperator.Reconcile.Decisions;
 using GitOpsOperator.Reconcile.Plans;
 
-namespace GitOpsOperator.Domains.Etcd.Planning;
+namespace GitOpsOperator.Domains.Etcd.Planning.Forecasting;
 
 /// <summary>Summarizes a plan. Consecutive steps that make the same change to several members become one line.</summary>
 internal static class EtcdOutline

@@ -1,9 +1,7 @@
-using GitOpsOperator.Domains.Etcd.Live;
-using GitOpsOperator.Domains.Etcd.Spec;
-using GitOpsOperator.Domains.Etcd.Steps;
+using GitOpsOperator.Domains.Etcd.Planning.Rollout;
 using GitOpsOperator.Reconcile.Plans;
 
-namespace GitOpsOperator.Domains.Etcd.Planning;
+namespace GitOpsOperator.Domains.Etcd.Planning.Forecasting;
 
 /// <summary>Describes what a plan changes, and counts the affected members.</summary>
 internal static class EtcdPlanSummary

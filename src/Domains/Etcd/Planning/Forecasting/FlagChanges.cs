@@ -1,8 +1,8 @@
-using GitOpsOperator.Domains.Etcd.Spec;
-using GitOpsOperator.Reconcile.Engine;
+using GitOpsOperator.Domains.Etcd.Spec.Options;
+using GitOpsOperator.Reconcile.Engine.Contract;
 using GitOpsOperator.Reconcile.Plans;
 
-namespace GitOpsOperator.Domains.Etcd.Planning;
+namespace GitOpsOperator.Domains.Etcd.Planning.Forecasting;
 
 /// <summary>Pairs etcd's flags with their rules. An upgrade renames experimental flags, so each setting gets its newest name.</summary>
 internal static class FlagChanges

@@ -1,8 +1,8 @@
-using GitOpsOperator.Domains.Etcd.Live;
-using GitOpsOperator.Domains.Etcd.Steps;
+using GitOpsOperator.Domains.Etcd.Planning.Lifecycle;
+using GitOpsOperator.Domains.Etcd.Planning.Rollout;
 using GitOpsOperator.Reconcile.Plans;
 
-namespace GitOpsOperator.Domains.Etcd.Planning;
+namespace GitOpsOperator.Domains.Etcd.Planning.Forecasting;
 
 /// <summary>
 /// Corrects the verdict of a plan that would present an unaccepted manifest as applied. A hibernating cluster accepts no manifest. In

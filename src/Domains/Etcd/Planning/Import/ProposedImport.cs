@@ -1,8 +1,6 @@
-using GitOpsOperator.Domains.Etcd.Live;
-using GitOpsOperator.Reconcile.Decisions;
 using GitOpsOperator.Reconcile.Plans;
 
-namespace GitOpsOperator.Domains.Etcd.Planning;
+namespace GitOpsOperator.Domains.Etcd.Planning.Import;
 
 /// <summary>
 /// Builds the plan for a pull request that imports an etcd cluster. The operator does not contact the source cluster before the merge.

@@ -1,13 +1,20 @@
-using GitOpsOperator.Domains.Etcd.Live;
-using GitOpsOperator.Domains.Etcd.Rendering;
-using GitOpsOperator.Domains.Etcd.Spec;
-using GitOpsOperator.Domains.Etcd.Steps;
+using GitOpsOperator.Domains.Etcd.Drifts;
+using GitOpsOperator.Domains.Etcd.Planning.Acceptance;
+using GitOpsOperator.Domains.Etcd.Planning.Backups;
+using GitOpsOperator.Domains.Etcd.Planning.Import;
+using GitOpsOperator.Domains.Etcd.Planning.Maintenance;
+using GitOpsOperator.Domains.Etcd.Planning.Membership;
+using GitOpsOperator.Domains.Etcd.Planning.Ownership;
+using GitOpsOperator.Domains.Etcd.Planning.Recovery;
+using GitOpsOperator.Domains.Etcd.Planning.Rollout;
+using GitOpsOperator.Domains.Etcd.Planning.Security;
+using GitOpsOperator.Domains.Etcd.Spec.Backups;
 using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Plans;
+using GitOpsOperator.Reconcile.Plans.Text;
 using static GitOpsOperator.Domains.Etcd.Planning.CommonDecisions;
 using static GitOpsOperator.Reconcile.Decisions.Decision<GitOpsOperator.Domains.Etcd.Steps.EtcdStep>;
 
-namespace GitOpsOperator.Domains.Etcd.Planning;
+namespace GitOpsOperator.Domains.Etcd.Planning.Lifecycle;
 
 /// <summary>
 /// Bootstraps a cluster from its first member, which is called the seed. All other members join as learners. The seed uses

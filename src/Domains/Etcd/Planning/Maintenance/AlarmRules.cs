@@ -1,8 +1,6 @@
-using GitOpsOperator.Domains.Etcd.Live;
-using GitOpsOperator.Domains.Etcd.Steps;
 using static GitOpsOperator.Reconcile.Decisions.Decision<GitOpsOperator.Domains.Etcd.Steps.EtcdStep>;
 
-namespace GitOpsOperator.Domains.Etcd.Planning;
+namespace GitOpsOperator.Domains.Etcd.Planning.Maintenance;
 
 /// <summary>
 /// The rules for all kinds of etcd alarms. etcd rejects all writes while an alarm is active. An alarm remains active until it is disarmed,

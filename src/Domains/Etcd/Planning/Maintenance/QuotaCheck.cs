@@ -1,8 +1,9 @@
-using GitOpsOperator.Domains.Etcd.Live;
-using GitOpsOperator.Domains.Etcd.Spec;
+using GitOpsOperator.Domains.Etcd.Planning.Backups;
+using GitOpsOperator.Domains.Etcd.Spec.Backups;
+using GitOpsOperator.Domains.Etcd.Spec.Pods;
 using GitOpsOperator.Reconcile.Decisions;
 
-namespace GitOpsOperator.Domains.Etcd.Planning;
+namespace GitOpsOperator.Domains.Etcd.Planning.Maintenance;
 
 /// <summary>Decides whether a database fits a quota, for restores, imports and quota reductions.</summary>
 internal static class QuotaCheck

@@ -1,6 +1,6 @@
 using GitOpsOperator.Reconcile.Decisions;
 
-namespace GitOpsOperator.Domains.Etcd.Planning;
+namespace GitOpsOperator.Domains.Etcd.Planning.Membership;
 
 /// <summary>The result of one quorum safety check.</summary>
 /// <param name="Rule">The rule that is checked. The planner reports this rule as the blocker if a failure is not transient.</param>

@@ -1,8 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using GitOpsOperator.Domains.Etcd.Live;
 
-namespace GitOpsOperator.Domains.Etcd.Planning;
+namespace GitOpsOperator.Domains.Etcd.Planning.Membership;
 
 /// <summary>Explains why members are not running, based on node status, pod status and container termination messages.</summary>
 internal static class MemberDiagnostics

@@ -1,6 +1,4 @@
-using GitOpsOperator.Domains.Etcd.Live;
-
-namespace GitOpsOperator.Domains.Etcd.Planning;
+namespace GitOpsOperator.Domains.Etcd.Planning.Membership;
 
 /// <summary>Keeps the voters spread across nodes and zones when members leave.</summary>
 internal static class MemberPlacement

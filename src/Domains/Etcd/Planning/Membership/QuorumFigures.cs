@@ -1,7 +1,6 @@
-using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Reconcile.Plans;
 
-namespace GitOpsOperator.Domains.Etcd.Planning;
+namespace GitOpsOperator.Domains.Etcd.Planning.Membership;
 
 /// <summary>Computes the quorum-related numbers that a plan shows for the cluster before and after each step.</summary>
 internal static class QuorumFigures

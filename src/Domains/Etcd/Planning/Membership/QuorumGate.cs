@@ -1,8 +1,8 @@
-using GitOpsOperator.Domains.Etcd.Live;
-using GitOpsOperator.Domains.Etcd.Steps;
+using GitOpsOperator.Domains.Etcd.Planning.Maintenance;
 using GitOpsOperator.Reconcile.Decisions;
+using GitOpsOperator.Specs.Text;
 
-namespace GitOpsOperator.Domains.Etcd.Planning;
+namespace GitOpsOperator.Domains.Etcd.Planning.Membership;
 
 /// <summary>Checks whether a step that changes etcd may run now.</summary>
 internal delegate GateResult QuorumGate(EtcdPlanningContext context, IGatedStep step);

@@ -1,10 +1,9 @@
-using GitOpsOperator.Domains.Etcd.Live;
-using GitOpsOperator.Domains.Etcd.Steps;
+using GitOpsOperator.Domains.Etcd.Planning.Lifecycle;
 using GitOpsOperator.Reconcile.Decisions;
 using static GitOpsOperator.Domains.Etcd.Planning.CommonDecisions;
 using static GitOpsOperator.Reconcile.Decisions.Decision<GitOpsOperator.Domains.Etcd.Steps.EtcdStep>;
 
-namespace GitOpsOperator.Domains.Etcd.Planning;
+namespace GitOpsOperator.Domains.Etcd.Planning.Membership;
 
 /// <summary>
 /// Replaces a broken member. The broken member is removed before the new member is added, because many etcd releases reject an addition

@@ -1,12 +1,9 @@
-using GitOpsOperator.Domains.Etcd.Live;
-using GitOpsOperator.Domains.Etcd.Steps;
 using GitOpsOperator.Drift.Owners;
-using GitOpsOperator.Reconcile.Objects;
+using GitOpsOperator.Reconcile.Objects.Writing;
 using GitOpsOperator.Reconcile.Plans;
-using GitOpsOperator.Reconcile.Preflight;
-using k8s.Models;
+using GitOpsOperator.Reconcile.Preflight.Admission;
 
-namespace GitOpsOperator.Domains.Etcd.Planning;
+namespace GitOpsOperator.Domains.Etcd.Planning.Ownership;
 
 /// <summary>Marks the refused writes for which the rules have another course, such as a restart that keeps the old volume size.</summary>
 internal static class RefusalFacts

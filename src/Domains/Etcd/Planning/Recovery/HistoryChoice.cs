@@ -1,6 +1,6 @@
-using GitOpsOperator.Domains.Etcd.Live;
+using GitOpsOperator.Domains.Etcd.Live.Observing;
 
-namespace GitOpsOperator.Domains.Etcd.Planning;
+namespace GitOpsOperator.Domains.Etcd.Planning.Recovery;
 
 /// <summary>
 /// Evaluates a user's choice between two diverged Raft histories of a cluster. The choice is an approval in Git that identifies the members

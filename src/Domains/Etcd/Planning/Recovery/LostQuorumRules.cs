@@ -1,12 +1,14 @@
-using GitOpsOperator.Domains.Etcd.Live;
-using GitOpsOperator.Domains.Etcd.Spec;
-using GitOpsOperator.Domains.Etcd.Steps;
-using GitOpsOperator.Reconcile.Backups;
+using GitOpsOperator.Domains.Etcd.Planning.Acceptance;
+using GitOpsOperator.Domains.Etcd.Planning.Membership;
+using GitOpsOperator.Domains.Etcd.Planning.Rollout;
+using GitOpsOperator.Domains.Etcd.Spec.Backups;
+using GitOpsOperator.Reconcile.Backups.Catalog;
+using GitOpsOperator.Reconcile.Backups.Settings;
 using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Members;
+using GitOpsOperator.Reconcile.Decisions.Approvals;
 using static GitOpsOperator.Reconcile.Decisions.Decision<GitOpsOperator.Domains.Etcd.Steps.EtcdStep>;
 
-namespace GitOpsOperator.Domains.Etcd.Planning;
+namespace GitOpsOperator.Domains.Etcd.Planning.Recovery;
 
 /// <summary>
 /// Offers to recover a cluster that has permanently lost quorum, either from a surviving member or from a snapshot. Every recovery option

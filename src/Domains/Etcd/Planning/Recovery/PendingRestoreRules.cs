@@ -1,9 +1,7 @@
-using GitOpsOperator.Domains.Etcd.Live;
-using GitOpsOperator.Domains.Etcd.Steps;
 using GitOpsOperator.Reconcile.Decisions;
 using static GitOpsOperator.Reconcile.Decisions.Decision<GitOpsOperator.Domains.Etcd.Steps.EtcdStep>;
 
-namespace GitOpsOperator.Domains.Etcd.Planning;
+namespace GitOpsOperator.Domains.Etcd.Planning.Recovery;
 
 /// <summary>
 /// Continues repairs and backups while a restore of the cluster is blocked or postponed. The restore can wait for days. Meanwhile, the

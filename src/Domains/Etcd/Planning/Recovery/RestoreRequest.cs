@@ -1,12 +1,14 @@
-using GitOpsOperator.Domains.Etcd.Live;
-using GitOpsOperator.Domains.Etcd.Spec;
-using GitOpsOperator.Reconcile.Backups;
+using GitOpsOperator.Domains.Etcd.Planning.Backups;
+using GitOpsOperator.Domains.Etcd.Planning.Maintenance;
+using GitOpsOperator.Domains.Etcd.Planning.Rollout;
+using GitOpsOperator.Domains.Etcd.Planning.Security;
+using GitOpsOperator.Domains.Etcd.Spec.Backups;
+using GitOpsOperator.Reconcile.Backups.Catalog;
 using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Members;
 using static GitOpsOperator.Domains.Etcd.Planning.CommonDecisions;
 using static GitOpsOperator.Reconcile.Decisions.Decision<GitOpsOperator.Domains.Etcd.Steps.EtcdStep>;
 
-namespace GitOpsOperator.Domains.Etcd.Planning;
+namespace GitOpsOperator.Domains.Etcd.Planning.Recovery;
 
 /// <summary>Validates <c>spec.restore</c> for a running cluster, and computes the approval that the restore requires.</summary>
 internal static class RestoreRequest

@@ -1,7 +1,6 @@
-using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Reconcile.Decisions;
 
-namespace GitOpsOperator.Domains.Etcd.Planning;
+namespace GitOpsOperator.Domains.Etcd.Planning.Rollout;
 
 /// <summary>Checks whether a running cluster can move to another etcd version one member at a time.</summary>
 public static class EtcdVersionRules

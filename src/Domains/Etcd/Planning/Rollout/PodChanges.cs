@@ -1,7 +1,6 @@
 using System.Text.Json.Nodes;
-using GitOpsOperator.Reconcile.Members;
 
-namespace GitOpsOperator.Domains.Etcd.Planning;
+namespace GitOpsOperator.Domains.Etcd.Planning.Rollout;
 
 /// <summary>Describes the pod settings that a commit changes, for display in a plan.</summary>
 internal static class PodChanges

@@ -1,11 +1,7 @@
-using GitOpsOperator.Domains.Etcd.Live;
-using GitOpsOperator.Domains.Etcd.Rendering;
-using GitOpsOperator.Domains.Etcd.Spec;
-using GitOpsOperator.Domains.Etcd.Steps;
-using GitOpsOperator.Reconcile.Members;
-using GitOpsOperator.Reconcile.Objects;
+using GitOpsOperator.Domains.Etcd.Steps.Certificates;
+using GitOpsOperator.Reconcile.Objects.Caching;
 
-namespace GitOpsOperator.Domains.Etcd.Planning;
+namespace GitOpsOperator.Domains.Etcd.Planning.Security;
 
 /// <summary>
 /// Determines which members and clients need a new certificate or trust bundle. A certificate is issued only after its signing CA is

@@ -1,10 +1,7 @@
-using GitOpsOperator.Domains.Etcd.Live;
-using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Members;
 using GitOpsOperator.Reconcile.Plans;
 
-namespace GitOpsOperator.Domains.Etcd.Planning;
+namespace GitOpsOperator.Domains.Etcd.Planning.Security;
 
 /// <summary>Finds the changes that expose the keys. etcd requires a client certificate only if it requires TLS.</summary>
 internal static class ExposureRules

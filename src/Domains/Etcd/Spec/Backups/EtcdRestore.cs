@@ -1,7 +1,7 @@
 using System.Text.Json.Serialization;
-using GitOpsOperator.Reconcile.Backups;
+using GitOpsOperator.Reconcile.Backups.Settings;
 
-namespace GitOpsOperator.Domains.Etcd.Spec;
+namespace GitOpsOperator.Domains.Etcd.Spec.Backups;
 
 /// <summary>
 /// The source of a cluster's initial data: a snapshot file on a PVC, a snapshot in an object store, or another running etcd cluster.

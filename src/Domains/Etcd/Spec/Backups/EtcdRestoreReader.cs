@@ -1,10 +1,9 @@
 using System.Text.RegularExpressions;
-using GitOpsOperator.Reconcile.Backups;
-using GitOpsOperator.Reconcile.Members;
+using GitOpsOperator.Reconcile.Backups.Settings;
 using GitOpsOperator.Specs.Kubernetes;
 using GitOpsOperator.Specs.Yaml;
 
-namespace GitOpsOperator.Domains.Etcd.Spec;
+namespace GitOpsOperator.Domains.Etcd.Spec.Backups;
 
 internal static partial class EtcdRestoreReader
 {

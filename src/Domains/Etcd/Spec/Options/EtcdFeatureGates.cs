@@ -1,4 +1,4 @@
-namespace GitOpsOperator.Domains.Etcd.Spec;
+namespace GitOpsOperator.Domains.Etcd.Spec.Options;
 
 /// <summary>
 /// The names that each etcd release accepts in the <c>feature-gates</c> flag. etcd fails to start with any other name. The list is based on

@@ -1,4 +1,4 @@
-namespace GitOpsOperator.Domains.Etcd.Spec;
+namespace GitOpsOperator.Domains.Etcd.Spec.Options;
 
 /// <summary>Detects flags that are valid individually but that etcd rejects in combination.</summary>
 internal static class EtcdFlagConflicts

@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 
-namespace GitOpsOperator.Domains.Etcd.Spec;
+namespace GitOpsOperator.Domains.Etcd.Spec.Options;
 
 /// <summary>Validates the values of etcd flags. etcd fails to start if a value is invalid.</summary>
 internal static partial class EtcdFlagValueValidator

@@ -1,6 +1,6 @@
 using System.Text.Json.Serialization;
 
-namespace GitOpsOperator.Domains.Etcd.Spec;
+namespace GitOpsOperator.Domains.Etcd.Spec.Options;
 
 /// <summary>The etcd settings in <c>spec.options</c>. A null property selects the default of etcd or of the operator.</summary>
 public sealed record EtcdOptions

@@ -1,9 +1,10 @@
 using System.Text.RegularExpressions;
+using GitOpsOperator.Specs.Findings;
 using GitOpsOperator.Specs.Kubernetes;
 using GitOpsOperator.Specs.Reading;
 using GitOpsOperator.Specs.Yaml;
 
-namespace GitOpsOperator.Domains.Etcd.Spec;
+namespace GitOpsOperator.Domains.Etcd.Spec.Options;
 
 internal static partial class EtcdOptionsReader
 {

@@ -1,4 +1,4 @@
-namespace GitOpsOperator.Domains.Etcd.Spec;
+namespace GitOpsOperator.Domains.Etcd.Spec.Options;
 
 /// <summary>The etcd flags that manifests must not set, because the operator sets them or depends on their defaults.</summary>
 internal static class EtcdOwnedFlags

@@ -1,6 +1,7 @@
 using System.Text.Json.Serialization;
+using GitOpsOperator.Specs.Values;
 
-namespace GitOpsOperator.Domains.Etcd.Spec;
+namespace GitOpsOperator.Domains.Etcd.Spec.Security;
 
 /// <summary>
 /// The users and roles for etcd's role-based access control (https://etcd.io/docs/latest/op-guide/authentication/rbac/). etcd identifies a

@@ -1,4 +1,4 @@
-namespace GitOpsOperator.Domains.Etcd.Spec;
+namespace GitOpsOperator.Domains.Etcd.Spec.Security;
 
 /// <summary>The cipher suites that etcd accepts, named as in Go's crypto/tls package.</summary>
 internal static class EtcdCipherSuites

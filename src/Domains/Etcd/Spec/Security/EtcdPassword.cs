@@ -1,6 +1,6 @@
 using System.Text.Json.Serialization;
 
-namespace GitOpsOperator.Domains.Etcd.Spec;
+namespace GitOpsOperator.Domains.Etcd.Spec.Security;
 
 /// <summary>The location of an etcd user's password. This type never contains the password itself.</summary>
 /// <param name="Secret">The name of a Secret in the cluster's namespace.</param>

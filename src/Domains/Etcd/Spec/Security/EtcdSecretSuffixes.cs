@@ -1,4 +1,4 @@
-namespace GitOpsOperator.Domains.Etcd.Spec;
+namespace GitOpsOperator.Domains.Etcd.Spec.Security;
 
 /// <summary>The suffixes that are appended to the cluster name to form the names of its Secrets.</summary>
 internal static class EtcdSecretSuffixes

@@ -1,8 +1,7 @@
 using System.Text.Json.Serialization;
-using GitOpsOperator.Reconcile.Members;
 using GitOpsOperator.Specs.Reading;
 
-namespace GitOpsOperator.Domains.Etcd.Spec;
+namespace GitOpsOperator.Domains.Etcd.Spec.Security;
 
 /// <summary>The settings in <c>spec.tls</c>. An empty mapping requires mutual TLS for both peer and client connections.</summary>
 public sealed record EtcdTls

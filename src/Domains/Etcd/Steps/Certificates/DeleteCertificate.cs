@@ -1,5 +1,4 @@
-using GitOpsOperator.Domains.Etcd.Live;
-using GitOpsOperator.Reconcile.Decisions;
+using GitOpsOperator.Domains.Etcd.Steps.Certificates;
 
 namespace GitOpsOperator.Domains.Etcd.Steps;
 

@@ -1,9 +1,4 @@
-using GitOpsOperator.Domains.Etcd.Live;
-using GitOpsOperator.Domains.Etcd.Rendering;
-using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Members;
-using GitOpsOperator.Reconcile.Objects;
-using k8s.Models;
+using GitOpsOperator.Reconcile.Objects.Writing;
 
 namespace GitOpsOperator.Domains.Etcd.Steps;
 

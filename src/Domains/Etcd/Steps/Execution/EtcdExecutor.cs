@@ -1,12 +1,11 @@
-using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Live.Access;
+using GitOpsOperator.Domains.Etcd.Steps.Members;
 using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Reconcile.Backups;
-using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Objects;
+using GitOpsOperator.Reconcile.Objects.Writing;
 using k8s;
 
-namespace GitOpsOperator.Domains.Etcd.Steps;
+namespace GitOpsOperator.Domains.Etcd.Steps.Execution;
 
 /// <summary>Executes a single step and distinguishes transient rejections from real failures.</summary>
 public sealed class EtcdExecutor(

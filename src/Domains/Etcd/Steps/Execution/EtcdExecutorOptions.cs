@@ -1,8 +1,7 @@
-using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Live.Access;
-using GitOpsOperator.Reconcile.Objects;
+using GitOpsOperator.Reconcile.Objects.Writing;
 
-namespace GitOpsOperator.Domains.Etcd.Steps;
+namespace GitOpsOperator.Domains.Etcd.Steps.Execution;
 
 public sealed record EtcdExecutorOptions
 {
@@ -22,7 +21,7 @@ public sealed record EtcdExecutorOptions
     /// The state of the operator's leader election. The executor verifies leadership before a step starts and again right before each
     /// change is sent.
     /// </summary>
-    public ILeadership Leadership { get; init; } = Reconcile.Objects.Leadership.Unconditional;
+    public ILeadership Leadership { get; init; } = GitOpsOperator.Reconcile.Objects.Writing.Leadership.Unconditional;
 
     /// <summary>
     /// Returns the <see cref="Freshness"/> for the timeout of a call to a member. With hung members, the observation and a step's final

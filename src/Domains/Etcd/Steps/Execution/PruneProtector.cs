@@ -1,13 +1,12 @@
-using GitOpsOperator.Domains.Etcd.Spec;
+using GitOpsOperator.Domains.Etcd.Spec.Pods;
 using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Drift.Owners;
-using GitOpsOperator.Reconcile.Engine;
-using GitOpsOperator.Reconcile.Objects;
+using GitOpsOperator.Reconcile.Engine.Loop;
+using GitOpsOperator.Reconcile.Objects.Writing;
 using k8s;
-using k8s.Models;
 using Microsoft.Extensions.Logging;
 
-namespace GitOpsOperator.Domains.Etcd.Steps;
+namespace GitOpsOperator.Domains.Etcd.Steps.Execution;
 
 /// <summary>
 /// Adds the <see cref="PruneProtection"/> annotations to existing objects. These are the objects of earlier operator releases, and the PVCs

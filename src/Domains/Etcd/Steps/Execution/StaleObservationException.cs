@@ -1,4 +1,4 @@
-namespace GitOpsOperator.Domains.Etcd.Steps;
+namespace GitOpsOperator.Domains.Etcd.Steps.Execution;
 
 /// <summary>
 /// Thrown when a step is based on an observation of the cluster that is too old to act on. This can happen if the operator process was

@@ -1,7 +1,4 @@
-using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Live.Access;
-using GitOpsOperator.Reconcile.Decisions;
-using k8s.Models;
 
 namespace GitOpsOperator.Domains.Etcd.Steps;
 

@@ -1,8 +1,4 @@
-using GitOpsOperator.Domains.Etcd.Live;
-using GitOpsOperator.Domains.Etcd.Rendering;
-using GitOpsOperator.Drift.Comparison;
-using GitOpsOperator.Reconcile.Decisions;
-using k8s.Models;
+using GitOpsOperator.Drift.Comparison.Adoption;
 
 namespace GitOpsOperator.Domains.Etcd.Steps;
 

@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 
-namespace GitOpsOperator.Domains.Etcd.Steps;
+namespace GitOpsOperator.Domains.Etcd.Steps.Members;
 
 /// <summary>
 /// Waits a fixed time for the DNS name of a joining member's pod to be published. The operator does not query DNS, because the operator may

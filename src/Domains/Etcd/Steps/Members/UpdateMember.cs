@@ -1,12 +1,8 @@
-using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Live.Access;
-using GitOpsOperator.Domains.Etcd.Rendering;
-using GitOpsOperator.Domains.Etcd.Spec;
+using GitOpsOperator.Domains.Etcd.Spec.Pods;
 using GitOpsOperator.Drift.Comparison;
 using GitOpsOperator.Drift.Owners;
-using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Objects;
-using k8s.Models;
+using GitOpsOperator.Reconcile.Objects.Writing;
 
 namespace GitOpsOperator.Domains.Etcd.Steps;
 

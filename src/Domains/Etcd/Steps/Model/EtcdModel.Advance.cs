@@ -1,8 +1,6 @@
-using GitOpsOperator.Domains.Etcd.Live;
-using GitOpsOperator.Domains.Etcd.Spec;
-using GitOpsOperator.Reconcile.Members;
+using GitOpsOperator.Domains.Etcd.Spec.Pods;
 
-namespace GitOpsOperator.Domains.Etcd.Steps;
+namespace GitOpsOperator.Domains.Etcd.Steps.Model;
 
 /// <summary>Models the changes that Kubernetes and etcd make without the operator.</summary>
 public sealed partial record EtcdModel

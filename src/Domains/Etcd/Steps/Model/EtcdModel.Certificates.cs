@@ -1,8 +1,4 @@
-using GitOpsOperator.Domains.Etcd.Live;
-using GitOpsOperator.Domains.Etcd.Spec;
-using GitOpsOperator.Reconcile.Members;
-
-namespace GitOpsOperator.Domains.Etcd.Steps;
+namespace GitOpsOperator.Domains.Etcd.Steps.Model;
 
 /// <summary>Models which CAs are trusted, and which members and clients have loaded their certificates.</summary>
 public sealed partial record EtcdModel

@@ -1,6 +1,4 @@
-using GitOpsOperator.Domains.Etcd.Live;
-
-namespace GitOpsOperator.Domains.Etcd.Steps;
+namespace GitOpsOperator.Domains.Etcd.Steps.Model;
 
 /// <summary>Models leader elections and the Raft log.</summary>
 public sealed partial record EtcdModel

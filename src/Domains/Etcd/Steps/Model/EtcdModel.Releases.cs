@@ -1,7 +1,4 @@
-using GitOpsOperator.Domains.Etcd.Live;
-using GitOpsOperator.Domains.Etcd.Spec;
-
-namespace GitOpsOperator.Domains.Etcd.Steps;
+namespace GitOpsOperator.Domains.Etcd.Steps.Model;
 
 /// <summary>Models etcd's rules for clusters with mixed versions (server/etcdserver/version/monitor.go).</summary>
 public sealed partial record EtcdModel

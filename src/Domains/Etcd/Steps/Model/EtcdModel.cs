@@ -1,9 +1,6 @@
-using GitOpsOperator.Domains.Etcd.Live;
-using GitOpsOperator.Domains.Etcd.Rendering;
-using GitOpsOperator.Domains.Etcd.Spec;
-using GitOpsOperator.Reconcile.Members;
+using GitOpsOperator.Domains.Etcd.Live.Observing;
 
-namespace GitOpsOperator.Domains.Etcd.Steps;
+namespace GitOpsOperator.Domains.Etcd.Steps.Model;
 
 /// <summary>
 /// Simulates the effect of each step and the normal reaction of Kubernetes and etcd, without side effects. The model is used to compute

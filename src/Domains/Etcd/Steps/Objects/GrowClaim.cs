@@ -1,5 +1,4 @@
-using GitOpsOperator.Domains.Etcd.Live;
-using GitOpsOperator.Reconcile.Decisions;
+using GitOpsOperator.Specs.Values;
 
 namespace GitOpsOperator.Domains.Etcd.Steps;
 

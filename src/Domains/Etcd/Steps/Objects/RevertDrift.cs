@@ -1,6 +1,5 @@
-using GitOpsOperator.Domains.Etcd.Live;
-using GitOpsOperator.Domains.Etcd.Rendering;
-using GitOpsOperator.Reconcile.Decisions;
+using GitOpsOperator.Domains.Etcd.Drifts;
+using GitOpsOperator.Domains.Etcd.Live.Timers;
 
 namespace GitOpsOperator.Domains.Etcd.Steps;
 

@@ -1,6 +1,7 @@
-using GitOpsOperator.Domains.Etcd.Live;
-using GitOpsOperator.Domains.Etcd.Spec;
-using GitOpsOperator.Reconcile.Decisions;
+using GitOpsOperator.Domains.Etcd.Live.Observing;
+using GitOpsOperator.Domains.Etcd.Live.Timers;
+using GitOpsOperator.Domains.Etcd.Spec.Backups;
+using GitOpsOperator.Domains.Etcd.Steps.Snapshots;
 
 namespace GitOpsOperator.Domains.Etcd.Steps;
 

@@ -1,7 +1,6 @@
-using GitOpsOperator.Domains.Etcd.Live;
-using GitOpsOperator.Domains.Etcd.Rendering;
+using GitOpsOperator.Domains.Etcd.Steps.Snapshots;
 using GitOpsOperator.Reconcile.Backups;
-using GitOpsOperator.Reconcile.Decisions;
+using GitOpsOperator.Reconcile.Backups.Catalog;
 
 namespace GitOpsOperator.Domains.Etcd.Steps;
 

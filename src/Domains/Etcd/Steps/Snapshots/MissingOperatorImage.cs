@@ -1,6 +1,6 @@
 using GitOpsOperator.Reconcile.Decisions;
 
-namespace GitOpsOperator.Domains.Etcd.Steps;
+namespace GitOpsOperator.Domains.Etcd.Steps.Snapshots;
 
 internal static class MissingOperatorImage
 {

@@ -1,8 +1,6 @@
-using GitOpsOperator.Domains.Etcd.Live;
-using GitOpsOperator.Domains.Etcd.Rendering;
-using GitOpsOperator.Domains.Etcd.Spec;
-using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Members;
+using GitOpsOperator.Domains.Etcd.Spec.Backups;
+using GitOpsOperator.Domains.Etcd.Spec.Pods;
+using GitOpsOperator.Domains.Etcd.Steps.Snapshots;
 
 namespace GitOpsOperator.Domains.Etcd.Steps;
 

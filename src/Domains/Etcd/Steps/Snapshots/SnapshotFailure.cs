@@ -1,8 +1,6 @@
-using GitOpsOperator.Domains.Etcd.Live;
-using GitOpsOperator.Reconcile.Backups;
-using GitOpsOperator.Reconcile.Decisions;
+using GitOpsOperator.Reconcile.Backups.Scheduling;
 
-namespace GitOpsOperator.Domains.Etcd.Steps;
+namespace GitOpsOperator.Domains.Etcd.Steps.Snapshots;
 
 /// <summary>
 /// Produces the warning event for a failed scheduled, on-demand or rescue snapshot. Such a failure does not block the cluster, so no other

@@ -1,8 +1,5 @@
-using GitOpsOperator.Domains.Etcd.Live;
-using GitOpsOperator.Domains.Etcd.Rendering;
-using GitOpsOperator.Domains.Etcd.Spec;
+using GitOpsOperator.Domains.Etcd.Steps.Snapshots;
 using GitOpsOperator.Reconcile.Backups;
-using GitOpsOperator.Reconcile.Decisions;
 
 namespace GitOpsOperator.Domains.Etcd.Steps;
 

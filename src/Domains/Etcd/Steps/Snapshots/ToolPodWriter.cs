@@ -1,8 +1,6 @@
-using GitOpsOperator.Domains.Etcd.Rendering;
-using GitOpsOperator.Reconcile.Objects;
-using k8s.Models;
+using GitOpsOperator.Reconcile.Objects.Writing;
 
-namespace GitOpsOperator.Domains.Etcd.Steps;
+namespace GitOpsOperator.Domains.Etcd.Steps.Snapshots;
 
 internal static class ToolPodWriter
 {

@@ -1,6 +1,3 @@
-using GitOpsOperator.Domains.Etcd.Live;
-using GitOpsOperator.Reconcile.Decisions;
-
 namespace GitOpsOperator.Domains.Etcd.Steps;
 
 public abstract partial record EtcdStep

@@ -1,4 +1,3 @@
-using GitOpsOperator.Domains.Prometheus.Spec;
 using static GitOpsOperator.Domains.Prometheus.Configuration.Discovery.DiscoveryBuilders;
 
 namespace GitOpsOperator.Domains.Prometheus.Configuration.Discovery;

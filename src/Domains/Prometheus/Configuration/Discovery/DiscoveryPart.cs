@@ -1,6 +1,3 @@
-using GitOpsOperator.Domains.Prometheus.Spec;
-using GitOpsOperator.Specs.Kubernetes;
-
 namespace GitOpsOperator.Domains.Prometheus.Configuration.Discovery;
 
 /// <param name="Namespace">The namespace of the Secrets that the entry refers to.</param>

@@ -1,4 +1,4 @@
-namespace GitOpsOperator.Domains.Prometheus.Configuration;
+namespace GitOpsOperator.Domains.Prometheus.Configuration.Jobs;
 
 /// <summary>
 /// Renders the jobs in <c>additionalScrapeConfigs</c>, which use the native Prometheus format. The operator adds sharding rules and

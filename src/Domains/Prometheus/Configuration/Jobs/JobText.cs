@@ -1,9 +1,7 @@
 using System.Runtime.CompilerServices;
 using System.Text;
-using GitOpsOperator.Domains.Prometheus.Live;
-using GitOpsOperator.Specs.Kubernetes;
 
-namespace GitOpsOperator.Domains.Prometheus.Configuration;
+namespace GitOpsOperator.Domains.Prometheus.Configuration.Jobs;
 
 /// <summary>
 /// A job serialized as an item of <c>scrape_configs</c>. The text is cached, so each rendered job is serialized only once.

@@ -1,6 +1,4 @@
-using GitOpsOperator.Specs.Kubernetes;
-
-namespace GitOpsOperator.Domains.Prometheus.Configuration;
+namespace GitOpsOperator.Domains.Prometheus.Configuration.Jobs;
 
 /// <summary>Renders one job for each endpoint of a PodMonitor. Each job scrapes the selected pods.</summary>
 internal static class PodMonitorJob

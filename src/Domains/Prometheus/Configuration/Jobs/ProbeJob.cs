@@ -1,6 +1,4 @@
-using GitOpsOperator.Specs.Kubernetes;
-
-namespace GitOpsOperator.Domains.Prometheus.Configuration;
+namespace GitOpsOperator.Domains.Prometheus.Configuration.Jobs;
 
 /// <summary>Renders the job of a Probe. Prometheus scrapes the prober and passes the target as a URL parameter.</summary>
 internal static class ProbeJob

@@ -1,7 +1,4 @@
-using System.Text.RegularExpressions;
-using GitOpsOperator.Specs.Kubernetes;
-
-namespace GitOpsOperator.Domains.Prometheus.Configuration;
+namespace GitOpsOperator.Domains.Prometheus.Configuration.Jobs;
 
 internal static partial class Relabeling
 {

@@ -1,8 +1,6 @@
 using System.Runtime.CompilerServices;
-using GitOpsOperator.Domains.Prometheus.Live;
-using GitOpsOperator.Domains.Prometheus.Spec;
 
-namespace GitOpsOperator.Domains.Prometheus.Configuration;
+namespace GitOpsOperator.Domains.Prometheus.Configuration.Jobs;
 
 /// <summary>
 /// Caches the rendered scrape jobs of one Prometheus, so that only changed monitors are rendered again. A cached job depends only on the

@@ -1,7 +1,6 @@
 using GitOpsOperator.Domains.Prometheus.Configuration.Discovery;
-using GitOpsOperator.Specs.Kubernetes;
 
-namespace GitOpsOperator.Domains.Prometheus.Configuration;
+namespace GitOpsOperator.Domains.Prometheus.Configuration.Jobs;
 
 /// <summary>Renders the job of a ScrapeConfig, which can use any service discovery that Prometheus supports.</summary>
 internal static class ScrapeConfigJob

@@ -1,8 +1,6 @@
-using GitOpsOperator.Domains.Prometheus.Spec;
 using GitOpsOperator.Monitoring.Spec;
-using GitOpsOperator.Specs.Kubernetes;
 
-namespace GitOpsOperator.Domains.Prometheus.Configuration;
+namespace GitOpsOperator.Domains.Prometheus.Configuration.Jobs;
 
 internal static class ScrapeSettings
 {

@@ -1,6 +1,4 @@
-using GitOpsOperator.Specs.Kubernetes;
-
-namespace GitOpsOperator.Domains.Prometheus.Configuration;
+namespace GitOpsOperator.Domains.Prometheus.Configuration.Jobs;
 
 /// <summary>Renders one job for each endpoint of a ServiceMonitor. Each job scrapes the addresses of the selected Services.</summary>
 internal static class ServiceMonitorJob

@@ -1,7 +1,6 @@
 using System.Text;
-using GitOpsOperator.Domains.Prometheus.Live;
 
-namespace GitOpsOperator.Domains.Prometheus.Configuration;
+namespace GitOpsOperator.Domains.Prometheus.Configuration.Rules;
 
 /// <summary>
 /// Assigns rule files to ConfigMaps. Prometheus tracks alert state by file path, and the path includes the ConfigMap's name. Moving a file

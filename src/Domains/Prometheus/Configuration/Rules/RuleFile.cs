@@ -1,11 +1,8 @@
 using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
-using GitOpsOperator.Domains.Prometheus.Live;
-using GitOpsOperator.Domains.Prometheus.Live.Access;
-using GitOpsOperator.Domains.Prometheus.Spec;
-using GitOpsOperator.Specs.Kubernetes;
+using GitOpsOperator.Domains.Prometheus.Configuration.Jobs;
 
-namespace GitOpsOperator.Domains.Prometheus.Configuration;
+namespace GitOpsOperator.Domains.Prometheus.Configuration.Rules;
 
 public static class RuleFile
 {

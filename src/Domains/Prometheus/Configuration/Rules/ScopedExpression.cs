@@ -1,7 +1,6 @@
 using System.Text;
-using System.Text.RegularExpressions;
 
-namespace GitOpsOperator.Domains.Prometheus.Configuration;
+namespace GitOpsOperator.Domains.Prometheus.Configuration.Rules;
 
 /// <summary>
 /// Rewrites a PromQL expression so that it reads only series with a given label value. The rewrite adds a matcher for the label to each

@@ -1,7 +1,6 @@
-using System.Text.RegularExpressions;
-using GitOpsOperator.Specs.Kubernetes;
+using GitOpsOperator.Domains.Prometheus.Configuration.Jobs;
 
-namespace GitOpsOperator.Domains.Prometheus.Configuration;
+namespace GitOpsOperator.Domains.Prometheus.Configuration.Sections;
 
 /// <summary>Renders the <c>alerting</c> section. Prometheus discovers Alertmanagers through their Service.</summary>
 internal static class AlertingSection

@@ -1,6 +1,4 @@
-using GitOpsOperator.Specs.Kubernetes;
-
-namespace GitOpsOperator.Domains.Prometheus.Configuration;
+namespace GitOpsOperator.Domains.Prometheus.Configuration.Sections;
 
 internal static class OtlpSection
 {

@@ -1,6 +1,4 @@
-using GitOpsOperator.Specs.Kubernetes;
-
-namespace GitOpsOperator.Domains.Prometheus.Configuration;
+namespace GitOpsOperator.Domains.Prometheus.Configuration.Sections;
 
 /// <summary>
 /// Renders the <c>storage</c> section. The section includes the retention if the Prometheus version reads retention from the configuration.

@@ -1,4 +1,4 @@
-namespace GitOpsOperator.Domains.Prometheus.Configuration;
+namespace GitOpsOperator.Domains.Prometheus.Configuration.Sections;
 
 internal static class TracingSection
 {

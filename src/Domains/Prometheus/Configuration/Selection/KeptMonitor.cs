@@ -1,4 +1,4 @@
-namespace GitOpsOperator.Domains.Prometheus.Configuration;
+namespace GitOpsOperator.Domains.Prometheus.Configuration.Selection;
 
 /// <summary>The last known good jobs of a monitor whose current manifest cannot be used.</summary>
 /// <param name="Kind">The monitor's kind, such as <c>ServiceMonitor</c>.</param>

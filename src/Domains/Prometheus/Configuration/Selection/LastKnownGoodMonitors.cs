@@ -1,8 +1,7 @@
 using System.Runtime.CompilerServices;
-using GitOpsOperator.Domains.Prometheus.Live;
-using GitOpsOperator.Domains.Prometheus.Spec;
+using GitOpsOperator.Domains.Prometheus.Configuration.Jobs;
 
-namespace GitOpsOperator.Domains.Prometheus.Configuration;
+namespace GitOpsOperator.Domains.Prometheus.Configuration.Selection;
 
 /// <summary>
 /// Extracts the scrape jobs of each monitor from the last known good configuration. If a monitor fails to render, the operator keeps using

@@ -1,7 +1,6 @@
-using GitOpsOperator.Domains.Prometheus.Live;
-using GitOpsOperator.Domains.Prometheus.Spec;
+using GitOpsOperator.Domains.Prometheus.Configuration.Rules;
 
-namespace GitOpsOperator.Domains.Prometheus.Configuration;
+namespace GitOpsOperator.Domains.Prometheus.Configuration.Selection;
 
 /// <summary>
 /// Matches the last known good rule files with their PrometheusRules. The stored sources can omit a rule whose file is loaded. Older

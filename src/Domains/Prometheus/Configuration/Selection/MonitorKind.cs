@@ -1,4 +1,4 @@
-namespace GitOpsOperator.Domains.Prometheus.Configuration;
+namespace GitOpsOperator.Domains.Prometheus.Configuration.Selection;
 
 /// <param name="Resource">The plural resource name, as used in Kubernetes API paths.</param>
 internal sealed record MonitorKind(string Resource)

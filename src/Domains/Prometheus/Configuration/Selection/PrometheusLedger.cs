@@ -1,9 +1,7 @@
-using GitOpsOperator.Domains.Prometheus.Live;
-using GitOpsOperator.Domains.Prometheus.Spec;
 using GitOpsOperator.Monitoring.References;
 using GitOpsOperator.Monitoring.Selection;
 
-namespace GitOpsOperator.Domains.Prometheus.Configuration;
+namespace GitOpsOperator.Domains.Prometheus.Configuration.Selection;
 
 /// <summary>Records which form of each monitor and rule one rendering uses, and why.</summary>
 /// <param name="confirmedFiles">The last known good files, or null if no files have been loaded yet.</param>

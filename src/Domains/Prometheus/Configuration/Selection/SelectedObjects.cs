@@ -1,7 +1,6 @@
 using System.Runtime.CompilerServices;
-using GitOpsOperator.Domains.Prometheus.Spec;
 
-namespace GitOpsOperator.Domains.Prometheus.Configuration;
+namespace GitOpsOperator.Domains.Prometheus.Configuration.Selection;
 
 public static class SelectedObjects
 {

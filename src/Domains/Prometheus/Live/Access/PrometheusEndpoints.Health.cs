@@ -1,5 +1,4 @@
 using System.Text.Json;
-using GitOpsOperator.Monitoring.Live.Access;
 
 namespace GitOpsOperator.Domains.Prometheus.Live.Access;
 

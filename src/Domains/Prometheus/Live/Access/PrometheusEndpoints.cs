@@ -1,7 +1,4 @@
 using System.Text.Json;
-using System.Text.RegularExpressions;
-using GitOpsOperator.Domains.Prometheus.Spec;
-using GitOpsOperator.Monitoring.Live.Access;
 using GitOpsOperator.Reconcile.Connecting;
 
 namespace GitOpsOperator.Domains.Prometheus.Live.Access;

@@ -1,12 +1,12 @@
 using System.CommandLine;
-using GitOpsOperator.Domains.Prometheus.Configuration;
-using GitOpsOperator.Domains.Prometheus.Spec;
-using GitOpsOperator.Monitoring.Live.Access;
+using GitOpsOperator.Domains.Prometheus.Configuration.Rules;
+using GitOpsOperator.Domains.Prometheus.Preview.Impact;
 using GitOpsOperator.Monitoring.Preview;
-using GitOpsOperator.Preview;
+using GitOpsOperator.Preview.Checkouts;
 using GitOpsOperator.Reconcile.Commands;
+using GitOpsOperator.Specs.Findings;
 
-namespace GitOpsOperator.Domains.Prometheus.Preview;
+namespace GitOpsOperator.Domains.Prometheus.Preview.Checkouts;
 
 /// <summary>Reads the PrometheusRules and plain rule files for <c>preview</c>.</summary>
 /// <param name="imageFolder">The folder of promtool in the container image.</param>

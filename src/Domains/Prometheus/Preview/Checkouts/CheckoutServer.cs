@@ -1,13 +1,9 @@
 using System.Text.Json;
-using System.Text.RegularExpressions;
-using GitOpsOperator.Domains.Prometheus.Configuration;
-using GitOpsOperator.Domains.Prometheus.Spec;
 using GitOpsOperator.Monitoring.Preview;
-using GitOpsOperator.Preview;
-using GitOpsOperator.Specs.Kubernetes;
+using GitOpsOperator.Preview.Checkouts;
 using GitOpsOperator.Specs.Yaml;
 
-namespace GitOpsOperator.Domains.Prometheus.Preview;
+namespace GitOpsOperator.Domains.Prometheus.Preview.Checkouts;
 
 /// <summary>Renders the monitors of one version of a checkout as prometheus-operator does for the queried server.</summary>
 /// <param name="predecessor">The same server at the base commit, or null for that version itself.</param>

@@ -1,6 +1,7 @@
+using GitOpsOperator.Domains.Prometheus.Preview.Impact;
 using static GitOpsOperator.Domains.Prometheus.Spec.ConfigReader;
 
-namespace GitOpsOperator.Domains.Prometheus.Preview;
+namespace GitOpsOperator.Domains.Prometheus.Preview.Checkouts;
 
 /// <summary>The configuration that a Prometheus reports, with its defaults filled in and its credentials hidden.</summary>
 internal sealed record LoadedConfiguration(string Text, ConfigMapping Global)

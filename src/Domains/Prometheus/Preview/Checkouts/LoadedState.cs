@@ -1,10 +1,10 @@
 using System.Net;
 using System.Text.Json;
-using GitOpsOperator.Monitoring.Live.Access;
-using GitOpsOperator.Preview;
+using GitOpsOperator.Domains.Prometheus.Preview.Impact;
+using GitOpsOperator.Preview.Checkouts;
 using static GitOpsOperator.Domains.Prometheus.Spec.ConfigReader;
 
-namespace GitOpsOperator.Domains.Prometheus.Preview;
+namespace GitOpsOperator.Domains.Prometheus.Preview.Checkouts;
 
 /// <summary>Reads what a server has loaded. Each method returns null if the server does not show it.</summary>
 /// <param name="server">Null if no request may be sent.</param>

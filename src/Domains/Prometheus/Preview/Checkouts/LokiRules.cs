@@ -1,8 +1,7 @@
-using System.Text.RegularExpressions;
-using GitOpsOperator.Preview;
+using GitOpsOperator.Preview.Checkouts;
 using static GitOpsOperator.Domains.Prometheus.Spec.ConfigReader;
 
-namespace GitOpsOperator.Domains.Prometheus.Preview;
+namespace GitOpsOperator.Domains.Prometheus.Preview.Checkouts;
 
 /// <summary>Recognizes the rules of Loki, which have the format of Prometheus. Alloy also loads them from PrometheusRules.</summary>
 internal static partial class LokiRules

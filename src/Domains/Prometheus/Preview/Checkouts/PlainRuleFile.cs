@@ -1,8 +1,9 @@
-using GitOpsOperator.Domains.Prometheus.Spec;
+using GitOpsOperator.Domains.Prometheus.Spec.Validation;
 using GitOpsOperator.Monitoring.Preview;
+using GitOpsOperator.Specs.Findings;
 using GitOpsOperator.Specs.Yaml;
 
-namespace GitOpsOperator.Domains.Prometheus.Preview;
+namespace GitOpsOperator.Domains.Prometheus.Preview.Checkouts;
 
 /// <summary>Reads a rule file in the format of Prometheus, and finds the mistakes that would falsify a replay.</summary>
 internal sealed class PlainRuleFile(FindingList findings)

@@ -1,10 +1,11 @@
 using System.CommandLine;
-using GitOpsOperator.Monitoring.Live.Access;
-using GitOpsOperator.Preview;
+using GitOpsOperator.Preview.Checkouts;
 using GitOpsOperator.Reconcile.Commands;
+using GitOpsOperator.Specs.Text;
+using GitOpsOperator.Specs.Values;
 using static GitOpsOperator.Domains.Prometheus.Spec.ConfigReader;
 
-namespace GitOpsOperator.Domains.Prometheus.Preview;
+namespace GitOpsOperator.Domains.Prometheus.Preview.Checkouts;
 
 /// <summary>Reads the settings for <c>preview</c> from the flags and the server. Thanos and Mimir report no configuration.</summary>
 internal sealed class RemoteSettings(CheckoutReport report)

@@ -1,9 +1,9 @@
-using System.Text.RegularExpressions;
 using GitOpsOperator.Monitoring.Preview;
-using GitOpsOperator.Preview;
+using GitOpsOperator.Preview.Checkouts;
+using GitOpsOperator.Specs.Findings;
 using GitOpsOperator.Specs.Yaml;
 
-namespace GitOpsOperator.Domains.Prometheus.Preview;
+namespace GitOpsOperator.Domains.Prometheus.Preview.Checkouts;
 
 /// <summary>Finds the rule groups of one file: a rule file, a ConfigMap, Helm values or Ansible variables.</summary>
 /// <param name="baseFile">The file at the base commit, so that a damaged file is still validated as rules.</param>

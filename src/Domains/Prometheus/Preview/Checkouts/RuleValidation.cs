@@ -1,9 +1,10 @@
 using GitOpsOperator.Domains.Prometheus.Checking;
-using GitOpsOperator.Domains.Prometheus.Spec;
+using GitOpsOperator.Domains.Prometheus.Spec.Validation;
 using GitOpsOperator.Monitoring.Checking;
-using GitOpsOperator.Preview;
+using GitOpsOperator.Preview.Checkouts;
+using GitOpsOperator.Specs.Findings;
 
-namespace GitOpsOperator.Domains.Prometheus.Preview;
+namespace GitOpsOperator.Domains.Prometheus.Preview.Checkouts;
 
 /// <summary>Validates the changed rule files of a checkout with promtool.</summary>
 /// <param name="promtoolFlag">The program or folder that the user has specified, or null.</param>

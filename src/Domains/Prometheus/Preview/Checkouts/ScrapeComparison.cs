@@ -1,8 +1,9 @@
+using GitOpsOperator.Domains.Prometheus.Preview.Impact;
 using GitOpsOperator.Monitoring.Preview;
-using GitOpsOperator.Preview;
+using GitOpsOperator.Preview.Checkouts;
 using static GitOpsOperator.Domains.Prometheus.Spec.ConfigReader;
 
-namespace GitOpsOperator.Domains.Prometheus.Preview;
+namespace GitOpsOperator.Domains.Prometheus.Preview.Checkouts;
 
 /// <summary>Applies the changed jobs and settings of a checkout to the configuration that the queried server has loaded.</summary>
 internal sealed class ScrapeComparison(CheckoutComparison checkout, CheckoutReport report, LoadedConfiguration? loaded)

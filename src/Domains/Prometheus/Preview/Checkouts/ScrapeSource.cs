@@ -1,10 +1,9 @@
-using System.Text.RegularExpressions;
 using GitOpsOperator.Monitoring.Preview;
-using GitOpsOperator.Preview;
+using GitOpsOperator.Preview.Checkouts;
 using GitOpsOperator.Specs.Yaml;
 using static GitOpsOperator.Domains.Prometheus.Spec.ConfigReader;
 
-namespace GitOpsOperator.Domains.Prometheus.Preview;
+namespace GitOpsOperator.Domains.Prometheus.Preview.Checkouts;
 
 /// <summary>A part of a server's configuration in the format of Prometheus: a plain file, a monitor, or the server's manifest.</summary>
 /// <param name="Name">Identifies the source in both versions of a checkout.</param>

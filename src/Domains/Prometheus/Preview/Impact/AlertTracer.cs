@@ -1,7 +1,6 @@
-using GitOpsOperator.Monitoring.Live.Access;
-using GitOpsOperator.Preview;
+using GitOpsOperator.Preview.Impact;
 
-namespace GitOpsOperator.Domains.Prometheus.Preview;
+namespace GitOpsOperator.Domains.Prometheus.Preview.Impact;
 
 /// <summary>Follows the series of a Prometheus from their targets to its alerts. It queries only what a change can affect.</summary>
 /// <param name="restrictToTenant">Restricts a selector to the series that a rule may read, or throws <see cref="QueryException"/>.</param>

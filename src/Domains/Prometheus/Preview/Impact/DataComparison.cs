@@ -1,6 +1,6 @@
-using GitOpsOperator.Preview;
+using GitOpsOperator.Preview.Impact;
 
-namespace GitOpsOperator.Domains.Prometheus.Preview;
+namespace GitOpsOperator.Domains.Prometheus.Preview.Impact;
 
 /// <summary>Compares the series that one alerting rule reads before and after a change.</summary>
 internal sealed class DataComparison

@@ -1,6 +1,4 @@
-using GitOpsOperator.Preview;
-
-namespace GitOpsOperator.Domains.Prometheus.Preview;
+namespace GitOpsOperator.Domains.Prometheus.Preview.Impact;
 
 /// <summary>
 /// Predicts what a job's new metric relabeling does to a stored series. That series has already passed the old rules, so the removed

@@ -1,6 +1,4 @@
-using GitOpsOperator.Preview;
-
-namespace GitOpsOperator.Domains.Prometheus.Preview;
+namespace GitOpsOperator.Domains.Prometheus.Preview.Impact;
 
 /// <summary>Predicts the targets that a job gains. The evidence is limited to the targets that the server has already discovered.</summary>
 internal sealed class NewTargets(ScrapeChange change, ServerEvidence server)

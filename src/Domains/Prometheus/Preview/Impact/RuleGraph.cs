@@ -1,6 +1,4 @@
-using GitOpsOperator.Preview;
-
-namespace GitOpsOperator.Domains.Prometheus.Preview;
+namespace GitOpsOperator.Domains.Prometheus.Preview.Impact;
 
 /// <summary>Finds the rules whose data a change can affect, directly or through recording rules.</summary>
 internal sealed class RuleGraph

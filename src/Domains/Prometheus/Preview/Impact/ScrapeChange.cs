@@ -1,7 +1,4 @@
-using System.Text.RegularExpressions;
-using GitOpsOperator.Domains.Prometheus.Live.Access;
-
-namespace GitOpsOperator.Domains.Prometheus.Preview;
+namespace GitOpsOperator.Domains.Prometheus.Preview.Impact;
 
 /// <summary>The scrape jobs that differ between two configurations.</summary>
 internal sealed partial class ScrapeChange

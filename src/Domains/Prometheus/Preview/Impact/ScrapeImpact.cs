@@ -1,6 +1,6 @@
-using GitOpsOperator.Preview;
+using GitOpsOperator.Preview.Impact;
 
-namespace GitOpsOperator.Domains.Prometheus.Preview;
+namespace GitOpsOperator.Domains.Prometheus.Preview.Impact;
 
 /// <summary>The changed targets of a server. It decides which selectors they can affect, so that only those need a query.</summary>
 internal sealed class ScrapeImpact

@@ -1,9 +1,4 @@
-using System.Text.RegularExpressions;
-using GitOpsOperator.Domains.Prometheus.Configuration;
-using GitOpsOperator.Domains.Prometheus.Spec;
-using GitOpsOperator.Preview;
-
-namespace GitOpsOperator.Domains.Prometheus.Preview;
+namespace GitOpsOperator.Domains.Prometheus.Preview.Impact;
 
 /// <summary>
 /// One job of a configuration that <see cref="ConfigWriter"/> has written. Fields are compared as text and parsed on demand, because

@@ -1,8 +1,7 @@
 using System.Text;
 using GitOpsOperator.Monitoring.Spec;
-using GitOpsOperator.Preview;
 
-namespace GitOpsOperator.Domains.Prometheus.Preview;
+namespace GitOpsOperator.Domains.Prometheus.Preview.Impact;
 
 /// <summary>Finds the targets that exceed a limit after a change. Prometheus then rejects their whole scrape.</summary>
 internal sealed class ScrapeLimits(ServerEvidence server, NewTargets newTargets)

@@ -1,6 +1,6 @@
-using GitOpsOperator.Preview;
+using GitOpsOperator.Specs.Values;
 
-namespace GitOpsOperator.Domains.Prometheus.Preview;
+namespace GitOpsOperator.Domains.Prometheus.Preview.Impact;
 
 /// <summary>Computes the series that rules can return, either before or after a change.</summary>
 /// <param name="groupLabels">The labels by which the stored series were grouped, or null if they have all labels.</param>

@@ -1,6 +1,4 @@
-using GitOpsOperator.Preview;
-
-namespace GitOpsOperator.Domains.Prometheus.Preview;
+namespace GitOpsOperator.Domains.Prometheus.Preview.Impact;
 
 /// <summary>Computes the series that an expression can return. It ignores the values, so every threshold counts as exceeded.</summary>
 internal delegate List<Series> SeriesFlow(FlowInput input);

@@ -1,6 +1,4 @@
-using GitOpsOperator.Preview;
-
-namespace GitOpsOperator.Domains.Prometheus.Preview;
+namespace GitOpsOperator.Domains.Prometheus.Preview.Impact;
 
 /// <summary>Reads the current series of many selectors with few queries. Grouping by some labels keeps the responses small.</summary>
 /// <param name="groupLabels">The labels that every series needs, or null if all labels matter.</param>

@@ -1,7 +1,4 @@
-using System.Text.RegularExpressions;
-using GitOpsOperator.Preview;
-
-namespace GitOpsOperator.Domains.Prometheus.Preview;
+namespace GitOpsOperator.Domains.Prometheus.Preview.Impact;
 
 /// <summary>Assigns each stored series to its target, and applies the target's change to it.</summary>
 /// <param name="targets">All active targets.</param>

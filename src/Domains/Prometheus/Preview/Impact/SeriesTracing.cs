@@ -1,6 +1,6 @@
-using GitOpsOperator.Preview;
+using GitOpsOperator.Preview.Impact;
 
-namespace GitOpsOperator.Domains.Prometheus.Preview;
+namespace GitOpsOperator.Domains.Prometheus.Preview.Impact;
 
 /// <summary>Reads the series of some alerting rules, and evaluates the rules on them before and after a change.</summary>
 internal sealed class SeriesTracing(

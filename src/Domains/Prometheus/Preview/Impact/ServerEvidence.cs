@@ -1,8 +1,6 @@
 using System.Text.Json;
-using GitOpsOperator.Domains.Prometheus.Spec;
-using GitOpsOperator.Preview;
 
-namespace GitOpsOperator.Domains.Prometheus.Preview;
+namespace GitOpsOperator.Domains.Prometheus.Preview.Impact;
 
 /// <param name="Pool">The name of the target's job.</param>
 /// <param name="Discovered">The labels before relabeling.</param>

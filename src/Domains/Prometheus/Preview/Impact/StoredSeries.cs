@@ -1,6 +1,4 @@
-using GitOpsOperator.Preview;
-
-namespace GitOpsOperator.Domains.Prometheus.Preview;
+namespace GitOpsOperator.Domains.Prometheus.Preview.Impact;
 
 /// <summary>A current series, and what a change does to it. It can stand for several that differ in unread labels.</summary>
 internal sealed class StoredSeries(AlertLabels labels)

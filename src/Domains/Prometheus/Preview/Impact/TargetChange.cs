@@ -1,6 +1,4 @@
-using GitOpsOperator.Preview;
-
-namespace GitOpsOperator.Domains.Prometheus.Preview;
+namespace GitOpsOperator.Domains.Prometheus.Preview.Impact;
 
 /// <summary>What a change does to one target that the server scrapes now.</summary>
 /// <param name="After">The job that scrapes the target after the change. For a lost target, this is the old job.</param>

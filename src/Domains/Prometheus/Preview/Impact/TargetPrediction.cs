@@ -1,8 +1,7 @@
-using GitOpsOperator.Domains.Prometheus.Spec;
-using GitOpsOperator.Preview;
-using static GitOpsOperator.Domains.Prometheus.Preview.ScrapeJob;
+using GitOpsOperator.Preview.Impact;
+using static GitOpsOperator.Domains.Prometheus.Preview.Impact.ScrapeJob;
 
-namespace GitOpsOperator.Domains.Prometheus.Preview;
+namespace GitOpsOperator.Domains.Prometheus.Preview.Impact;
 
 /// <summary>Applies the changed jobs to the targets that the server has discovered, and finds what becomes of each active target.</summary>
 /// <param name="request">Shows whether a removed job's monitor still exists.</param>

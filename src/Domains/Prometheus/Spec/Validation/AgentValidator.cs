@@ -1,7 +1,6 @@
-using GitOpsOperator.Specs.Kubernetes;
 using GitOpsOperator.Specs.Reading;
 
-namespace GitOpsOperator.Domains.Prometheus.Spec;
+namespace GitOpsOperator.Domains.Prometheus.Spec.Validation;
 
 internal static class AgentValidator
 {

@@ -1,8 +1,7 @@
 using GitOpsOperator.Monitoring.Spec;
-using GitOpsOperator.Specs.Kubernetes;
 using GitOpsOperator.Specs.Reading;
 
-namespace GitOpsOperator.Domains.Prometheus.Spec;
+namespace GitOpsOperator.Domains.Prometheus.Spec.Validation;
 
 /// <summary>Rejects field values that would become invalid flags and prevent Prometheus from starting.</summary>
 internal static class FlagFieldValidator

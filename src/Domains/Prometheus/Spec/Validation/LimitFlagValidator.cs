@@ -1,7 +1,7 @@
 using GitOpsOperator.Specs.Reading;
 using GitOpsOperator.Specs.Yaml;
 
-namespace GitOpsOperator.Domains.Prometheus.Spec;
+namespace GitOpsOperator.Domains.Prometheus.Spec.Validation;
 
 /// <summary>
 /// Validates the limits on queries and connections. Prometheus does not treat a concurrency limit of 0 as unlimited and would block all

@@ -1,7 +1,8 @@
+using GitOpsOperator.Monitoring.Rendering.Containers;
 using GitOpsOperator.Specs.Reading;
 using GitOpsOperator.Specs.Yaml;
 
-namespace GitOpsOperator.Domains.Prometheus.Spec;
+namespace GitOpsOperator.Domains.Prometheus.Spec.Validation;
 
 /// <summary>
 /// Detects errors that pass schema validation but make Prometheus reject its whole configuration. Each error is reported at its location in

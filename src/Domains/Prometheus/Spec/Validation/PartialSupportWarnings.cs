@@ -1,7 +1,6 @@
-using GitOpsOperator.Specs.Kubernetes;
 using GitOpsOperator.Specs.Reading;
 
-namespace GitOpsOperator.Domains.Prometheus.Spec;
+namespace GitOpsOperator.Domains.Prometheus.Spec.Validation;
 
 /// <summary>Warns about fields that this operator supports only for some values or in some combinations.</summary>
 internal static class PartialSupportWarnings

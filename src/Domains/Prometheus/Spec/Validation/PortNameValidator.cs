@@ -1,7 +1,7 @@
 using GitOpsOperator.Specs.Reading;
 using GitOpsOperator.Specs.Yaml;
 
-namespace GitOpsOperator.Domains.Prometheus.Spec;
+namespace GitOpsOperator.Domains.Prometheus.Spec.Validation;
 
 /// <summary>
 /// Warns about a port number that is written as a string. Prometheus compares such a string with port names, and discovers no targets.

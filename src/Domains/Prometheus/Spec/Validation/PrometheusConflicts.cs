@@ -1,9 +1,8 @@
 using GitOpsOperator.Monitoring.Spec;
-using GitOpsOperator.Specs.Kubernetes;
 using GitOpsOperator.Specs.Reading;
 using GitOpsOperator.Specs.Yaml;
 
-namespace GitOpsOperator.Domains.Prometheus.Spec;
+namespace GitOpsOperator.Domains.Prometheus.Spec.Validation;
 
 /// <summary>Warns about settings of a Prometheus or a monitor that are valid separately, but do not work together.</summary>
 internal static class PrometheusConflicts

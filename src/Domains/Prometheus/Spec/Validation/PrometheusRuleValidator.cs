@@ -1,6 +1,6 @@
 using GitOpsOperator.Specs.Yaml;
 
-namespace GitOpsOperator.Domains.Prometheus.Spec;
+namespace GitOpsOperator.Domains.Prometheus.Spec.Validation;
 
 /// <summary>
 /// Detects structural errors that make Prometheus reject a rule file (see model/rulefmt in Prometheus). promtool checks the expressions and

@@ -1,6 +1,7 @@
 using GitOpsOperator.Monitoring.Spec;
+using GitOpsOperator.Specs.Findings;
 
-namespace GitOpsOperator.Domains.Prometheus.Spec;
+namespace GitOpsOperator.Domains.Prometheus.Spec.Validation;
 
 /// <summary>The validation rules for prometheus-operator manifests, which apply in addition to the rules for all manifests.</summary>
 public static class PrometheusValidationRules

@@ -1,10 +1,10 @@
-using System.Text.RegularExpressions;
-using GitOpsOperator.Monitoring.Spec;
-using GitOpsOperator.Specs.Kubernetes;
+using GitOpsOperator.Monitoring.Rendering.Containers;
+using GitOpsOperator.Monitoring.Spec.Pods;
+using GitOpsOperator.Specs.Findings;
 using GitOpsOperator.Specs.Reading;
 using GitOpsOperator.Specs.Yaml;
 
-namespace GitOpsOperator.Domains.Prometheus.Spec;
+namespace GitOpsOperator.Domains.Prometheus.Spec.Validation;
 
 /// <summary>Checks a Prometheus or PrometheusAgent manifest for errors that schema validation cannot detect.</summary>
 internal static partial class PrometheusValidator

@@ -1,7 +1,7 @@
-using System.Text.RegularExpressions;
-using GitOpsOperator.Specs.Kubernetes;
+using GitOpsOperator.Monitoring.Rendering.Containers;
+using GitOpsOperator.Specs.Findings;
 
-namespace GitOpsOperator.Domains.Prometheus.Spec;
+namespace GitOpsOperator.Domains.Prometheus.Spec.Validation;
 
 /// <summary>The fields of a kind that prometheus-operator defines but this operator ignores.</summary>
 /// <param name="fields">The field paths below <c>spec</c>. In a path, <c>[]</c> matches any list index.</param>

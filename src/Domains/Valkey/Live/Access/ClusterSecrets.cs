@@ -1,10 +1,5 @@
-using GitOpsOperator.Domains.Valkey.Spec;
-using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Drift.Owners;
-using GitOpsOperator.Reconcile.Engine;
-using GitOpsOperator.Reconcile.Members;
-using GitOpsOperator.Reconcile.Objects;
-using k8s.Models;
+using GitOpsOperator.Reconcile.Objects.References;
 
 namespace GitOpsOperator.Domains.Valkey.Live.Access;
 

@@ -1,6 +1,3 @@
-using GitOpsOperator.Domains.Valkey.Spec;
-using GitOpsOperator.Reconcile.Members;
-
 namespace GitOpsOperator.Domains.Valkey.Live.Access;
 
 /// <summary>Builds the content of the connection Secret. Its keys are public names.</summary>

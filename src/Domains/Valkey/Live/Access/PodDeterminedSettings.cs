@@ -1,6 +1,3 @@
-using GitOpsOperator.Domains.Valkey.Spec;
-using GitOpsOperator.Reconcile.Members;
-
 namespace GitOpsOperator.Domains.Valkey.Live.Access;
 
 /// <summary>Compares a server with the settings that <c>start.sh</c> derives from its pod. </summary>

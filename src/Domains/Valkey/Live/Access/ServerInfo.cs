@@ -1,5 +1,3 @@
-using GitOpsOperator.Domains.Valkey.Spec;
-
 namespace GitOpsOperator.Domains.Valkey.Live.Access;
 
 /// <summary>A response to <c>INFO</c> (https://valkey.io/commands/info/).</summary>

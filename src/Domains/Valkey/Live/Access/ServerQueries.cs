@@ -1,8 +1,4 @@
-using GitOpsOperator.Domains.Valkey.Spec;
-using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Reconcile.Connecting;
-using GitOpsOperator.Reconcile.Engine;
-using GitOpsOperator.Reconcile.Members;
 
 namespace GitOpsOperator.Domains.Valkey.Live.Access;
 

@@ -1,6 +1,5 @@
 using System.Net.Security;
 using System.Security.Authentication;
-using GitOpsOperator.Reconcile.Members;
 
 namespace GitOpsOperator.Domains.Valkey.Live.Access;
 

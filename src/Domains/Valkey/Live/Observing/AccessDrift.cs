@@ -1,5 +1,4 @@
 using GitOpsOperator.Domains.Valkey.Live.Access;
-using GitOpsOperator.Domains.Valkey.Spec;
 using GitOpsOperator.Drift.Comparison;
 using GitOpsOperator.Specs.Yaml;
 

@@ -1,12 +1,7 @@
 using GitOpsOperator.Domains.Valkey.Live.Access;
 using GitOpsOperator.Domains.Valkey.Planning;
-using GitOpsOperator.Domains.Valkey.Spec;
-using GitOpsOperator.Domains.Valkey.Steps;
-using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Engine;
-using GitOpsOperator.Reconcile.Preflight;
-using k8s.Models;
+using GitOpsOperator.Reconcile.Preflight.Restarts;
 
 namespace GitOpsOperator.Domains.Valkey.Live.Observing;
 

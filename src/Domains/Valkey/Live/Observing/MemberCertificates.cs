@@ -1,10 +1,7 @@
 using GitOpsOperator.Domains.Valkey.Live.Access;
 using GitOpsOperator.Domains.Valkey.Planning;
-using GitOpsOperator.Domains.Valkey.Spec;
 using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Members;
-using GitOpsOperator.Reconcile.Objects;
-using k8s.Models;
+using GitOpsOperator.Reconcile.Objects.Caching;
 
 namespace GitOpsOperator.Domains.Valkey.Live.Observing;
 

@@ -1,11 +1,6 @@
-using GitOpsOperator.Domains.Valkey.Spec;
-using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Drift.Owners;
-using GitOpsOperator.Reconcile.Engine;
-using GitOpsOperator.Reconcile.Members;
-using GitOpsOperator.Reconcile.Objects;
+using GitOpsOperator.Reconcile.Objects.Pods;
 using k8s;
-using k8s.Models;
 
 namespace GitOpsOperator.Domains.Valkey.Live.Observing;
 

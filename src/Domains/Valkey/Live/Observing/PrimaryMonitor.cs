@@ -1,7 +1,5 @@
 using System.Net.Sockets;
 using GitOpsOperator.Domains.Valkey.Live.Access;
-using GitOpsOperator.Domains.Valkey.Spec;
-using GitOpsOperator.Drift.Cache;
 
 namespace GitOpsOperator.Domains.Valkey.Live.Observing;
 

@@ -1,7 +1,4 @@
 using GitOpsOperator.Domains.Valkey.Live.Access;
-using GitOpsOperator.Domains.Valkey.Spec;
-using GitOpsOperator.Drift.Cache;
-using GitOpsOperator.Reconcile.Engine;
 
 namespace GitOpsOperator.Domains.Valkey.Live.Observing;
 

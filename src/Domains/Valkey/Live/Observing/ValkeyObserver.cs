@@ -1,14 +1,10 @@
 using System.Collections.Concurrent;
 using GitOpsOperator.Domains.Valkey.Live.Access;
-using GitOpsOperator.Domains.Valkey.Spec;
-using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Drift.Owners;
 using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Engine;
 using GitOpsOperator.Reconcile.Members;
-using GitOpsOperator.Reconcile.Objects;
+using GitOpsOperator.Reconcile.Objects.Caching;
 using k8s;
-using k8s.Models;
 
 namespace GitOpsOperator.Domains.Valkey.Live.Observing;
 

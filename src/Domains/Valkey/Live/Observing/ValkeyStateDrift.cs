@@ -1,7 +1,7 @@
 using GitOpsOperator.Domains.Valkey.Live.Access;
-using GitOpsOperator.Domains.Valkey.Spec;
 using GitOpsOperator.Drift.Comparison;
-using GitOpsOperator.Reconcile.Status;
+using GitOpsOperator.Drift.Comparison.Adoption;
+using GitOpsOperator.Reconcile.Status.Text;
 
 namespace GitOpsOperator.Domains.Valkey.Live.Observing;
 

@@ -1,4 +1,3 @@
-using GitOpsOperator.Domains.Valkey.Spec;
 using GitOpsOperator.Reconcile.Members;
 
 namespace GitOpsOperator.Domains.Valkey.Live.Observing;

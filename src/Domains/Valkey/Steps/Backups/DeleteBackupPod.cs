@@ -1,7 +1,4 @@
-using GitOpsOperator.Domains.Valkey.Live;
-using GitOpsOperator.Reconcile.Decisions;
-
-namespace GitOpsOperator.Domains.Valkey.Steps;
+namespace GitOpsOperator.Domains.Valkey.Steps.Backups;
 
 internal sealed record DeleteBackupPod(string Uid) : BackupStep
 {

@@ -1,8 +1,6 @@
-using GitOpsOperator.Domains.Valkey.Live;
-using GitOpsOperator.Reconcile.Backups;
-using GitOpsOperator.Reconcile.Decisions;
+using GitOpsOperator.Reconcile.Backups.Scheduling;
 
-namespace GitOpsOperator.Domains.Valkey.Steps;
+namespace GitOpsOperator.Domains.Valkey.Steps.Backups;
 
 /// <param name="RestoredName">The file or the object that the manifest restores, which the pod has spared.</param>
 internal sealed record RecordBackup(BackupHistory History, string? RestoredName = null) : BackupStep

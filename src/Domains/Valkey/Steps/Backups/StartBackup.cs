@@ -1,8 +1,6 @@
-using GitOpsOperator.Domains.Valkey.Live;
-using GitOpsOperator.Reconcile.Backups;
-using GitOpsOperator.Reconcile.Decisions;
+using GitOpsOperator.Reconcile.Backups.Scheduling;
 
-namespace GitOpsOperator.Domains.Valkey.Steps;
+namespace GitOpsOperator.Domains.Valkey.Steps.Backups;
 
 /// <param name="Index">The member whose data the pod copies.</param>
 internal sealed record StartBackup(int Index, BackupAction.Start Attempt) : BackupStep

@@ -1,19 +1,14 @@
 using System.Net;
 using System.Security.Cryptography;
 using System.Text;
-using GitOpsOperator.Domains.Valkey.Live;
 using GitOpsOperator.Domains.Valkey.Live.Access;
 using GitOpsOperator.Domains.Valkey.Live.Observing;
 using GitOpsOperator.Domains.Valkey.Rendering;
-using GitOpsOperator.Domains.Valkey.Spec;
-using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Drift.Owners;
 using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Engine;
 using GitOpsOperator.Reconcile.Members;
-using GitOpsOperator.Reconcile.Objects;
+using GitOpsOperator.Reconcile.Objects.Writing;
 using k8s;
-using k8s.Models;
 using Microsoft.Extensions.Logging;
 
 namespace GitOpsOperator.Domains.Valkey.Steps.Execution;

@@ -1,5 +1,3 @@
-using GitOpsOperator.Reconcile.Status;
-
 namespace GitOpsOperator.Operator.Outputs.Page.Charts;
 
 /// <summary>

@@ -1,4 +1,4 @@
-namespace GitOpsOperator.Reconcile.Engine;
+namespace GitOpsOperator.Reconcile.Engine.Loop.Recording;
 
 /// <summary>
 /// Splits an observation of a cluster into named parts. The parts are used to compare recorded reconcile passes with the simulated cluster

@@ -4,7 +4,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using Microsoft.Extensions.Logging;
 
-namespace GitOpsOperator.Reconcile.Engine;
+namespace GitOpsOperator.Reconcile.Engine.Loop.Recording;
 
 /// <summary>
 /// Records the desired state, observation and decision of each reconcile pass as a line of JSON. Planners are pure functions, so their

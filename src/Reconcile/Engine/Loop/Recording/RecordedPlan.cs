@@ -1,4 +1,4 @@
-namespace GitOpsOperator.Reconcile.Engine;
+namespace GitOpsOperator.Reconcile.Engine.Loop.Recording;
 
 /// <summary>
 /// The plan that was current during a reconcile pass. The plan is recorded so that the executed steps can be compared with the planned

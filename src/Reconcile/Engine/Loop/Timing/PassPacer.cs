@@ -1,4 +1,4 @@
-namespace GitOpsOperator.Reconcile.Engine;
+namespace GitOpsOperator.Reconcile.Engine.Loop.Timing;
 
 /// <summary>
 /// Starts reconcile passes one by one while the CPU is saturated. If hundreds of passes shared the CPU, their TLS handshakes and queries

@@ -1,6 +1,4 @@
-using GitOpsOperator.Drift.Cache;
-
-namespace GitOpsOperator.Reconcile.Engine;
+namespace GitOpsOperator.Reconcile.Engine.Loop.Timing;
 
 /// <summary>Schedules a cluster's next reconcile pass. The pass starts after a delay, or earlier if a change is signaled.</summary>
 /// <param name="requestSignal">Signaled when a new manifest arrives or an immediate pass is requested.</param>

@@ -1,4 +1,6 @@
-namespace GitOpsOperator.Reconcile.Engine;
+using GitOpsOperator.Specs.Values;
+
+namespace GitOpsOperator.Reconcile.Engine.Loop.Timing;
 
 /// <summary>The delays between a cluster's reconcile passes, and the step timeout.</summary>
 public sealed record ReconcileTiming

@@ -1,4 +1,4 @@
-namespace GitOpsOperator.Reconcile.Engine;
+namespace GitOpsOperator.Reconcile.Engine.Loop.Timing;
 
 /// <summary>
 /// Limits how many clusters execute a step at the same time. If thousands of steps ran concurrently, the API server's watch events would

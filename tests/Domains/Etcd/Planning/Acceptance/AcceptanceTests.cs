@@ -1,13 +1,12 @@
-using GitOpsOperator.Domains.Etcd.Live;
-using GitOpsOperator.Domains.Etcd.Planning;
-using GitOpsOperator.Domains.Etcd.Rendering;
-using GitOpsOperator.Domains.Etcd.Spec;
-using GitOpsOperator.Domains.Etcd.Steps;
+using GitOpsOperator.Domains.Etcd.Planning.Rollout;
+using GitOpsOperator.Domains.Etcd.Spec.Options;
+using GitOpsOperator.Domains.Etcd.Spec.Pods;
 using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Members;
-using GitOpsOperator.Reconcile.Preflight;
+using GitOpsOperator.Reconcile.Members.Certificates;
+using GitOpsOperator.Reconcile.Members.Settings;
+using GitOpsOperator.Reconcile.Preflight.Admission;
 
-namespace GitOpsOperator.Domains.Etcd.Tests.Planning;
+namespace GitOpsOperator.Domains.Etcd.Tests.Planning.Acceptance;
 
 /// <summary>Tests which changes in a new manifest are accepted immediately and which are deferred until they can be validated.</summary>
 public sealed class AcceptanceTests
@@ -107,7 +106,10 @@ public sealed class AcceptanceTests
     public void Volume_growth_is_the_only_storage_change_accepted_without_quorum(string size, string? storageClass, bool isAccepted)
     {
         var lost = EtcdModel.WithoutMembership(EtcdTestStates.Running(3).With(1, OnNoNode).With(2, OnNoNode));
-        var storage = new MemberStorage.Persistent(Specs.Quantity.TryParse(size, out var read) ? read : default, storageClass);
+        var storage = new MemberStorage.Persistent(
+            GitOpsOperator.Specs.Values.Quantity.TryParse(size, out var read) ? read : default,
+            storageClass
+        );
         var desired = Commit(spec => spec with { Storage = storage, Size = 5 });
 
         Assert.Equal(isAccepted ? storage : Three.Spec.Storage, Accepted(desired, lost).Storage);

@@ -1,9 +1,6 @@
-using GitOpsOperator.Domains.Etcd.Live;
-using GitOpsOperator.Domains.Etcd.Planning;
-using GitOpsOperator.Domains.Etcd.Steps;
 using GitOpsOperator.Reconcile.Decisions;
 
-namespace GitOpsOperator.Domains.Etcd.Tests.Planning;
+namespace GitOpsOperator.Domains.Etcd.Tests.Planning.Acceptance;
 
 /// <summary>During a change, the accepted spec must match the Git blob that the record references, even if the record was edited.</summary>
 public sealed class AcceptedSpecTests

@@ -1,13 +1,10 @@
-using GitOpsOperator.Domains.Etcd.Live;
-using GitOpsOperator.Domains.Etcd.Planning;
-using GitOpsOperator.Domains.Etcd.Rendering;
-using GitOpsOperator.Domains.Etcd.Steps;
+using GitOpsOperator.Domains.Etcd.Planning.Backups;
 using GitOpsOperator.Drift.Cache;
-using GitOpsOperator.Reconcile.Backups;
+using GitOpsOperator.Reconcile.Backups.Scheduling;
 using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Specs;
+using GitOpsOperator.Specs.Values;
 
-namespace GitOpsOperator.Domains.Etcd.Tests.Planning;
+namespace GitOpsOperator.Domains.Etcd.Tests.Planning.Backups;
 
 /// <summary>Tests manual and scheduled snapshot requests.</summary>
 public sealed class RequestedSnapshotTests

@@ -1,10 +1,9 @@
-using GitOpsOperator.Domains.Etcd.Live;
-using GitOpsOperator.Domains.Etcd.Planning;
-using GitOpsOperator.Domains.Etcd.Steps;
+using GitOpsOperator.Domains.Etcd.Live.Timers;
+using GitOpsOperator.Domains.Etcd.Tests.Planning.Recovery;
 using GitOpsOperator.Reconcile.Decisions;
 using Microsoft.Extensions.Time.Testing;
 
-namespace GitOpsOperator.Domains.Etcd.Tests.Planning;
+namespace GitOpsOperator.Domains.Etcd.Tests.Planning.Backups;
 
 /// <summary>
 /// Tests the snapshot that precedes a version change. Only a user can choose to skip this snapshot, and the operator must report any delay.

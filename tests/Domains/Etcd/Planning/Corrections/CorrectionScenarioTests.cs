@@ -1,6 +1,6 @@
 using GitOpsOperator.Domains.Etcd.Tests.Simulation;
 
-namespace GitOpsOperator.Domains.Etcd.Tests.Corrections;
+namespace GitOpsOperator.Domains.Etcd.Tests.Planning.Corrections;
 
 /// <summary>Tests the same behavior as <see cref="CorrectionTests"/>, but uses the complete operator and YAML manifests.</summary>
 [Tier(Tier.Test)]

@@ -1,12 +1,7 @@
-using GitOpsOperator.Domains.Etcd.Live;
-using GitOpsOperator.Domains.Etcd.Spec;
-using GitOpsOperator.Domains.Etcd.Steps;
-using GitOpsOperator.Domains.Etcd.Tests.Planning;
 using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Members;
-using GitOpsOperator.TestKit;
+using GitOpsOperator.Reconcile.Members.Settings;
 
-namespace GitOpsOperator.Domains.Etcd.Tests.Corrections;
+namespace GitOpsOperator.Domains.Etcd.Tests.Planning.Corrections;
 
 /// <summary>Tests that the next commit can correct any bad commit, for new and running clusters of each size.</summary>
 public sealed class CorrectionTests
@@ -152,5 +147,5 @@ public sealed class CorrectionTests
     private static string? GetVolumeUid(MemberLive member) => member.Claim?.Uid;
 
     private static MemberStorage.Persistent Storage(string size, string? storageClass = null) =>
-        new(Specs.Quantity.TryParse(size, out var read) ? read : default, storageClass);
+        new(GitOpsOperator.Specs.Values.Quantity.TryParse(size, out var read) ? read : default, storageClass);
 }

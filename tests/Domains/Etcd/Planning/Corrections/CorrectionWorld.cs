@@ -1,14 +1,8 @@
 using System.Globalization;
 using System.Text.Json;
-using GitOpsOperator.Domains.Etcd.Live;
-using GitOpsOperator.Domains.Etcd.Planning;
-using GitOpsOperator.Domains.Etcd.Rendering;
-using GitOpsOperator.Domains.Etcd.Spec;
-using GitOpsOperator.Domains.Etcd.Steps;
-using GitOpsOperator.Domains.Etcd.Tests.Planning;
 using GitOpsOperator.Reconcile.Decisions;
 
-namespace GitOpsOperator.Domains.Etcd.Tests.Corrections;
+namespace GitOpsOperator.Domains.Etcd.Tests.Planning.Corrections;
 
 /// <summary>A simulated cluster in which every operation succeeds, except for the failures that one mistake causes.</summary>
 /// <param name="getEffect">Returns the failure that a spec causes, or null if the spec can be applied.</param>
@@ -77,7 +71,10 @@ internal sealed class CorrectionWorld(EtcdLive start, Func<EtcdSpec, Effect?> ge
     private EtcdLive Advance(EtcdModel model)
     {
         // The missing issuer Secret is never created.
-        if (Effect() == Corrections.Effect.AuthorityIsMissing && Truth.Certificates is { Authority: null })
+        if (
+            Effect() == GitOpsOperator.Domains.Etcd.Tests.Planning.Corrections.Effect.AuthorityIsMissing
+            && Truth.Certificates is { Authority: null }
+        )
         {
             return Truth;
         }
@@ -93,8 +90,12 @@ internal sealed class CorrectionWorld(EtcdLive start, Func<EtcdSpec, Effect?> ge
     private SnapshotLive? FindSnapshotFailure() =>
         Effect() switch
         {
-            Corrections.Effect.SnapshotsFail => Truth.Snapshot! with { State = SnapshotState.Failed, Error = "store: access denied" },
-            Corrections.Effect.NotPulled => Truth.Snapshot! with
+            GitOpsOperator.Domains.Etcd.Tests.Planning.Corrections.Effect.SnapshotsFail => Truth.Snapshot! with
+            {
+                State = SnapshotState.Failed,
+                Error = "store: access denied",
+            },
+            GitOpsOperator.Domains.Etcd.Tests.Planning.Corrections.Effect.NotPulled => Truth.Snapshot! with
             {
                 WaitingReason = "ErrImagePull",
                 CannotStart = true,
@@ -109,9 +110,9 @@ internal sealed class CorrectionWorld(EtcdLive start, Func<EtcdSpec, Effect?> ge
     private bool IsRefused(EtcdStep step) =>
         Effect() switch
         {
-            Corrections.Effect.ServicesAreRefused => step is EtcdStep.ApplyShared,
-            Corrections.Effect.PolicyIsRefused => step is EtcdStep.ApplyNetworkPolicy,
-            Corrections.Effect.MembersAreRefused => step
+            GitOpsOperator.Domains.Etcd.Tests.Planning.Corrections.Effect.ServicesAreRefused => step is EtcdStep.ApplyShared,
+            GitOpsOperator.Domains.Etcd.Tests.Planning.Corrections.Effect.PolicyIsRefused => step is EtcdStep.ApplyNetworkPolicy,
+            GitOpsOperator.Domains.Etcd.Tests.Planning.Corrections.Effect.MembersAreRefused => step
                 is EtcdStep.UpdateMember
                     or EtcdStep.StartMember
                     or EtcdStep.StartSeed
@@ -143,27 +144,27 @@ internal sealed class CorrectionWorld(EtcdLive start, Func<EtcdSpec, Effect?> ge
         var heldUp = new EndpointLive.Unreachable(false) { CannotStart = true };
         return getEffect(spec) switch
         {
-            Corrections.Effect.OnNoNode when pod is not null => member with
+            GitOpsOperator.Domains.Etcd.Tests.Planning.Corrections.Effect.OnNoNode when pod is not null => member with
             {
                 Pod = pod with { Phase = PodPhase.Pending, Node = null, NodeNotReadyReason = "no node takes its pod" },
                 Endpoint = heldUp,
             },
-            Corrections.Effect.NotPulled when pod is not null => member with
+            GitOpsOperator.Domains.Etcd.Tests.Planning.Corrections.Effect.NotPulled when pod is not null => member with
             {
                 Pod = pod with { Phase = PodPhase.Pending, Problem = "ErrImagePull", WaitingReason = "ErrImagePull" },
                 Endpoint = heldUp,
             },
-            Corrections.Effect.NotStarted when pod is not null => member with
+            GitOpsOperator.Domains.Etcd.Tests.Planning.Corrections.Effect.NotStarted when pod is not null => member with
             {
                 Pod = pod with { Phase = PodPhase.Pending, Node = "node-1", WaitingReason = "its container is not started" },
                 Endpoint = heldUp,
             },
-            Corrections.Effect.Crashes when pod is not null => member with
+            GitOpsOperator.Domains.Etcd.Tests.Planning.Corrections.Effect.Crashes when pod is not null => member with
             {
                 Pod = pod with { Problem = "etcd exited with 1" },
                 Endpoint = new EndpointLive.Unreachable(true),
             },
-            Corrections.Effect.NoPodIsCreated => member with
+            GitOpsOperator.Domains.Etcd.Tests.Planning.Corrections.Effect.NoPodIsCreated => member with
             {
                 Pod = null,
                 StatefulSet = member.StatefulSet! with { PodRefusal = "exceeded quota" },
@@ -185,7 +186,7 @@ internal sealed class CorrectionWorld(EtcdLive start, Func<EtcdSpec, Effect?> ge
                 .. Truth.Members.Select(member =>
                     member.Pod is { Ready: true, SpecHash: { } hash }
                     && _specsByHash.TryGetValue(hash, out var spec)
-                    && getEffect(spec) == Corrections.Effect.OutOfReach
+                    && getEffect(spec) == GitOpsOperator.Domains.Etcd.Tests.Planning.Corrections.Effect.OutOfReach
                         ? member with
                         {
                             Endpoint = new EndpointLive.Unreachable(false) { CannotStart = true },

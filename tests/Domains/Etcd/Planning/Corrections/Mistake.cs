@@ -1,7 +1,7 @@
-using GitOpsOperator.Domains.Etcd.Spec;
-using GitOpsOperator.Reconcile.Members;
+using GitOpsOperator.Reconcile.Members.Certificates;
+using GitOpsOperator.Reconcile.Members.Settings;
 
-namespace GitOpsOperator.Domains.Etcd.Tests.Corrections;
+namespace GitOpsOperator.Domains.Etcd.Tests.Planning.Corrections;
 
 /// <summary>A manifest that passes validation but cannot be applied.</summary>
 /// <param name="Change">The function that introduces the mistake into the previous spec.</param>

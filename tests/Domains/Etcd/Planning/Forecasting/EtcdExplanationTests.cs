@@ -1,8 +1,7 @@
-using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Reporting;
-using GitOpsOperator.Domains.Etcd.Steps;
+using GitOpsOperator.Domains.Etcd.Tests.Planning.Maintenance;
 
-namespace GitOpsOperator.Domains.Etcd.Tests.Planning;
+namespace GitOpsOperator.Domains.Etcd.Tests.Planning.Forecasting;
 
 public sealed class EtcdExplanationTests
 {

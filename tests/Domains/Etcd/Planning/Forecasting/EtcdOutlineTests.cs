@@ -1,9 +1,6 @@
 using System.Collections.Immutable;
-using GitOpsOperator.Domains.Etcd.Planning;
-using GitOpsOperator.Domains.Etcd.Steps;
-using GitOpsOperator.Reconcile.Plans;
 
-namespace GitOpsOperator.Domains.Etcd.Tests.Planning;
+namespace GitOpsOperator.Domains.Etcd.Tests.Planning.Forecasting;
 
 public sealed class EtcdOutlineTests
 {

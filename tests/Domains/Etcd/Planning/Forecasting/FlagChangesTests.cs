@@ -1,10 +1,8 @@
 using System.Collections.Immutable;
-using GitOpsOperator.Domains.Etcd.Planning;
-using GitOpsOperator.Domains.Etcd.Spec;
-using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Plans;
+using GitOpsOperator.Domains.Etcd.Spec.Options;
+using GitOpsOperator.Reconcile.Decisions.Steps;
 
-namespace GitOpsOperator.Domains.Etcd.Tests.Planning;
+namespace GitOpsOperator.Domains.Etcd.Tests.Planning.Forecasting;
 
 public sealed class FlagChangesTests
 {

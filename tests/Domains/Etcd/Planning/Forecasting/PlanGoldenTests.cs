@@ -1,12 +1,9 @@
 using GitOpsOperator.Domains.Etcd.Faults;
-using GitOpsOperator.Domains.Etcd.Live;
-using GitOpsOperator.Domains.Etcd.Planning;
-using GitOpsOperator.Domains.Etcd.Spec;
-using GitOpsOperator.Domains.Etcd.Steps;
-using GitOpsOperator.Reconcile.Plans;
+using GitOpsOperator.Domains.Etcd.Tests.Planning.Rollout;
+using GitOpsOperator.Reconcile.Plans.Text;
 using Microsoft.Extensions.Time.Testing;
 
-namespace GitOpsOperator.Domains.Etcd.Tests.Planning;
+namespace GitOpsOperator.Domains.Etcd.Tests.Planning.Forecasting;
 
 /// <summary>
 /// Tests the plan output that reviewers read. To accept new wording, run the tests with <c>UPDATE_GOLDEN=1</c> and review the diff.

@@ -1,8 +1,7 @@
-using GitOpsOperator.Domains.Etcd.Live;
-using GitOpsOperator.Domains.Etcd.Steps;
+using GitOpsOperator.Domains.Etcd.Tests.Planning.Recovery;
 using GitOpsOperator.Reconcile.Decisions;
 
-namespace GitOpsOperator.Domains.Etcd.Tests.Planning;
+namespace GitOpsOperator.Domains.Etcd.Tests.Planning.Lifecycle;
 
 /// <summary>
 /// A cluster has no data to lose before it is bootstrapped, so a new manifest can correct any mistake in the first manifest.

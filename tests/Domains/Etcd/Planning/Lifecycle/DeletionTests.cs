@@ -1,12 +1,11 @@
-using GitOpsOperator.Domains.Etcd.Live;
-using GitOpsOperator.Domains.Etcd.Planning;
 using GitOpsOperator.Domains.Etcd.Reporting;
-using GitOpsOperator.Domains.Etcd.Steps;
+using GitOpsOperator.Domains.Etcd.Tests.Planning.Recovery;
 using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Plans;
+using GitOpsOperator.Reconcile.Decisions.Steps;
 using GitOpsOperator.Reconcile.Reviews;
+using GitOpsOperator.Reconcile.Reviews.Text;
 
-namespace GitOpsOperator.Domains.Etcd.Tests.Planning;
+namespace GitOpsOperator.Domains.Etcd.Tests.Planning.Lifecycle;
 
 /// <summary>
 /// A cluster is deleted only if its tombstone matches the current incarnation. Its volumes are deleted only if the manifest also requests

@@ -1,11 +1,9 @@
-using GitOpsOperator.Domains.Etcd.Live;
-using GitOpsOperator.Domains.Etcd.Planning;
+using GitOpsOperator.Domains.Etcd.Planning.Membership;
 using GitOpsOperator.Domains.Etcd.Reporting;
-using GitOpsOperator.Domains.Etcd.Steps;
 using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Members;
+using GitOpsOperator.Reconcile.Members.Settings;
 
-namespace GitOpsOperator.Domains.Etcd.Tests.Planning;
+namespace GitOpsOperator.Domains.Etcd.Tests.Planning.Maintenance;
 
 /// <summary>
 /// etcd rejects writes while an alarm is active. The operator reports the alarm, fixes the cause if a safe fix exists, and then disarms the
@@ -256,7 +254,12 @@ public sealed class AlarmTests
     {
         var usual = EtcdTestStates
             .Desired(3)
-            .Changed(spec => spec with { Storage = new MemberStorage.Persistent(Specs.Quantity.FromMebibytes(16384), null) });
+            .Changed(spec =>
+                spec with
+                {
+                    Storage = new MemberStorage.Persistent(GitOpsOperator.Specs.Values.Quantity.FromMebibytes(16384), null),
+                }
+            );
         var raised = usual.Changed(spec => spec with { Options = new() { QuotaBackendBytes = 8L << 30 } });
         var live = EtcdTestStates
             .AtRest(raised, EtcdTestStates.Nothing)

@@ -1,10 +1,9 @@
-using GitOpsOperator.Domains.Etcd.Live;
-using GitOpsOperator.Domains.Etcd.Planning;
-using GitOpsOperator.Domains.Etcd.Rendering;
-using GitOpsOperator.Domains.Etcd.Steps;
+using GitOpsOperator.Domains.Etcd.Live.Observing;
+using GitOpsOperator.Domains.Etcd.Live.Timers;
 using GitOpsOperator.Reconcile.Decisions;
+using GitOpsOperator.Reconcile.Decisions.Steps;
 
-namespace GitOpsOperator.Domains.Etcd.Tests.Planning;
+namespace GitOpsOperator.Domains.Etcd.Tests.Planning.Maintenance;
 
 /// <summary>Tests the compaction and defragmentation that reclaim unused database space.</summary>
 public sealed class MaintenanceTests

@@ -1,6 +1,4 @@
-using GitOpsOperator.Domains.Etcd.Live;
-
-namespace GitOpsOperator.Domains.Etcd.Tests.Planning;
+namespace GitOpsOperator.Domains.Etcd.Tests.Planning.Membership;
 
 /// <summary>Tests the reason that the status gives if the only member of a cluster keeps crashing.</summary>
 public sealed class CrashReasonTests

@@ -1,11 +1,8 @@
-using GitOpsOperator.Domains.Etcd.Live;
-using GitOpsOperator.Domains.Etcd.Planning;
-using GitOpsOperator.Domains.Etcd.Steps;
+using GitOpsOperator.Domains.Etcd.Planning.Recovery;
 using GitOpsOperator.Domains.Etcd.Tests.ModelChecks;
 using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Plans;
 
-namespace GitOpsOperator.Domains.Etcd.Tests.Planning;
+namespace GitOpsOperator.Domains.Etcd.Tests.Planning.Recovery;
 
 /// <summary>
 /// If a cluster has two Raft histories, a user chooses the history to keep. The operator stops the members of the other history, removes

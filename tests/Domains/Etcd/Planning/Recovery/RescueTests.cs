@@ -1,11 +1,9 @@
-using GitOpsOperator.Domains.Etcd.Live;
-using GitOpsOperator.Domains.Etcd.Planning;
-using GitOpsOperator.Domains.Etcd.Steps;
+using GitOpsOperator.Domains.Etcd.Planning.Lifecycle;
+using GitOpsOperator.Domains.Etcd.Planning.Membership;
+using GitOpsOperator.Domains.Etcd.Steps.Snapshots;
 using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Plans;
-using GitOpsOperator.Specs;
 
-namespace GitOpsOperator.Domains.Etcd.Tests.Planning;
+namespace GitOpsOperator.Domains.Etcd.Tests.Planning.Recovery;
 
 /// <summary>Tests the replacement of running members whose PVCs were deleted or lost.</summary>
 public sealed class RescueTests

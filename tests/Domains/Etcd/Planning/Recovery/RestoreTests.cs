@@ -1,15 +1,13 @@
 using System.Text.RegularExpressions;
-using GitOpsOperator.Domains.Etcd.Live;
-using GitOpsOperator.Domains.Etcd.Planning;
 using GitOpsOperator.Domains.Etcd.Reporting;
-using GitOpsOperator.Domains.Etcd.Spec;
-using GitOpsOperator.Domains.Etcd.Steps;
+using GitOpsOperator.Domains.Etcd.Spec.Backups;
 using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Members;
-using GitOpsOperator.Reconcile.Plans;
+using GitOpsOperator.Reconcile.Decisions.Steps;
+using GitOpsOperator.Reconcile.Members.Settings;
 using GitOpsOperator.Reconcile.Reviews;
+using GitOpsOperator.Reconcile.Reviews.Text;
 
-namespace GitOpsOperator.Domains.Etcd.Tests.Planning;
+namespace GitOpsOperator.Domains.Etcd.Tests.Planning.Recovery;
 
 /// <summary>Tests restoring a snapshot into a new cluster and over an existing cluster.</summary>
 public sealed partial class RestoreTests

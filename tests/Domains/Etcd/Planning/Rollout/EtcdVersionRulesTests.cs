@@ -1,8 +1,7 @@
-using GitOpsOperator.Domains.Etcd.Planning;
-using GitOpsOperator.Domains.Etcd.Rendering;
-using GitOpsOperator.Domains.Etcd.Spec;
+using GitOpsOperator.Domains.Etcd.Planning.Rollout;
+using GitOpsOperator.Domains.Etcd.Spec.Options;
 
-namespace GitOpsOperator.Domains.Etcd.Tests.Planning;
+namespace GitOpsOperator.Domains.Etcd.Tests.Planning.Rollout;
 
 /// <summary>Tests the version compatibility table, including the entries for 3.6 and 3.7. These tests do not run etcd.</summary>
 public sealed class EtcdVersionRulesTests

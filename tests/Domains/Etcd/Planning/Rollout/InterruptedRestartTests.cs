@@ -1,10 +1,8 @@
-using GitOpsOperator.Domains.Etcd.Live;
-using GitOpsOperator.Domains.Etcd.Planning;
-using GitOpsOperator.Domains.Etcd.Rendering;
-using GitOpsOperator.Domains.Etcd.Steps;
+using GitOpsOperator.Domains.Etcd.Planning.Membership;
+using GitOpsOperator.Domains.Etcd.Planning.Rollout;
 using GitOpsOperator.Reconcile.Decisions;
 
-namespace GitOpsOperator.Domains.Etcd.Tests.Planning;
+namespace GitOpsOperator.Domains.Etcd.Tests.Planning.Rollout;
 
 /// <summary>Tests members whose pods still run although their other objects have already changed.</summary>
 public sealed class InterruptedRestartTests

@@ -1,12 +1,8 @@
-using GitOpsOperator.Domains.Etcd.Live;
-using GitOpsOperator.Domains.Etcd.Planning;
-using GitOpsOperator.Domains.Etcd.Spec;
-using GitOpsOperator.Domains.Etcd.Steps;
 using GitOpsOperator.Domains.Etcd.Tests.ModelChecks;
+using GitOpsOperator.Domains.Etcd.Tests.Planning.Recovery;
 using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Specs;
 
-namespace GitOpsOperator.Domains.Etcd.Tests.Planning;
+namespace GitOpsOperator.Domains.Etcd.Tests.Planning.Rollout;
 
 /// <summary>
 /// Tests an operator restart while the cluster's manifest is invalid, rejected by a rule in a newer operator version, or on hold. The

@@ -1,11 +1,7 @@
-using GitOpsOperator.Domains.Etcd.Live;
-using GitOpsOperator.Domains.Etcd.Planning;
-using GitOpsOperator.Domains.Etcd.Rendering;
-using GitOpsOperator.Domains.Etcd.Steps;
 using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Members;
+using GitOpsOperator.Reconcile.Members.Settings;
 
-namespace GitOpsOperator.Domains.Etcd.Tests.Planning;
+namespace GitOpsOperator.Domains.Etcd.Tests.Planning.Rollout;
 
 /// <summary>
 /// A recreated StatefulSet must use the spec that its member last ran, even if Git specifies a newer spec for the next restart.
@@ -267,5 +263,6 @@ public sealed class WaitingMembersTests
         };
     }
 
-    private static Specs.Quantity Cpu => Specs.Quantity.TryParse("2", out var cpu) ? cpu : throw new InvalidOperationException();
+    private static GitOpsOperator.Specs.Values.Quantity Cpu =>
+        GitOpsOperator.Specs.Values.Quantity.TryParse("2", out var cpu) ? cpu : throw new InvalidOperationException();
 }

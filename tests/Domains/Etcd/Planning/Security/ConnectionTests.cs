@@ -1,8 +1,6 @@
-using GitOpsOperator.Domains.Etcd.Live;
-using GitOpsOperator.Domains.Etcd.Steps;
 using GitOpsOperator.Reconcile.Decisions;
 
-namespace GitOpsOperator.Domains.Etcd.Tests.Planning;
+namespace GitOpsOperator.Domains.Etcd.Tests.Planning.Security;
 
 /// <summary>Tests a pending member addition that every voter rejects because the voter has no connection to one of its peers.</summary>
 public sealed class ConnectionTests

@@ -1,17 +1,11 @@
-using GitOpsOperator.Domains.Etcd.Live;
-using GitOpsOperator.Domains.Etcd.Planning;
-using GitOpsOperator.Domains.Etcd.Rendering;
-using GitOpsOperator.Domains.Etcd.Spec;
+using GitOpsOperator.Domains.Etcd.Planning.Lifecycle;
+using GitOpsOperator.Domains.Etcd.Planning.Security;
 using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Reconcile.Members;
-using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Reviews;
 using GitOpsOperator.Reconcile.Status;
-using GitOpsOperator.Specs;
-using GitOpsOperator.TestKit;
-using k8s.Models;
 
-namespace GitOpsOperator.Domains.Etcd.Tests.Planning;
+namespace GitOpsOperator.Domains.Etcd.Tests.Planning.Security;
 
 public sealed class ExposureTests
 {

@@ -1,13 +1,11 @@
-using GitOpsOperator.Domains.Etcd.Live;
-using GitOpsOperator.Domains.Etcd.Planning;
-using GitOpsOperator.Domains.Etcd.Rendering;
 using GitOpsOperator.Domains.Etcd.Reporting;
-using GitOpsOperator.Domains.Etcd.Spec;
-using GitOpsOperator.Domains.Etcd.Steps;
+using GitOpsOperator.Domains.Etcd.Steps.Certificates;
+using GitOpsOperator.Domains.Etcd.Tests.Planning.Forecasting;
 using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Members;
+using GitOpsOperator.Reconcile.Members.Certificates;
+using GitOpsOperator.Reconcile.Members.Settings;
 
-namespace GitOpsOperator.Domains.Etcd.Tests.Planning;
+namespace GitOpsOperator.Domains.Etcd.Tests.Planning.Security;
 
 /// <summary>Tests member-by-member changes of the TLS settings against the cluster model.</summary>
 public sealed class TlsPlanningTests

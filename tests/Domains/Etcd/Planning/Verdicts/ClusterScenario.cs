@@ -1,10 +1,8 @@
 using System.Text.Json.Nodes;
 using GitOpsOperator.Domains.Etcd.Tests.Simulation;
-using GitOpsOperator.Reconcile.Tests.ModelChecks;
-using GitOpsOperator.Specs;
-using GitOpsOperator.TestKit.Manifests;
+using GitOpsOperator.TestKit.ModelChecks;
 
-namespace GitOpsOperator.Domains.Etcd.Tests.Verdicts;
+namespace GitOpsOperator.Domains.Etcd.Tests.Planning.Verdicts;
 
 /// <summary>Brings a simulated cluster into a lifecycle state, and then commits changes to its manifest.</summary>
 internal sealed class ClusterScenario : IDisposable

@@ -1,18 +1,9 @@
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json.Nodes;
-using GitOpsOperator.Domains.Etcd.Live;
-using GitOpsOperator.Domains.Etcd.Planning;
-using GitOpsOperator.Domains.Etcd.Rendering;
-using GitOpsOperator.Domains.Etcd.Spec;
-using GitOpsOperator.Domains.Etcd.Steps;
-using GitOpsOperator.Domains.Etcd.Tests.Planning;
-using GitOpsOperator.Reconcile.Plans;
-using GitOpsOperator.Reconcile.Tests.ModelChecks;
-using GitOpsOperator.Specs;
-using GitOpsOperator.TestKit.Manifests;
+using GitOpsOperator.TestKit.ModelChecks;
 
-namespace GitOpsOperator.Domains.Etcd.Tests.Verdicts;
+namespace GitOpsOperator.Domains.Etcd.Tests.Planning.Verdicts;
 
 /// <summary>Runs on the model of the model checks, because a change takes about half a second in the Raft simulation.</summary>
 public sealed class EtcdFieldPairTests

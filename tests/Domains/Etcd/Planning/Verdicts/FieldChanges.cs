@@ -1,8 +1,7 @@
 using System.Text.Json.Nodes;
 using GitOpsOperator.Domains.Etcd.Tests.Simulation;
-using GitOpsOperator.TestKit.Manifests;
 
-namespace GitOpsOperator.Domains.Etcd.Tests.Verdicts;
+namespace GitOpsOperator.Domains.Etcd.Tests.Planning.Verdicts;
 
 /// <summary>A commit that changes fields of the manifest.</summary>
 /// <param name="Fields">The fields to merge into <c>spec</c>, as YAML. A null value removes a field.</param>

@@ -1,14 +1,8 @@
 using GitOpsOperator.Domains.Etcd.Faults;
-using GitOpsOperator.Domains.Etcd.Live;
-using GitOpsOperator.Domains.Etcd.Planning;
-using GitOpsOperator.Domains.Etcd.Rendering;
-using GitOpsOperator.Domains.Etcd.Spec;
-using GitOpsOperator.Domains.Etcd.Steps;
 using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.TestKit.Manifests;
 using Microsoft.Extensions.Time.Testing;
 
-namespace GitOpsOperator.Domains.Etcd.Tests.Verdicts;
+namespace GitOpsOperator.Domains.Etcd.Tests.Planning.Verdicts;
 
 /// <summary>
 /// Changes every field of a manifest from every lifecycle state. The plans come from the real observer, and the outcomes come from the real

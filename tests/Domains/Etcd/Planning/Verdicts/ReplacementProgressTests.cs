@@ -1,6 +1,6 @@
 using GitOpsOperator.Reconcile.Status;
 
-namespace GitOpsOperator.Domains.Etcd.Tests.Verdicts;
+namespace GitOpsOperator.Domains.Etcd.Tests.Planning.Verdicts;
 
 [Tier(Tier.Test)]
 public sealed class ReplacementProgressTests

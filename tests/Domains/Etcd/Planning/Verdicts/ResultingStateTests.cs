@@ -1,15 +1,10 @@
-using GitOpsOperator.Domains.Etcd.Live;
-using GitOpsOperator.Domains.Etcd.Tests.Planning;
 using GitOpsOperator.Domains.Etcd.Tests.Simulation;
 using GitOpsOperator.Drift.Owners;
-using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Members;
-using GitOpsOperator.Reconcile.Plans;
+using GitOpsOperator.Reconcile.Decisions.Steps;
+using GitOpsOperator.Reconcile.Members.Certificates;
 using GitOpsOperator.Reconcile.Status;
-using GitOpsOperator.TestKit;
-using k8s.Models;
 
-namespace GitOpsOperator.Domains.Etcd.Tests.Verdicts;
+namespace GitOpsOperator.Domains.Etcd.Tests.Planning.Verdicts;
 
 /// <summary>Checks that plans and statuses describe the state that a change really produces.</summary>
 [Tier(Tier.Long)]

@@ -1,12 +1,6 @@
-using GitOpsOperator.Domains.Etcd.Live;
-using GitOpsOperator.Domains.Etcd.Planning;
-using GitOpsOperator.Domains.Etcd.Rendering;
-using GitOpsOperator.Domains.Etcd.Steps;
-using GitOpsOperator.Domains.Etcd.Tests.Planning;
-using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Plans;
+using GitOpsOperator.Reconcile.Decisions.Steps;
 
-namespace GitOpsOperator.Domains.Etcd.Tests.Verdicts;
+namespace GitOpsOperator.Domains.Etcd.Tests.Planning.Verdicts;
 
 public sealed class RetentionTests
 {

@@ -1,8 +1,4 @@
-using GitOpsOperator.Domains.Etcd.Live;
-using GitOpsOperator.Domains.Etcd.Planning;
-using GitOpsOperator.Reconcile.Plans;
-
-namespace GitOpsOperator.Domains.Etcd.Tests.Verdicts;
+namespace GitOpsOperator.Domains.Etcd.Tests.Planning.Verdicts;
 
 /// <summary>
 /// Converts an observation into the observation of a busy cluster. Such a cluster has a long Raft log, and its members report slightly

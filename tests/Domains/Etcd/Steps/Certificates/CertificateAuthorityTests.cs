@@ -1,8 +1,8 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using GitOpsOperator.Reconcile.Members;
+using GitOpsOperator.Reconcile.Members.Certificates;
 
-namespace GitOpsOperator.Domains.Etcd.Tests.Certificates;
+namespace GitOpsOperator.Domains.Etcd.Tests.Steps.Certificates;
 
 public sealed class CertificateAuthorityTests
 {

@@ -1,10 +1,9 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Domains.Etcd.Tests.Simulation;
-using GitOpsOperator.Reconcile.Members;
+using GitOpsOperator.Reconcile.Members.Certificates;
 
-namespace GitOpsOperator.Domains.Etcd.Tests.Certificates;
+namespace GitOpsOperator.Domains.Etcd.Tests.Steps.Certificates;
 
 /// <summary>Tests that clusters keep running when their certificates approach expiry.</summary>
 [Tier(Tier.Test)]

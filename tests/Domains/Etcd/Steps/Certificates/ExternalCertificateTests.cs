@@ -1,11 +1,10 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
-using GitOpsOperator.Domains.Etcd.Live;
-using GitOpsOperator.Reconcile.Members;
-using k8s.Models;
+using GitOpsOperator.Domains.Etcd.Live.Observing;
+using GitOpsOperator.Reconcile.Members.Certificates;
 
-namespace GitOpsOperator.Domains.Etcd.Tests.Certificates;
+namespace GitOpsOperator.Domains.Etcd.Tests.Steps.Certificates;
 
 /// <summary>Tests the validation of externally managed certificate Secrets.</summary>
 public sealed class ExternalCertificateTests

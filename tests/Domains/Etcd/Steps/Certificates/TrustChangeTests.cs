@@ -1,7 +1,6 @@
-using GitOpsOperator.Domains.Etcd.Spec;
-using GitOpsOperator.Reconcile.Members;
+using GitOpsOperator.Reconcile.Members.Certificates;
 
-namespace GitOpsOperator.Domains.Etcd.Tests.Certificates;
+namespace GitOpsOperator.Domains.Etcd.Tests.Steps.Certificates;
 
 /// <summary>
 /// Tests the switch between every pair of certificate sources while new members join. Members, clients and the operator must be able to

@@ -1,11 +1,9 @@
-using GitOpsOperator.Domains.Etcd.Spec;
-using GitOpsOperator.Domains.Etcd.Steps;
 using GitOpsOperator.Domains.Etcd.Tests.Simulation;
 using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Members;
+using GitOpsOperator.Reconcile.Members.Certificates;
 using SimulatedRun = GitOpsOperator.Domains.Etcd.Tests.Simulation.Simulation;
 
-namespace GitOpsOperator.Domains.Etcd.Tests.Certificates;
+namespace GitOpsOperator.Domains.Etcd.Tests.Steps.Certificates;
 
 /// <summary>
 /// A simulated cluster that verifies mutual TLS trust in every round. It checks the connections between members and the connections from

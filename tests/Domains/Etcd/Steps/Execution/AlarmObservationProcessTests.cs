@@ -1,10 +1,10 @@
 using Etcdserverpb;
-using GitOpsOperator.Domains.Etcd.Live;
+using GitOpsOperator.Domains.Etcd.Live.Observing;
 using Google.Protobuf;
 using Grpc.Net.Client;
 using Microsoft.Extensions.Time.Testing;
 
-namespace GitOpsOperator.Domains.Etcd.Tests.Execution;
+namespace GitOpsOperator.Domains.Etcd.Tests.Steps.Execution;
 
 /// <summary>
 /// Tests that slow queries are not repeated during an alarm. Otherwise, every observation of a large database would be too old to act on.

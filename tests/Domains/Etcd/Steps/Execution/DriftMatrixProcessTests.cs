@@ -1,11 +1,8 @@
 using GitOpsOperator.Drift.Comparison;
 using GitOpsOperator.Drift.Ledger;
 using GitOpsOperator.Reconcile.Status;
-using GitOpsOperator.Specs;
-using k8s;
-using k8s.Models;
 
-namespace GitOpsOperator.Domains.Etcd.Tests.Execution;
+namespace GitOpsOperator.Domains.Etcd.Tests.Steps.Execution;
 
 /// <summary>
 /// Applies each kind of change to each managed object as another field manager, using the in-process API server and a real etcd. The drift

@@ -1,19 +1,16 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
-using GitOpsOperator.Domains.Etcd.Live;
-using GitOpsOperator.Domains.Etcd.Spec;
+using GitOpsOperator.Domains.Etcd.Live.Observing;
 using GitOpsOperator.Drift.Ledger;
-using GitOpsOperator.Reconcile.Engine;
-using GitOpsOperator.Reconcile.Objects;
+using GitOpsOperator.Reconcile.Engine.Contract;
+using GitOpsOperator.Reconcile.Engine.Loop.Timing;
+using GitOpsOperator.Reconcile.Objects.Writing;
 using GitOpsOperator.Reconcile.Status;
-using GitOpsOperator.Specs;
-using GitOpsOperator.TestKit;
-using k8s;
 using Microsoft.Extensions.Logging.Abstractions;
 
-[assembly: AssemblyFixture(typeof(GitOpsOperator.Domains.Etcd.Tests.Execution.DriftWorld))]
+[assembly: AssemblyFixture(typeof(GitOpsOperator.Domains.Etcd.Tests.Steps.Execution.DriftWorld))]
 
-namespace GitOpsOperator.Domains.Etcd.Tests.Execution;
+namespace GitOpsOperator.Domains.Etcd.Tests.Steps.Execution;
 
 /// <summary>
 /// A shared fixture that runs a reconcile loop for a converged cluster with one real member. Each test must leave the cluster in its

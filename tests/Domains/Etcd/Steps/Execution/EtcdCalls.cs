@@ -1,8 +1,7 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
-using GitOpsOperator.Domains.Etcd.Live.Access;
 
-namespace GitOpsOperator.Domains.Etcd.Tests.Execution;
+namespace GitOpsOperator.Domains.Etcd.Tests.Steps.Execution;
 
 /// <summary>
 /// Counts etcd calls through the operator's metrics. Only work that the same test or fixture starts after creating this object is counted.

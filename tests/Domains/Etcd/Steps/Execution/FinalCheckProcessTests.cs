@@ -1,10 +1,8 @@
-using GitOpsOperator.Domains.Etcd.Live;
-using GitOpsOperator.Domains.Etcd.Steps;
-using GitOpsOperator.Reconcile.Decisions;
-using k8s;
+using GitOpsOperator.Domains.Etcd.Steps.Execution;
+using GitOpsOperator.Reconcile.Decisions.Steps;
 using Microsoft.Extensions.Time.Testing;
 
-namespace GitOpsOperator.Domains.Etcd.Tests.Execution;
+namespace GitOpsOperator.Domains.Etcd.Tests.Steps.Execution;
 
 /// <summary>Tests that a step stops if its preconditions fail between the observation and the change.</summary>
 [Tier(Tier.Long)]

@@ -1,11 +1,9 @@
-using GitOpsOperator.Domains.Etcd.Live;
-using GitOpsOperator.Domains.Etcd.Steps;
-using GitOpsOperator.Reconcile.Decisions;
-using k8s;
-using k8s.Models;
+using GitOpsOperator.Domains.Etcd.Steps.Execution;
+using GitOpsOperator.Domains.Etcd.Steps.Members;
+using GitOpsOperator.Reconcile.Decisions.Steps;
 using Microsoft.Extensions.Time.Testing;
 
-namespace GitOpsOperator.Domains.Etcd.Tests.Execution;
+namespace GitOpsOperator.Domains.Etcd.Tests.Steps.Execution;
 
 /// <summary>
 /// etcd does not start without its boot ConfigMap. With TLS, the operator creates that ConfigMap for a joining member only after DNS has

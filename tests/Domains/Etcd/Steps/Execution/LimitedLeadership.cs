@@ -1,6 +1,6 @@
-using GitOpsOperator.Reconcile.Objects;
+using GitOpsOperator.Reconcile.Objects.Writing;
 
-namespace GitOpsOperator.Domains.Etcd.Tests.Execution;
+namespace GitOpsOperator.Domains.Etcd.Tests.Steps.Execution;
 
 /// <summary>A fake that loses leadership after a set number of checks.</summary>
 internal sealed class LimitedLeadership : ILeadership

@@ -1,24 +1,19 @@
 using System.Net;
 using System.Net.Sockets;
-using GitOpsOperator.Domains.Etcd.Live;
-using GitOpsOperator.Domains.Etcd.Live.Access;
-using GitOpsOperator.Domains.Etcd.Spec;
-using GitOpsOperator.Domains.Etcd.Steps;
+using GitOpsOperator.Domains.Etcd.Live.Observing;
+using GitOpsOperator.Domains.Etcd.Steps.Execution;
 using GitOpsOperator.Drift.Cache;
+using GitOpsOperator.Drift.Cache.Api;
 using GitOpsOperator.Drift.Owners;
-using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Members;
-using GitOpsOperator.Reconcile.Objects;
+using GitOpsOperator.Reconcile.Decisions.Steps;
+using GitOpsOperator.Reconcile.Members.Settings;
+using GitOpsOperator.Reconcile.Objects.References;
 using GitOpsOperator.Sandbox.Api;
 using GitOpsOperator.Sandbox.Controllers.StatefulSets;
-using GitOpsOperator.Specs;
-using GitOpsOperator.TestKit;
-using GitOpsOperator.TestKit.Etcd;
-using k8s;
-using k8s.Models;
+using GitOpsOperator.Specs.Values;
 using Microsoft.Extensions.Logging.Abstractions;
 
-namespace GitOpsOperator.Domains.Etcd.Tests.Execution;
+namespace GitOpsOperator.Domains.Etcd.Tests.Steps.Execution;
 
 /// <summary>
 /// A test environment with the in-process API server and a real etcd seed that is reachable by its in-cluster hostname. The environment has

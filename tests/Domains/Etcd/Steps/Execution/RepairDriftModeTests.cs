@@ -1,16 +1,12 @@
 using System.Net.Sockets;
-using GitOpsOperator.Domains.Etcd.Live.Access;
-using GitOpsOperator.Domains.Etcd.Rendering;
-using GitOpsOperator.Domains.Etcd.Steps;
+using GitOpsOperator.Domains.Etcd.Steps.Execution;
 using GitOpsOperator.Domains.Etcd.Tests.Live;
-using GitOpsOperator.Domains.Etcd.Tests.Planning;
 using GitOpsOperator.Domains.Etcd.Tests.Rendering;
 using GitOpsOperator.Drift.Cache;
-using GitOpsOperator.Reconcile.Decisions;
+using GitOpsOperator.Reconcile.Decisions.Steps;
 using GitOpsOperator.TestKit.Drift;
-using k8s.Models;
 
-namespace GitOpsOperator.Domains.Etcd.Tests.Execution;
+namespace GitOpsOperator.Domains.Etcd.Tests.Steps.Execution;
 
 /// <summary>
 /// A repair renders a member from the manifest that the member last ran. The accepted manifest still decides whether manual edits are kept.

@@ -1,15 +1,9 @@
-using GitOpsOperator.Domains.Etcd.Live;
-using GitOpsOperator.Domains.Etcd.Spec;
-using GitOpsOperator.Domains.Etcd.Steps;
-using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Objects;
-using GitOpsOperator.TestKit;
-using GitOpsOperator.TestKit.Etcd;
-using k8s;
-using k8s.Models;
+using GitOpsOperator.Domains.Etcd.Steps.Execution;
+using GitOpsOperator.Reconcile.Decisions.Steps;
+using GitOpsOperator.Reconcile.Objects.Writing;
 using Microsoft.Extensions.Time.Testing;
 
-namespace GitOpsOperator.Domains.Etcd.Tests.Execution;
+namespace GitOpsOperator.Domains.Etcd.Tests.Steps.Execution;
 
 /// <summary>
 /// Tests the final checks before the operator evicts a member's pod. The member must still be a follower, and the disruption budget must

@@ -1,9 +1,6 @@
-using GitOpsOperator.Domains.Etcd.Steps;
-using GitOpsOperator.Reconcile.Decisions;
-using k8s;
-using k8s.Models;
+using GitOpsOperator.Reconcile.Decisions.Steps;
 
-namespace GitOpsOperator.Domains.Etcd.Tests.Execution;
+namespace GitOpsOperator.Domains.Etcd.Tests.Steps.Execution;
 
 /// <summary>Verifies that the observer checks the node of a snapshot or restore pod whose status says that it is running.</summary>
 [Tier(Tier.Test)]

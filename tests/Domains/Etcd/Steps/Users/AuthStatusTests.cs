@@ -1,12 +1,9 @@
-using GitOpsOperator.Domains.Etcd.Live;
-using GitOpsOperator.Domains.Etcd.Live.Access;
-using GitOpsOperator.Domains.Etcd.Tests.Planning;
+using GitOpsOperator.Domains.Etcd.Live.Observing;
 using GitOpsOperator.Domains.Etcd.Tests.Simulation;
 using GitOpsOperator.Reconcile.Decisions;
 using GitOpsOperator.Sandbox.Api;
-using GitOpsOperator.Specs;
 
-namespace GitOpsOperator.Domains.Etcd.Tests.Users;
+namespace GitOpsOperator.Domains.Etcd.Tests.Steps.Users;
 
 /// <summary>Tests that the observer never sends AuthStatus to a cluster in which a member may still run etcd 3.4.</summary>
 public sealed class AuthStatusTests

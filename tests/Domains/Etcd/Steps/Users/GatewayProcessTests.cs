@@ -2,15 +2,10 @@ using System.Net;
 using System.Net.Http.Json;
 using System.Text;
 using System.Text.Json.Nodes;
-using GitOpsOperator.Domains.Etcd.Live.Access;
-using GitOpsOperator.Domains.Etcd.Spec;
-using GitOpsOperator.Domains.Etcd.Steps;
-using GitOpsOperator.Domains.Etcd.Tests.Planning;
-using GitOpsOperator.Reconcile.Members;
-using GitOpsOperator.TestKit;
-using GitOpsOperator.TestKit.Etcd;
+using GitOpsOperator.Domains.Etcd.Steps.Certificates;
+using GitOpsOperator.Reconcile.Members.Certificates;
 
-namespace GitOpsOperator.Domains.Etcd.Tests.Users;
+namespace GitOpsOperator.Domains.Etcd.Tests.Steps.Users;
 
 /// <summary>Tests the operator's users and certificates against the HTTP gateway of a real etcd member.</summary>
 [Tier(Tier.Test)]

@@ -1,14 +1,10 @@
-using GitOpsOperator.Domains.Etcd.Live;
-using GitOpsOperator.Domains.Etcd.Planning;
-using GitOpsOperator.Domains.Etcd.Rendering;
-using GitOpsOperator.Domains.Etcd.Spec;
-using GitOpsOperator.Domains.Etcd.Steps;
-using GitOpsOperator.Domains.Etcd.Tests.Planning;
+using GitOpsOperator.Domains.Etcd.Drifts;
+using GitOpsOperator.Domains.Etcd.Steps.Certificates;
 using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Specs;
-using GitOpsOperator.Specs.Tests;
+using GitOpsOperator.Reconcile.Decisions.Steps;
+using GitOpsOperator.Specs.Findings;
 
-namespace GitOpsOperator.Domains.Etcd.Tests.Users;
+namespace GitOpsOperator.Domains.Etcd.Tests.Steps.Users;
 
 /// <summary>Tests the validation and planning of users with a password against the cluster model.</summary>
 public sealed class PasswordPlanningTests

@@ -2,9 +2,8 @@ using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using System.Text.Json;
 using GitOpsOperator.Domains.Etcd.Tests.Simulation;
-using GitOpsOperator.Specs;
 
-namespace GitOpsOperator.Domains.Etcd.Tests.Users;
+namespace GitOpsOperator.Domains.Etcd.Tests.Steps.Users;
 
 /// <summary>Runs the real observer, planner and steps through the life of a password.</summary>
 [Tier(Tier.Long)]

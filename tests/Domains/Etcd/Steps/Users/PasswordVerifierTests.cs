@@ -1,11 +1,8 @@
 using System.Text;
-using GitOpsOperator.Domains.Etcd.Live;
-using GitOpsOperator.Domains.Etcd.Live.Access;
-using GitOpsOperator.Domains.Etcd.Spec;
+using GitOpsOperator.Domains.Etcd.Live.Observing;
 using GitOpsOperator.Domains.Etcd.Tests.Simulation;
-using k8s.Models;
 
-namespace GitOpsOperator.Domains.Etcd.Tests.Users;
+namespace GitOpsOperator.Domains.Etcd.Tests.Steps.Users;
 
 public sealed class PasswordVerifierTests
 {

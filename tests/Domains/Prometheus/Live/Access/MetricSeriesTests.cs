@@ -1,7 +1,4 @@
-using System.Text;
-using GitOpsOperator.Monitoring.Live.Access;
-
-namespace GitOpsOperator.Domains.Prometheus.Tests.Live;
+namespace GitOpsOperator.Domains.Prometheus.Tests.Live.Access;
 
 public sealed class MetricSeriesTests
 {

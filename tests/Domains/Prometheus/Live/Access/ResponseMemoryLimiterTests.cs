@@ -1,8 +1,6 @@
-using GitOpsOperator.Monitoring.Live.Access;
-using GitOpsOperator.TestKit;
 using Microsoft.Extensions.Time.Testing;
 
-namespace GitOpsOperator.Domains.Prometheus.Tests.Live;
+namespace GitOpsOperator.Domains.Prometheus.Tests.Live.Access;
 
 /// <summary>Endless responses from one team's pods must use limited memory, and must not block the responses of other teams.</summary>
 public sealed class ResponseMemoryLimiterTests : IDisposable

@@ -1,8 +1,7 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using GitOpsOperator.Monitoring.Live.Access;
 
-namespace GitOpsOperator.Domains.Prometheus.Tests.Live;
+namespace GitOpsOperator.Domains.Prometheus.Tests.Live.Access;
 
 /// <summary>The operator trusts an HTTPS server only if the server presents its configured certificate.</summary>
 public sealed class ServerCertificatesTests

@@ -1,10 +1,7 @@
 using System.IO.Compression;
-using System.Text;
-using GitOpsOperator.Monitoring.Live.Access;
-using GitOpsOperator.Monitoring.Tests;
-using GitOpsOperator.TestKit;
+using GitOpsOperator.TestKit.Servers;
 
-namespace GitOpsOperator.Domains.Prometheus.Tests.Live;
+namespace GitOpsOperator.Domains.Prometheus.Tests.Live.Access;
 
 /// <summary>A tenant's pods can run any program, so the client must handle arbitrary responses.</summary>
 public sealed class ServerClientTests

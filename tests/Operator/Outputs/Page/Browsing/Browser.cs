@@ -3,7 +3,6 @@ using System.Globalization;
 using System.Net.WebSockets;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using GitOpsOperator.TestKit;
 
 namespace GitOpsOperator.Operator.Tests.Outputs.Page.Browsing;
 
@@ -116,7 +115,10 @@ internal sealed class Browser : IAsyncDisposable
     }
 
     public Task UntilAsync(string condition) =>
-        Running.OperatorWorld.UntilAsync(async () => (bool?)await EvaluateAsync($"!!({condition})") == true, condition);
+        GitOpsOperator.OperatorKit.Running.OperatorWorld.UntilAsync(
+            async () => (bool?)await EvaluateAsync($"!!({condition})") == true,
+            condition
+        );
 
     /// <summary>Captures the whole page, including the content below the viewport.</summary>
     public async Task ScreenshotAsync(string path)

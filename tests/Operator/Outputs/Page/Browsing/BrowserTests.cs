@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using GitOpsOperator.TestKit;
+using GitOpsOperator.OperatorKit.Page;
 
 namespace GitOpsOperator.Operator.Tests.Outputs.Page.Browsing;
 

@@ -1,5 +1,5 @@
+using GitOpsOperator.OperatorKit.Page;
 using GitOpsOperator.Reconcile.Reviews;
-using GitOpsOperator.Reconcile.Status;
 
 namespace GitOpsOperator.Operator.Tests.Outputs.Page.Browsing;
 
