@@ -261,8 +261,8 @@ spec:
                     spec: {type: object, x-kubernetes-preserve-unknown-fields: true, nullable: true, description: "Partial PodSpec that the operator applies as a strategic merge patch."}
                 suspend: {type: boolean, description: "If true, the operator only renews the certificate, and performs no failover. Default: false."}
                 mode: {type: string, enum: [correct, report], description: "Determines whether the operator reverts drift or only reports it. Default: the source's mode."}
-                deletionPolicy: {type: string, enum: [Retain, Delete], description: "In Git, Delete lets the annotation gitops-operator.dev/tombstone delete the cluster. Deleting an applied object stops the members, unless you set Retain."}
-                deleteVolumes: {type: boolean, description: "If true, deleting the cluster also deletes its PVCs. It needs deletionPolicy: Delete. Default: false."}
+                deletionPolicy: {type: string, enum: [Retain, Delete], description: "In Git, Delete lets the annotation gitops-operator.dev/tombstone delete the cluster. Deleting an applied object stops the members if this is Delete. By default, it does so unless Flux or Argo CD applied the object."}
+                deleteVolumes: {type: boolean, description: "If true, deleting the cluster also deletes its PVCs. It needs deletionPolicy: Delete and a tombstone. Default: false."}
                 approve: {type: string, description: "Digests of approved changes, separated by commas or spaces. Equivalent to the annotation gitops-operator.dev/approve."}
             status:
               {{- include "gitops-operator.statusSchema" (dict "member" "member" "healthy" "members" "isDatabase" true) | nindent 14 }}
