@@ -23,6 +23,9 @@ internal sealed class MonitoringRun(KubernetesHost host, TestRepository reposito
     private static readonly TimeSpan QuietPeriod = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1);
 
+    /// <summary>The operator collects the garbage of its startup within ten seconds, which is no idle cost.</summary>
+    private static readonly TimeSpan CleanupPeriod = TimeSpan.FromSeconds(15);
+
     /// <summary>The executable of prometheus-operator, or null. Its folder must also contain prometheus-config-reloader.</summary>
     public static string? Upstream { get; } = OperatorProcess.FindPath("PROMETHEUS_OPERATOR");
 
@@ -71,7 +74,9 @@ internal sealed class MonitoringRun(KubernetesHost host, TestRepository reposito
     private async Task<MonitoringUsage> MeasureAsync(OperatorProcess running, int monitors)
     {
         await WaitForJobAsync(running, $"serviceMonitor/default/app{monitors - 1}/0");
-        var startup = await ReadCpuWhenQuietAsync(running);
+        await ReadCpuWhenQuietAsync(running);
+        await Task.Delay(CleanupPeriod);
+        var startup = ReadCpu(running);
 
         await Task.Delay(IdlePeriod);
         var afterIdle = ReadCpu(running);
