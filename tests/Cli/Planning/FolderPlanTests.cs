@@ -46,7 +46,9 @@ public sealed class FolderPlanTests
         var (code, text) = await PlanAsync(world, new ToyCommands(world).Configure(window, "limits: {clustersChangedAtOnce: 1}"));
 
         Assert.True(code == 1, text);
-        Assert.Equal((1, 1), (text.AsSpan().Count("maintenance window"), text.AsSpan().Count("Not checked: the limit")));
+
+        // The headline also names the skipped check, but does not start with it.
+        Assert.Equal((1, 1), (text.AsSpan().Count("maintenance window"), text.AsSpan().Count("\nNot checked: the limit")));
     }
 
     private static Task<(int Code, string Text)> PlanAsync(OperatorWorld world, string configuration, string? folder = null) =>
