@@ -46,14 +46,20 @@ internal static class MarkUninstalledCommand
         return command;
     }
 
-    private static async Task MarkAllAsync(Kubernetes client, OwnerId owner, string[] namespaces, Shard shard, CancellationToken token)
+    private static async Task MarkAllAsync(
+        Kubernetes client,
+        OwnerId owner,
+        string[] namespaces,
+        Shard shard,
+        CancellationToken cancellationToken
+    )
     {
         var selector = $"{ObjectLabels.Owner}={owner.Label},{ObjectLabels.Application}={ObjectLabels.FieldManager}";
         var lists = await Task.WhenAll(
             namespaces is []
-                ? [client.CoreV1.ListConfigMapForAllNamespacesAsync(labelSelector: selector, cancellationToken: token)]
+                ? [client.CoreV1.ListConfigMapForAllNamespacesAsync(labelSelector: selector, cancellationToken: cancellationToken)]
                 : namespaces.Select(name =>
-                    client.CoreV1.ListNamespacedConfigMapAsync(name, labelSelector: selector, cancellationToken: token)
+                    client.CoreV1.ListNamespacedConfigMapAsync(name, labelSelector: selector, cancellationToken: cancellationToken)
                 )
         );
         var records = lists
@@ -65,7 +71,7 @@ internal static class MarkUninstalledCommand
         await Task.WhenAll(
             from record in records
             where shard.Contains(record.Cluster)
-            select UnservedObjects.MarkAsync(client, record, isUninstalled: true, TimeProvider.System.GetUtcNow(), token)
+            select UnservedObjects.MarkAsync(client, record, isUninstalled: true, TimeProvider.System.GetUtcNow(), cancellationToken)
         );
     }
 }

@@ -40,7 +40,7 @@ public enum SimpleType
     Any,
 
     /// <summary>
-    /// A <see cref="GitOpsOperator.Specs.Values.Duration"/> that has a minimum and a maximum. Supported only in fields that this operator defines.
+    /// A <see cref="Values.Duration"/> that has a minimum and a maximum. Supported only in fields that this operator defines.
     /// </summary>
     Duration,
 

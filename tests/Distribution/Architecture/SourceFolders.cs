@@ -4,7 +4,14 @@ namespace GitOpsOperator.Distribution.Tests.Architecture;
 internal static partial class SourceFolders
 {
     /// <summary>The subfolders of these folders are layers of their own.</summary>
-    private static readonly string[] LayeredFolders = ["Sync", "Monitoring.Live", "Domains.Valkey.Live", "Operator.Outputs"];
+    private static readonly string[] LayeredFolders =
+    [
+        "Sync",
+        "Monitoring.Live",
+        "Domains.Valkey.Live",
+        "Domains.Valkey.Steps",
+        "Operator.Outputs",
+    ];
 
     /// <summary>Each group is one feature, and counts as its first folder.</summary>
     private static readonly string[][] Groups =
@@ -97,7 +104,7 @@ internal static partial class SourceFolders
     /// <summary>
     /// Matches a qualified name in code or in any <c>using</c> directive, including aliases, static imports and Razor files.
     /// </summary>
-    [GeneratedRegex(@"(?<!cref="")GitOpsOperator\.\w[\w.]*")]
+    [GeneratedRegex(@"GitOpsOperator\.\w[\w.]*")]
     private static partial Regex Named();
 
     [GeneratedRegex(@"^(?:public|internal) [a-z ]*(?:class|record|struct|interface|enum) ([A-Z]\w*)", RegexOptions.Multiline)]

@@ -37,11 +37,11 @@ public abstract class ServerRendering
     /// <summary>Returns the commands that validate the published files inside the server's container.</summary>
     public abstract IEnumerable<string[]> ListCheckCommands(ServerFiles files, int shard);
 
-    /// <inheritdoc cref="GitOpsOperator.Reconcile.Preflight.Restarts.PodReplacement.FirstFileFlag"/>
+    /// <inheritdoc cref="Reconcile.Preflight.Restarts.PodReplacement.FirstFileFlag"/>
     public abstract string FirstFileFlag { get; }
 
     public abstract string MaskSecrets(string message, int shard);
 
-    /// <inheritdoc cref="GitOpsOperator.Reconcile.Objects.Drifts.WorkloadFields.ListFlagLines"/>
+    /// <inheritdoc cref="Reconcile.Objects.Drifts.WorkloadFields.ListFlagLines"/>
     public abstract IEnumerable<ManifestLine> ListFlagLines(string name, IReadOnlyDictionary<string, string> flags);
 }

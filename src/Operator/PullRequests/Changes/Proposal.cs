@@ -44,7 +44,7 @@ internal sealed record Proposal(
     /// <summary>The unchanged manifests whose pods are subject to a changed restriction, removed object or edited password.</summary>
     public ImmutableArray<ClusterManifest> RestrictedManifests { get; init; } = [];
 
-    /// <inheritdoc cref="GitOpsOperator.Reconcile.Objects.References.ManifestReferences.ListEditedObjects"/>
+    /// <inheritdoc cref="Reconcile.Objects.References.ManifestReferences.ListEditedObjects"/>
     public ImmutableArray<string> UncheckedEdits { get; init; } = [];
 
     /// <summary>The comparisons of edited passwords, which need the live Secrets.</summary>

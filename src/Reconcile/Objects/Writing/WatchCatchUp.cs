@@ -11,7 +11,7 @@ public sealed class WatchCatchUp(TimeProvider time)
     /// <summary>
     /// The maximum time to wait for the watch cache. If the wait times out, the next reconcile pass sees the old object, reports drift and
     /// repeats the write. A busy API server delays watch events by several seconds. This limit must be well below
-    /// <see cref="GitOpsOperator.Reconcile.Engine.Loop.Timing.ReconcileTiming.StepLimit"/>.
+    /// <see cref="Reconcile.Engine.Loop.Timing.ReconcileTiming.StepLimit"/>.
     /// </summary>
     private static readonly TimeSpan MaxLag = TimeSpan.FromSeconds(10);
 
