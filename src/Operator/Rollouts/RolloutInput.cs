@@ -190,7 +190,7 @@ internal sealed class RolloutInput(
             RunningManifest = new(() => ComputeDigest(FindRunningManifest(cluster)?.Manifest, baseManifest), LazyThreadSafetyMode.None),
             Outcome = outcome,
             IsBlocked = ClusterOutcomes.IsBlocked(lastReport),
-            AsksForApproval = ClusterOutcomes.IsBlocked(report) && report!.Blocker!.NeedsApproval(),
+            RequestsApproval = ClusterOutcomes.IsBlocked(report) && report!.Blocker!.NeedsApproval(),
             SkippedResourceDigests = SkippedResources.ListDigests(lastReport, desired),
             ProblemDigests = HealthBaseline.ListDigests(lastReport, desired, target.Manifests.Count),
             SoakEnd = soakStart + waves.All[waveIndex].Soak,

@@ -100,7 +100,7 @@ internal sealed record RolloutMember(ClusterKey Key, int WaveIndex, ManifestDige
     public bool IsBlocked { get; init; }
 
     /// <summary>True if the cluster's current report asks for an approval.</summary>
-    public bool AsksForApproval { get; init; }
+    public bool RequestsApproval { get; init; }
 
     /// <summary>The edits of the newest revision and any other differences from the running spec that are not recorded yet.</summary>
     public ImmutableArray<FieldEdit> Edits { get; init; } = [];
@@ -208,7 +208,7 @@ internal sealed record RolloutMember(ClusterKey Key, int WaveIndex, ManifestDige
 
     /// <summary>True if the cluster's update needs an approval, and Git has no new approval for the cluster.</summary>
     public bool AwaitsApproval =>
-        AsksForApproval
+        RequestsApproval
         && Stage == RolloutStage.Updating
         && !(RunningManifest.Value is { } running && Desired!.HasApprovalMissingFrom(running));
 

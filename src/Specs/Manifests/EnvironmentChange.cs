@@ -6,13 +6,13 @@ public sealed record EnvironmentChange<T>(List<string> Names, List<T> Before, Li
 public static class EnvironmentChange
 {
     /// <summary>Pairs the definitions of one object by their environment.</summary>
-    /// <param name="isGone">Tests whether an environment no longer exists. A new environment then counts as its new name.</param>
+    /// <param name="isDeleted">Tests whether an environment no longer exists. A new environment then counts as its new name.</param>
     public static List<EnvironmentChange<T>> List<T>(
         List<T> before,
         List<T> after,
         Func<T, string> getEnvironment,
         Func<T, string> getContent,
-        Func<string, bool> isGone
+        Func<string, bool> isDeleted
     )
     {
         var (old, latest) = (before.ToLookup(getEnvironment), after.ToLookup(getEnvironment));
@@ -26,7 +26,7 @@ public static class EnvironmentChange
         var changes = new List<EnvironmentChange<T>>();
         foreach (var items in latest)
         {
-            var formerNames = old.Contains(items.Key) ? [] : unpairedNames.Where(isGone);
+            var formerNames = old.Contains(items.Key) ? [] : unpairedNames.Where(isDeleted);
             var formerName = formerNames.MinBy(name => Join(old[name]) != Join(items)) ?? items.Key;
             unpairedNames.Remove(formerName);
             changes.Add(new([items.Key], [.. old[formerName]], [.. items]));

@@ -85,7 +85,8 @@ internal static class RoleRules
     private static Act? DecideFixedSettingsRepair(ValkeyLive live)
     {
         var editedMember = live.Members.FirstOrDefault(member =>
-            member.Server is { IsLoading: false, Settings: { } settings } && settings != settings.WithFixedSettingsOf(live.Record!.Settings)
+            member.Server is { IsLoading: false, Settings: { } settings }
+            && settings != settings.CopyFixedSettingsFrom(live.Record!.Settings)
         );
         return editedMember is null ? null : new Act(new ApplySettings(editedMember.Index, IsOnlyFixed: true));
     }

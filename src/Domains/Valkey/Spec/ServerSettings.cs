@@ -140,7 +140,7 @@ internal sealed record ServerSettings([property: JsonPropertyName("Text")] strin
     public TimeSpan EstimateFenceCheckInterval(double secondsPerTick) =>
         TimeSpan.FromSeconds(Math.Max(2, secondsPerTick * Math.Min(10, int.Parse(FindValue(Hz), CultureInfo.InvariantCulture))));
 
-    public ServerSettings WithFixedSettingsOf(ServerSettings expected) =>
+    public ServerSettings CopyFixedSettingsFrom(ServerSettings expected) =>
         WithReplacedValues(name => IsFixed(name) ? expected.FindValue(name) : null);
 
     /// <summary>Ranks the policy by the keys that it may evict: none, those with an expiry, or all.</summary>

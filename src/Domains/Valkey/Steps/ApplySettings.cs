@@ -29,5 +29,5 @@ internal sealed record ApplySettings(int Index, bool IsOnlyFixed = false) : Valk
     }
 
     private ServerSettings GetNewSettings(ValkeyLive live) =>
-        IsOnlyFixed ? live.Slots[Index].Server!.Settings!.WithFixedSettingsOf(live.Record!.Settings) : live.Record!.Settings;
+        IsOnlyFixed ? live.Slots[Index].Server!.Settings!.CopyFixedSettingsFrom(live.Record!.Settings) : live.Record!.Settings;
 }

@@ -35,7 +35,7 @@ internal sealed class DeliveredObject(ManifestKind kind, OperatorState state, Ti
 
         // The answer stays true if the operator moves on to a commit that the tool has not applied yet. An object that waits for a move
         // receives no such commit, and would undo it.
-        var wasInGit = !DeliveryTools.AsksToDefineCluster(live) && (_generation.IsInGit || _conditions.HasEverCompleted(live));
+        var wasInGit = !DeliveryTools.RequestsOwnership(live) && (_generation.IsInGit || _conditions.HasEverCompleted(live));
         _generation.IsInGit = wasInGit || HasReportedSpec(live, report);
         var objectReport = _generation.IsInGit ? report : ExplainDifference(report, repository.Name, isReportCurrent);
         var conditions = _conditions.TrackAndCreate(objectReport, live, time.GetUtcNow());

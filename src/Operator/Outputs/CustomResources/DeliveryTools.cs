@@ -34,10 +34,10 @@ internal static class DeliveryTools
     public static bool HasOwnSpec(CustomObject live) =>
         IsFromFluxOrArgo(live)
         || (
-            AsksToDefineCluster(live)
+            RequestsOwnership(live)
             && !SpecWriters.IsOperatorLatest(live)
             && (UserCreatedObjects.IsMirror(live) || live.GetLabel(ObjectLabels.Owner) is null)
         );
 
-    public static bool AsksToDefineCluster(CustomObject live) => live.GetAnnotation(AppliedSource.Annotation) == AppliedSource.Applied;
+    public static bool RequestsOwnership(CustomObject live) => live.GetAnnotation(AppliedSource.Annotation) == AppliedSource.Applied;
 }

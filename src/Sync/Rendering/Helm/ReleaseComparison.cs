@@ -175,7 +175,7 @@ internal sealed class ReleaseComparison(ReleaseSearch before, ReleaseSearch afte
             versions.After,
             release => release.Source.Environment ?? "",
             release => release.Digest,
-            isGone: name => before.Tree.Find(name) is not null && after.Tree.Find(name) is null
+            isDeleted: name => before.Tree.Find(name) is not null && after.Tree.Find(name) is null
         );
         return changes.Count == 1
             ? [versions]
