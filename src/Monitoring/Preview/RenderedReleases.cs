@@ -133,7 +133,7 @@ public sealed partial class RenderedReleases(
         }
     }
 
-    /// <summary>A rule or a monitor needs CRDs that many clusters lack, so the charts of applications render none by default.</summary>
+    /// <summary>A rule or a monitor needs CRDs that many clusters lack, so the charts of applications omit both by default.</summary>
     private static bool IsImplausible(ReleaseChange release) =>
         release is { IsUnreadApplication: true, HidesReleases: false } and not { IsEnabled: true, IsFixable: true }
         && !MonitoringWords.AreIn($"{release.Chart} {release.Source} {release.Location.Path}");

@@ -132,7 +132,7 @@ public sealed class UnreadChanges
         return $"{DescribeChange(fileVersions[0], changedValues)} can affect alerts, but {FindSkipReason(fileVersions[^1])}";
     }
 
-    /// <summary>Returns true if a tool may read the file, but nothing suggests that it does so for monitoring.</summary>
+    /// <summary>Returns true if a tool may read the file, but neither the file nor the tool mentions monitoring.</summary>
     private bool IsImplausible(string path)
     {
         var fileVersions = _checkout.ListVersions(path).ToList();

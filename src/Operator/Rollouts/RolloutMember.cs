@@ -99,7 +99,7 @@ internal sealed record RolloutMember(ClusterKey Key, int WaveIndex, ManifestDige
     /// <summary>True if the cluster cannot reach its running spec without a fix or an approval, even outside a rollout.</summary>
     public bool IsBlocked { get; init; }
 
-    /// <summary>True if the cluster's current report asks for an approval.</summary>
+    /// <summary>True if the cluster's current report requests an approval.</summary>
     public bool RequestsApproval { get; init; }
 
     /// <summary>The edits of the newest revision and any other differences from the running spec that are not recorded yet.</summary>

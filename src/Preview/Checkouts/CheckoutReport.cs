@@ -39,7 +39,7 @@ public sealed class CheckoutReport
     /// <summary>Each reason is a sentence without a period. It must not quote a value, which could be a credential.</summary>
     public HashSet<(string Path, string Reason)> NotPreviewed { get; private init; } = [];
 
-    /// <summary>The items of <see cref="NotPreviewed"/> that nothing links to monitoring. They cause no comment.</summary>
+    /// <summary>The items of <see cref="NotPreviewed"/> that do not mention monitoring, and so cause no comment.</summary>
     public HashSet<(string Path, string Reason)> Implausible { get; private init; } = [];
 
     /// <summary>The changed files that the user does not want reported.</summary>

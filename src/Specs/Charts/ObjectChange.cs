@@ -15,7 +15,7 @@ public sealed record ObjectChange(ReleaseChange Release, ChartObject? Before, Ch
     /// <summary>Compares all releases together, because an object can move to another release.</summary>
     public static List<ObjectChange> List(IEnumerable<ReleaseChange> releases) => ListWithKept(releases).FindAll(change => !change.IsKept);
 
-    /// <summary>Includes the removed objects that their chart asks Helm to keep.</summary>
+    /// <summary>Includes the removed objects that their chart marks for Helm to keep.</summary>
     public static List<ObjectChange> ListWithKept(IEnumerable<ReleaseChange> releases)
     {
         var changes = new Dictionary<(string, string, string), ObjectChange>();

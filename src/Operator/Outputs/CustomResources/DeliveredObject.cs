@@ -33,7 +33,7 @@ internal sealed class DeliveredObject(ManifestKind kind, OperatorState state, Ti
     {
         var isReportCurrent = IsPolled(live, repository) && !state.Clusters.IsPending(report.Cluster);
 
-        // The answer stays true if the operator moves on to a commit that the tool has not applied yet. An object that waits for a move
+        // The result stays true if the operator moves on to a commit that the tool has not applied yet. An object that waits for a move
         // receives no such commit, and would undo it.
         var wasInGit = !DeliveryTools.RequestsOwnership(live) && (_generation.IsInGit || _conditions.HasEverCompleted(live));
         _generation.IsInGit = wasInGit || HasReportedSpec(live, report);
