@@ -1,3 +1,5 @@
+using GitOpsOperator.OperatorKit.Charts;
+
 namespace GitOpsOperator.Preview.Tests;
 
 /// <summary><c>preview</c> gives each changed file one outcome, and a team can fail its job on the result.</summary>
@@ -309,9 +311,11 @@ public sealed class ChangeOutcomeTests : IAsyncLifetime
     [InlineData("main.tf", "resource \"helm_release\" \"dns\" {\n  version = 1\n}", "replicas: 1", false)]
     [InlineData("kustomization.yaml", KustomizedChart, "replicas: 1", false)]
     [InlineData("kustomization.yaml", KustomizedChart, "prometheusRule: {enabled: true}", true)]
+    [InlineData("kustomization.yaml", "helmCharts: [{name: dns, repo: 'oci://shop.azurecr.io/helm', version: '1'}]", "", true)]
+    [InlineData("helmfile.yaml", "repositories: [{url: 'http://charts.lan'}]\nreleases: [{chart: dns, version: 1}]", "", true)]
     [InlineData("secrets.yaml", "\0GITCRYPT\01", "replicas: 1", false)]
     [InlineData("alertmanager.yaml", "\0GITCRYPT\01", "replicas: 1", true)]
-    public async Task Unread_change_is_always_listed_but_needs_a_review_only_if_it_mentions_monitoring(
+    public async Task Unread_change_is_always_listed_but_needs_a_review_only_if_it_may_concern_monitoring(
         string name,
         string text,
         string values,
@@ -323,6 +327,31 @@ public sealed class ChangeOutcomeTests : IAsyncLifetime
         var (code, output, _) = await _checkout.Write($"dns/{name}", text.Replace('1', '2')).RunAsync("--base=HEAD", "--output=markdown");
 
         Assert.Contains($"**Not previewed:** dns/{name}", output, StringComparison.Ordinal);
+        Assert.Equal((1, needsReview), (code, !output.Contains("<!-- needs no review -->", StringComparison.Ordinal)));
+    }
+
+    [Theory]
+    [InlineData("url: 'https://charts.vendor.example'", false)]
+    [InlineData("url: 'https://vendor.github.io/charts'", false)]
+    [InlineData("url: 'oci://ghcr.io/vendor/charts'", false)]
+    [InlineData("url: 'oci://ghcr.io/acme-corp/charts'", true)]
+    [InlineData("url: 'https://charts.acme.example'", true)]
+    [InlineData("url: 'https://charts.vendor.example', secretRef: {name: login}", true)]
+    [InlineData("url: 'https://shop.example/artifactory/helm'", true)]
+    [InlineData("url: 'oci://1.dkr.ecr.eu-west-1.amazonaws.com/charts'", true)]
+    public async Task Upgrade_of_an_unrendered_chart_needs_a_review_if_the_chart_may_be_private(string source, bool needsReview)
+    {
+        var repository =
+            "apiVersion: source.toolkit.fluxcd.io/v1\nkind: HelmRepository\nmetadata: {name: charts, namespace: flux-system}\n"
+            + $"spec: {{{source}}}";
+        _checkout.Git.Commit("Release", ("source.yaml", repository), ("app.yaml", ReleaseCheckout.Release("1.0.0")));
+        _checkout.Git.Git(_checkout.Git.Work, "remote", "set-url", "origin", "git@github.com:Acme-Corp/gitops.git");
+
+        var (code, output, _) = await _checkout
+            .Write("app.yaml", ReleaseCheckout.Release("1.1.0"))
+            .RunAsync("--base=HEAD", "--output=markdown");
+
+        Assert.Contains("cannot render HelmRelease shop/app", output, StringComparison.Ordinal);
         Assert.Equal((1, needsReview), (code, !output.Contains("<!-- needs no review -->", StringComparison.Ordinal)));
     }
 
@@ -339,12 +368,7 @@ public sealed class ChangeOutcomeTests : IAsyncLifetime
     [Fact]
     public async Task Documentation_next_to_releases_is_no_change_even_if_Git_has_no_rule()
     {
-        _checkout.Git.Commit(
-            "Helm",
-            ("rules.yml", null),
-            ("alertmanager.yml", null),
-            ("a.yaml", GitOpsOperator.OperatorKit.Charts.ReleaseCheckout.Release())
-        );
+        _checkout.Git.Commit("Helm", ("rules.yml", null), ("alertmanager.yml", null), ("a.yaml", ReleaseCheckout.Release()));
 
         Assert.Equal((0, "No rule has changed.\n", ""), await _checkout.Write("README.md", "text").RunAsync("--base=HEAD"));
     }

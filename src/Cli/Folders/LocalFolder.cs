@@ -3,6 +3,7 @@ using GitOpsOperator.Monitoring.Preview;
 using GitOpsOperator.Preview.Checkouts;
 using GitOpsOperator.Specs.Reading;
 using GitOpsOperator.Sync.Files;
+using GitOpsOperator.Sync.Git;
 using GitOpsOperator.Sync.Rendering;
 using GitOpsOperator.Sync.Rendering.Helm;
 using GitOpsOperator.Sync.Rendering.Inputs;
@@ -109,7 +110,10 @@ internal sealed class LocalFolder(string path, ImmutableArray<IDomainModule> mod
             }
         );
         var versions = read(reader, scratch.Path);
-        return new(ParseVersion(versions.Before), ParseVersion(versions.After), versions.ChangedPaths);
+        return new(ParseVersion(versions.Before), ParseVersion(versions.After), versions.ChangedPaths)
+        {
+            RemoteIdentities = [.. CheckoutIdentity.Urls.Select(RepositoryUrl.GetIdentity)],
+        };
     }
 
     /// <summary>Limits the search for Helm releases to the path, which must be in a checkout.</summary>

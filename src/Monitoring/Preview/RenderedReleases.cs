@@ -120,7 +120,7 @@ public sealed partial class RenderedReleases(
     {
         var failedReleases = releases.Where(release => !release.IsRendered()).OrderByDescending(release => release.MayInstallServers);
         var groups = failedReleases.GroupBy(release =>
-            (Failure: UrlRegex().Replace(DescribeFailure(release), "", count: 1), IsImplausible: IsImplausible(release))
+            (Failure: UrlRegex().Replace(DescribeFailure(release), "", count: 1), IsImplausible: IsImplausible(checkout, release))
         );
         foreach (var group in groups)
         {
@@ -133,9 +133,9 @@ public sealed partial class RenderedReleases(
         }
     }
 
-    /// <summary>A rule or a monitor needs CRDs that many clusters lack, so the charts of applications omit both by default.</summary>
-    private static bool IsImplausible(ReleaseChange release) =>
+    private static bool IsImplausible(CheckoutComparison checkout, ReleaseChange release) =>
         release is { IsUnreadApplication: true, HidesReleases: false } and not { IsEnabled: true, IsFixable: true }
+        && !ChartOrigins.MayBePrivate(release.ChartUrl, checkout)
         && !MonitoringWords.AreIn($"{release.Chart} {release.Source} {release.Location.Path}");
 
     private static string DescribeFailure(ReleaseChange release) =>

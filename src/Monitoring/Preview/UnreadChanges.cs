@@ -132,7 +132,7 @@ public sealed class UnreadChanges
         return $"{DescribeChange(fileVersions[0], changedValues)} can affect alerts, but {FindSkipReason(fileVersions[^1])}";
     }
 
-    /// <summary>Returns true if a tool may read the file, but neither the file nor the tool mentions monitoring.</summary>
+    /// <summary>Returns true if a tool may read the file, but neither mentions monitoring or a private chart.</summary>
     private bool IsImplausible(string path)
     {
         var fileVersions = _checkout.ListVersions(path).ToList();
@@ -153,7 +153,8 @@ public sealed class UnreadChanges
         );
         var oldValues = ListRelevantValues(_checkout.Before, path, _implausibleValues);
         var newValues = ListRelevantValues(_checkout.After, path, _implausibleValues);
-        return !valuesMentionMonitoring && oldValues.SequenceEqual(newValues) && !ChangesRulePlacement(fileVersions);
+        var mayUsePrivateChart = fileVersions.SelectMany(ChartOrigins.ListUrls).Any(url => ChartOrigins.MayBePrivate(url, _checkout));
+        return !valuesMentionMonitoring && !mayUsePrivateChart && oldValues.SequenceEqual(newValues) && !ChangesRulePlacement(fileVersions);
     }
 
     /// <summary>A renamed folder has the same output, if a build includes its files before and after.</summary>

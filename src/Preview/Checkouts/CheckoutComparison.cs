@@ -10,6 +10,9 @@ public sealed record CheckoutComparison(CheckoutVersion Before, CheckoutVersion 
 
     public IReadOnlyList<ReleaseChange> Releases { get; init; } = [];
 
+    /// <summary>The checkout's remotes, in the form <c>HOST/OWNER/NAME</c>.</summary>
+    public IReadOnlyList<string> RemoteIdentities { get; init; } = [];
+
     public TimeSpan RequestTimeout { get; init; }
 
     /// <summary>True if the readers must only validate, and send no request.</summary>

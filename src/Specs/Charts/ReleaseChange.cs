@@ -24,7 +24,10 @@ public sealed record ReleaseChange(string Source, string Name, string Namespace,
     /// <summary>False if neither version of the chart has a template for rules, routes or further releases.</summary>
     public bool MayRenderAlerts { get; init; } = true;
 
-    /// <summary>True if the chart is remote and not known to have rules, and its complete values do not mention monitoring.</summary>
+    /// <summary>The chart's repository, or an empty string if the chart is in Git or its source is unknown.</summary>
+    public string ChartUrl { get; init; } = "";
+
+    /// <summary>True if no download was tried, the chart needs no credentials, and its complete values do not mention monitoring.</summary>
     public bool IsUnreadApplication { get; init; }
 
     /// <summary>The changed templates of rules or routes that only the missing values could enable.</summary>

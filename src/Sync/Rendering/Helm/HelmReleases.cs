@@ -175,8 +175,9 @@ public sealed class HelmReleases(ImmutableArray<ManifestKind> kinds, HelmOptions
             Chart = DisplayText.EscapeAndShorten(release.ChartName),
             FormerSource = pair.Before?.Source is { } former && former.Name != source.Name ? DescribeSource(former) : null,
             MayInstallServers = MentionsServerChart($"{release.ChartName} {release.LocalChart?.DependencyNames}"),
+            ChartUrl = release.ChartUrl,
             IsUnreadApplication = pair.Versions.All(version =>
-                version is { LocalChart: null, LacksValues: false } && !version.MentionsMonitoring()
+                version is { HasCredentials: false, LacksValues: false } && !version.MentionsMonitoring()
             ),
             IsOutsidePath = pair.IsOutsidePath,
             Inputs = [.. pair.Inputs],

@@ -65,7 +65,8 @@ internal sealed class PairRenderer(
             IsFixable = pair.After is { IsUnsupported: false } && !isOldOrUncertain,
             MayRenderAlerts =
                 before.Rules is not { Count: 0 } || after.Rules is not { Count: 0 } || MayConfigureMonitoring(pair, before, after),
-            IsUnreadApplication = change.IsUnreadApplication && (before.Rules?.Count ?? 0) + (after.Rules?.Count ?? 0) == 0,
+            IsUnreadApplication =
+                change.IsUnreadApplication && (pair.Latest.RemoteChart is not { } chart || store.ExplainRefusal(chart) is not null),
             UnreadTemplates = [.. ListUnreadTemplates(pair, before, after)],
             NotChecked = [.. pair.Latest.NotChecked.Union(pair.Before?.NotChecked ?? []), .. ListCaveats(pair)],
         };

@@ -108,7 +108,11 @@ internal sealed class ReleaseCatalog(SourceTree tree, RepositoryIdentity identit
     private ReleaseDefinition ReadKustomizeChart(DeliveryManifest entry)
     {
         var spec = entry.Manifest.Find("spec");
-        var release = new ReleaseDefinition(entry, new(entry.Namespace, entry.Name)) { ChartName = spec.GetText("name") };
+        var release = new ReleaseDefinition(entry, new(entry.Namespace, entry.Name))
+        {
+            ChartName = spec.GetText("name"),
+            ChartUrl = spec.GetText("repo"),
+        };
         release.UnrenderedSettings.AddRange(entry.Inputs.Where(path => tree.Find(path)?.Size is not null).Select(tree.ReadText));
         return release.Read(
             () => release.RefuseUnsupported("Kustomize's helmCharts is not supported. Use a HelmRelease or an Application"),

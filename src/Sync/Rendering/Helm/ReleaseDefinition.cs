@@ -29,6 +29,12 @@ internal sealed class ReleaseDefinition(DeliveryManifest source, ReleaseId id)
 
     public ChartReference? RemoteChart { get; set; }
 
+    /// <inheritdoc cref="ReleaseChange.ChartUrl"/>
+    public string ChartUrl { get; set; } = "";
+
+    /// <summary>True if Flux reads the remote chart with a Secret.</summary>
+    public bool HasCredentials { get; private set; }
+
     public LocalChart? LocalChart { get; set; }
 
     /// <summary>The values in the order in which Helm merges them.</summary>
@@ -174,6 +180,8 @@ internal sealed class ReleaseDefinition(DeliveryManifest source, ReleaseId id)
             }
             : chart;
         ChartName = TreePath.GetName(chart.Name.Length > 0 ? chart.Name : chart.Repository.TrimEnd('/'));
+        ChartUrl = chart.Repository;
+        HasCredentials = owners.Any(owner => owner.Manifest.Find("spec", "secretRef") is not null);
         var expressions = owners.SelectMany(owner => owner.UnresolvedExpressions);
         if (expressions.FirstOrDefault(expression => $"{chart}".Contains(expression, StringComparison.Ordinal)) is { } unknown)
         {

@@ -1,0 +1,32 @@
+using GitOpsOperator.Preview.Checkouts;
+
+namespace GitOpsOperator.Monitoring.Preview;
+
+/// <summary>
+/// Guesses from a URL whether a chart is private. A rule or a monitor needs CRDs that many clusters lack, so the public charts of
+/// applications omit both by default. A team's own charts often include them.
+/// </summary>
+internal static partial class ChartOrigins
+{
+    public static bool MayBePrivate(string url, CheckoutComparison checkout)
+    {
+        var ownerNames = checkout.RemoteIdentities.SelectMany(remote => remote.Split('/')[..^1]).SelectMany(part => part.Split('.', '-'));
+        return !PublicUrlRegex().IsMatch(url)
+            || ownerNames.Any(name => name is { Length: > 3 } and not "github" && url.Contains(name, StringComparison.OrdinalIgnoreCase));
+    }
+
+    /// <summary>Lists the chart repositories in a file of Helmfile, Kustomize, Terraform or Fleet.</summary>
+    public static IEnumerable<string> ListUrls(CheckoutFile file) =>
+        file.Text.Contains("chart", StringComparison.OrdinalIgnoreCase)
+            ? UrlFieldRegex().Matches(file.Text).Select(match => match.Groups[1].Value)
+            : [];
+
+    [GeneratedRegex(
+        @"\Ahttps://(?!.*(?:artifactory|jfrog|nexus|harbor|chartmuseum|chartrepo|internal|/api/))"
+            + @"|\A(?:oci://)?(?:ghcr\.io|(?:registry-1\.)?docker\.io|quay\.io|public\.ecr\.aws|registry\.k8s\.io)/"
+    )]
+    private static partial Regex PublicUrlRegex();
+
+    [GeneratedRegex("""\b(?:url *[:=] *["']?|(?:repo|repository|chart) *[:=] *["']?(?=\w+://))([^\s"',}]+)""")]
+    private static partial Regex UrlFieldRegex();
+}
