@@ -74,6 +74,14 @@ internal sealed partial class AppliedRun : IAsyncDisposable
         );
     }
 
+    /// <summary>Commits the chart to the folder <c>chart</c>, with the values in <c>sandbox.yaml</c>, and returns the commit.</summary>
+    public async Task<string> CommitChartAsync()
+    {
+        await CopyChartAsync();
+        Directory.Move(Chart, Path.Combine(Sandbox.Clone.Folder, "chart"));
+        return await CommitAsync("sandbox.yaml", Values, "chart");
+    }
+
     public async Task UninstallOperatorAsync()
     {
         await HelmAsync("uninstall", Release, "-n", OperatorAccess.Namespace, "--wait");

@@ -157,8 +157,17 @@ internal sealed class ArgoCd : IAsyncDisposable
     {
         var home = Directory.CreateDirectory(Path.Combine(_run.Sandbox.Folder, Namespace)).FullName;
         string[] folders = ["HOME", "TMPDIR", "ARGOCD_TLS_DATA_PATH", "ARGOCD_SSH_DATA_PATH", "ARGOCD_PLUGINSOCKFILEPATH"];
+
+        // The repository server runs the first helm in its path, and expects version 3.
+        var helm = new FileInfo(Path.Combine(home, "helm"));
+        if (!helm.Exists)
+        {
+            helm.CreateAsSymbolicLink(Binaries.RequireTool("helm3"));
+        }
+
         string[] variables =
         [
+            $"PATH={home}:{Environment.GetEnvironmentVariable("PATH")}",
             $"ARGOCD_BINARY_NAME={component}",
             "ARGOCD_FAKE_IN_CLUSTER=true",
             "ARGOCD_GPG_ENABLED=false",

@@ -112,6 +112,28 @@ public sealed class ArgoCdTests
         Assert.Equal("1", await ReadReleaseAsync(run));
     }
 
+    [Fact]
+    public async Task Deleted_Application_of_the_operator_leaves_the_cluster_running_and_its_object_stalled()
+    {
+        await using var run = await AppliedRun.StartWithoutOperatorAsync();
+        await using var argo = await ArgoCd.StartAsync(run);
+        await run.KubectlAsync("create", "namespace", OperatorAccess.Namespace);
+        var source = $"helm: {{namespace: {OperatorAccess.Namespace}, valueFiles: [sandbox.yaml]}}";
+        var application = await argo.CreateApplicationAsync(AppliedRun.Release, "chart", source);
+        await application.SyncAsync(await run.CommitChartAsync());
+        var valkey = new AppliedValkey(run, "carts");
+        await valkey.ApplyAndWaitAsync();
+        Assert.Equal("OK", await valkey.SendAsync("SET", "cart", "full"));
+        var pods = await valkey.ListPodsAsync();
+
+        await application.DeleteAsync();
+
+        // Argo CD does not always wait for the pod of a post-delete hook.
+        await valkey.WaitForAsync("""{.status.conditions[?(@.type=="Stalled")].reason}""", "Uninstalled");
+        Assert.Equal(pods, await valkey.ListPodsAsync());
+        Assert.Equal("full", await valkey.SendAsync("GET", "cart"));
+    }
+
     private static async Task AssertPlanAsync(AppliedRun run, string manifest, int exitCode, string text)
     {
         var plan = await run.PlanApplyAsync(manifest);
