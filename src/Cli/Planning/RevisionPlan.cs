@@ -225,7 +225,7 @@ internal sealed class RevisionPlan(OperatorConfiguration configuration, string? 
         public PlanInput<string[]> Halts => new(null, OfflineReason);
 
         public IReadOnlyDictionary<ClusterKey, string> FindOwnedByOthers(IEnumerable<ClusterManifest> manifests) =>
-            throw new InvalidOperationException("Cannot read the live state with --documents-only");
+            ImmutableDictionary<ClusterKey, string>.Empty;
 
         public Task<PlanDraft> PlanAsync(
             ClusterManifest manifest,

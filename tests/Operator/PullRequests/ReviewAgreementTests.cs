@@ -127,6 +127,7 @@ public sealed class ReviewAgreementTests
     }
 
     [Fact]
+    [Tier(Tier.Test)]
     public async Task Preview_that_cannot_cover_the_change_is_a_skipped_check()
     {
         await using var world = await OperatorWorld.StartAsync();
