@@ -114,7 +114,9 @@ internal abstract class StoreFieldPairs<TDesired, TState>(string baseFields) : F
             yield return "backups are deleted";
         }
 
-        if (specAfter["restore"] is { } restore && !JsonNode.DeepEquals(restore, specBefore["restore"]))
+        // Other credentials for the same source request no new restore.
+        string[] sourceFields = ["file", "claim", "s3", "endpoint"];
+        if (specAfter["restore"] is { } restore && sourceFields.Any(field => $"{restore[field]}" != $"{specBefore["restore"]?[field]}"))
         {
             yield return "a restore replaces the keys";
         }

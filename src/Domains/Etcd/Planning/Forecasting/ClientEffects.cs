@@ -72,7 +72,13 @@ internal static class ClientEffects
                 ClientImpact = "none: all existing clients can still connect",
                 ImpactLevel = ImpactLevel.None,
             }
-            : MarkDisruptive(step with { ClientImpact = "" }, $"these clients lose access: {string.Join("; ", refusedClients)}");
+            : MarkDisruptive(
+                step with
+                {
+                    ImpactLevel = ImpactLevel.None,
+                },
+                $"these clients lose access: {string.Join("; ", refusedClients)}"
+            );
     }
 
     private static PlannedStep AnnotateServiceStep(PlannedStep step, ClientServiceSettings previous, ClientServiceSettings desired)
@@ -123,7 +129,7 @@ internal static class ClientEffects
     private static PlannedStep MarkDisruptive(PlannedStep step, string impact) =>
         step with
         {
-            ClientImpact = step.ClientImpact.Length == 0 ? impact : $"{step.ClientImpact}; {impact}",
+            ClientImpact = step.ImpactLevel == ImpactLevel.Disruptive ? $"{step.ClientImpact}; {impact}" : impact,
             ImpactLevel = ImpactLevel.Disruptive,
             Risk = step.Risk == RiskClass.Data ? RiskClass.Data : RiskClass.Outage,
         };
