@@ -1,8 +1,8 @@
 # Builds the operator with the .NET SDK and copies it into an image that has no shell or package manager. Run `make image` to build it.
 # The tags below change with each .NET or Ubuntu patch, so a local build uses the latest images. A release pins the image digests and a
 # snapshot of Ubuntu's archive, and records them in its provenance (.github/workflows/release.yaml).
-ARG SDK=mcr.microsoft.com/dotnet/sdk:10.0-noble
-ARG BASE=mcr.microsoft.com/dotnet/runtime-deps:10.0-noble-chiseled
+ARG SDK=mcr.microsoft.com/dotnet/sdk:11.0-resolute
+ARG BASE=mcr.microsoft.com/dotnet/runtime-deps:11.0-resolute-chiseled
 
 # .NET does not support emulation, so this stage runs natively and cross-compiles for the target architecture.
 FROM --platform=$BUILDPLATFORM $SDK AS build

@@ -48,7 +48,7 @@ runs:
         key: ${{ steps.programs.outputs.key }}
     - uses: actions/setup-dotnet@a98b56852c35b8e3190ac28c8c2271da59106c68 # v6.0.0
       with:
-        dotnet-version: 10.0.x
+        dotnet-version: 11.0.x
       env:
         # The user of a self-hosted runner usually cannot write to the default folder.
         DOTNET_INSTALL_DIR: ${{ runner.tool_cache }}/dotnet

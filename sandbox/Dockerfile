@@ -1,7 +1,7 @@
 # An image with the sandbox program. `make sandbox-image` builds it, and `make demo-in-cluster` runs its etcd client on a real cluster.
 # The build follows the operator's Dockerfile. The image is only for demos and tests, and is not published in releases.
-ARG SDK=mcr.microsoft.com/dotnet/sdk:10.0-noble
-ARG BASE=mcr.microsoft.com/dotnet/runtime-deps:10.0-noble-chiseled
+ARG SDK=mcr.microsoft.com/dotnet/sdk:11.0-resolute
+ARG BASE=mcr.microsoft.com/dotnet/runtime-deps:11.0-resolute-chiseled
 
 FROM --platform=$BUILDPLATFORM $SDK AS build
 ARG TARGETARCH

@@ -27,7 +27,7 @@ install_tools() {
 
 # Locked mode verifies the hash of each package.
 install_cli() {
-  command -v dotnet >/dev/null || fail "cannot build gitops-operator, because dotnet is not on the PATH. Install the .NET 10 SDK"
+  command -v dotnet >/dev/null || fail "cannot build gitops-operator, because dotnet is not on the PATH. Install the .NET 11 SDK"
   mkdir "$work/source"
   archive_sources | tar -x --touch --no-same-owner -C "$work/source"
   env -C "$work/source" DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1 DOTNET_SYSTEM_GLOBALIZATION_INVARIANT=1 \

@@ -11,7 +11,7 @@ mkdir -p "$to"
 cat >"$to/compiler.proj" <<'PROJECT'
 <Project Sdk="Microsoft.NET.Sdk">
   <PropertyGroup>
-    <TargetFramework>net10.0</TargetFramework>
+    <TargetFramework>net11.0</TargetFramework>
     <ImportDirectoryBuildProps>false</ImportDirectoryBuildProps>
   </PropertyGroup>
   <ItemGroup>
@@ -28,11 +28,11 @@ if [ ! -x "$compiler" ]; then
   exit 0
 fi
 
-from=${1:-tests/EndToEnd/bin/Release/net10.0}
-(($# > 0)) || set -- tests/*/bin/Release/net10.0 tests/Domains/*/bin/Release/net10.0
+from=${1:-tests/EndToEnd/bin/Release/net11.0}
+(($# > 0)) || set -- tests/*/bin/Release/net11.0 tests/Domains/*/bin/Release/net11.0
 references=(-r "$from/*.dll")
 for framework in Microsoft.NETCore.App Microsoft.AspNetCore.App; do
-  references+=(-r "$(dotnet --list-runtimes | awk -v name=$framework '$1 == name && $2 ~ /^10\./ { print substr($3, 2, length($3) - 2) "/" $2 }' | tail -n 1)/*.dll")
+  references+=(-r "$(dotnet --list-runtimes | awk -v name=$framework '$1 == name && $2 ~ /^11\./ { print substr($3, 2, length($3) - 2) "/" $2 }' | tail -n 1)/*.dll")
 done
 # The output is cached by the checksum of the input. Two compilers run in parallel, because startup time dominates for small assemblies.
 # The largest assembly comes first. Quartz and StackExchange.Redis are omitted, because the operator runs only a small part of their code.

@@ -4,7 +4,7 @@
 # The Dockerfile runs this script on Ubuntu. scripts/image-root.sh runs it on the test host.
 #   image-programs.sh ROOT
 #
-# image-base.txt lists the packages in the base image, runtime-deps:10.0-noble-chiseled. libssl3 is Debian 12's name for libssl3t64.
+# image-base.txt lists the packages in the base image, runtime-deps:11.0-resolute-chiseled. libssl3 is Debian 12's name for libssl3t64.
 set -eu
 root=$1
 packages=$(cat "$(dirname "$0")/image-base.txt")

@@ -33,10 +33,10 @@ check_platform() {
 }
 
 check_sdk() {
-  [[ $'\n'$(dotnet --list-sdks 2>/dev/null) == *$'\n'10.0.* ]] && return
+  [[ $'\n'$(dotnet --list-sdks 2>/dev/null) == *$'\n'11.0.* ]] && return
   case $family in
-    ubuntu | fedora | arch) missing_programs="$missing_programs dotnet-sdk-10.0" ;;
-    *) add_problem "Missing the .NET 10 SDK. To install it, follow https://learn.microsoft.com/dotnet/core/install/linux" ;;
+    ubuntu | fedora | arch) missing_programs="$missing_programs dotnet-sdk-11.0" ;;
+    *) add_problem "Missing the .NET 11 SDK. To install it, follow https://learn.microsoft.com/dotnet/core/install/linux" ;;
   esac
 }
 

@@ -15,7 +15,7 @@ find_project() { compgen -G "tests/$1/*.Tests.csproj" || compgen -G "tests/Domai
 find_test_program() {
   local project
   project=$(find_project "$1")
-  echo "${project%/*}/bin/Release/net10.0/GitOpsOperator.$(basename "$project" .csproj).dll"
+  echo "${project%/*}/bin/Release/net11.0/GitOpsOperator.$(basename "$project" .csproj).dll"
 }
 
 # abort MESSAGE [LOG]: fails before any test has run.

@@ -39,7 +39,7 @@ jobs:
       - run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
       - run: |
           docker run --detach --name fedora --privileged --init --volume "$PWD:/checkout" --workdir /checkout fedora:43 sleep infinity
-          docker exec fedora dnf install --assumeyes bubblewrap diffutils dotnet-sdk-10.0 gawk git iproute make util-linux xz
+          docker exec fedora dnf install --assumeyes bubblewrap diffutils dotnet-sdk-11.0 gawk git iproute make util-linux xz
           docker exec fedora useradd --create-home --uid "$(id -u)" tester
       - run: docker exec --user tester fedora make demo
       - run: docker exec --user tester fedora make test
