@@ -119,28 +119,23 @@ internal static class GeneratedReleases
     private static string FormatRules(int group) =>
         FormatHead("monitoring.coreos.com/v1", "PrometheusRule", $"rules-{group}")
         + $"spec:\n  groups:\n  - name: group-{group}\n    rules:\n"
-        + Repeat(
-            10,
-            rule =>
-                $$$"""
-                        - alert: Errors{{{group}}}x{{{rule}}}
-                          expr: sum by (namespace, job) (rate(errors_{{{group}}}_{{{rule}}}_total[5m])) > {{ .Values.threshold }}
-                          for: 15m
-                          labels:
-                            severity: warning
-                          annotations:
-                            summary: The error rate of component {{{rule}}} has exceeded its threshold for more than 15 minutes.
-                            runbook_url: https://runbooks.example.com/group-{{{group}}}/errors-{{{rule}}}
+        + Repeat(10, rule => $$$"""
+                    - alert: Errors{{{group}}}x{{{rule}}}
+                      expr: sum by (namespace, job) (rate(errors_{{{group}}}_{{{rule}}}_total[5m])) > {{ .Values.threshold }}
+                      for: 15m
+                      labels:
+                        severity: warning
+                      annotations:
+                        summary: The error rate of component {{{rule}}} has exceeded its threshold for more than 15 minutes.
+                        runbook_url: https://runbooks.example.com/group-{{{group}}}/errors-{{{rule}}}
 
-                    """
-        );
+                """);
 
     private static string FormatDashboard(int index) =>
         FormatHead("v1", "ConfigMap", $"dashboard-{index}")
         + "data:\n  dashboard.json: |-\n    ["
-        + Repeat(
-            200,
-            panel => $$"""{"id":{{panel}},"type":"timeseries","targets":[{"expr":"sum(rate(requests_{{index}}_total[5m]))"}],"span":6},"""
+        + Repeat(200, panel =>
+            $$"""{"id":{{panel}},"type":"timeseries","targets":[{"expr":"sum(rate(requests_{{index}}_total[5m]))"}],"span":6},"""
         )
         + "{}]\n";
 

@@ -32,12 +32,10 @@ internal static class PlanBench
     public static async Task RunAsync()
     {
         Console.WriteLine("\n### Planning a change\n\n| measurement | result | baseline | ratio |\n|---|--:|--:|--:|");
-        await UseRealClusterAsync(
-            OperatorProcess.Executable,
-            current =>
-                OperatorProcess.Baseline is { } executable
-                    ? UseRealClusterAsync(executable, baseline => CompareAsync([current, baseline]))
-                    : CompareAsync([current])
+        await UseRealClusterAsync(OperatorProcess.Executable, current =>
+            OperatorProcess.Baseline is { } executable
+                ? UseRealClusterAsync(executable, baseline => CompareAsync([current, baseline]))
+                : CompareAsync([current])
         );
         await MeasureLargeRepositoryAsync();
     }
@@ -109,8 +107,7 @@ internal static class PlanBench
         await Task.Delay(RateLimitWindow);
         var signature = Convert.ToHexStringLower(HMACSHA256.HashData(Encoding.UTF8.GetBytes(Secret), "{}"u8));
         var clock = Stopwatch.StartNew();
-        _ =
-            await running.GetAsync("/webhooks/plans", "--json", "{}", "--header", $"X-Gitea-Signature: {signature}")
+        _ = await running.GetAsync("/webhooks/plans", "--json", "{}", "--header", $"X-Gitea-Signature: {signature}")
             ?? throw new InvalidOperationException("The operator rejected the webhook");
         await running.UntilAsync(() => Task.FromResult(gitea.ListOperatorComments(number).Any()), TimeSpan.FromMilliseconds(25));
         clock.Stop();

@@ -23,26 +23,22 @@ public static class InClusterDemo
     /// <param name="deploy">The path of the deploy/ folder.</param>
     /// <returns>0 if every step succeeded and no acknowledged write was lost, and 1 otherwise.</returns>
     public static Task<int> RunAsync(DemoOptions options, string deploy, TextWriter output, CancellationToken cancellationToken) =>
-        RunAsync(
-            output,
-            options.Environment.Folder,
-            async terminal =>
-            {
-                await using var sandbox = await SandboxEnvironment.StartAsync(options.Environment, _ => { }, cancellationToken);
-                terminal.Print("Started a local sandbox cluster. The operator's pods run your local build.");
-                return await RunAsync(
-                    terminal,
-                    new(sandbox.Kubectl, sandbox.Kubeconfig, "gitops-operator:sandbox", "gitops-sandbox:sandbox", sandbox.KillAsync)
-                    {
-                        Etcd = sandbox.EtcdReleases[^1],
-                    },
-                    Path.Combine(options.Environment.Folder, "demo"),
-                    options.Example,
-                    deploy,
-                    cancellationToken
-                );
-            }
-        );
+        RunAsync(output, options.Environment.Folder, async terminal =>
+        {
+            await using var sandbox = await SandboxEnvironment.StartAsync(options.Environment, _ => { }, cancellationToken);
+            terminal.Print("Started a local sandbox cluster. The operator's pods run your local build.");
+            return await RunAsync(
+                terminal,
+                new(sandbox.Kubectl, sandbox.Kubeconfig, "gitops-operator:sandbox", "gitops-sandbox:sandbox", sandbox.KillAsync)
+                {
+                    Etcd = sandbox.EtcdReleases[^1],
+                },
+                Path.Combine(options.Environment.Folder, "demo"),
+                options.Example,
+                deploy,
+                cancellationToken
+            );
+        });
 
     /// <summary>Runs the demo on an existing cluster, and deletes the demo's resources afterward.</summary>
     /// <param name="folder">The working folder. Its content is deleted at startup.</param>
@@ -54,28 +50,23 @@ public static class InClusterDemo
         string deploy,
         TextWriter output,
         CancellationToken cancellationToken
-    ) =>
-        RunAsync(
-            output,
-            folder,
-            terminal =>
+    ) => RunAsync(output, folder, terminal =>
+        {
+            if (Directory.Exists(folder))
             {
-                if (Directory.Exists(folder))
-                {
-                    Directory.Delete(folder, recursive: true);
-                }
-
-                terminal.Print($"Using the Kubernetes cluster from {cluster.Kubeconfig}.");
-                return RunAsync(
-                    terminal,
-                    new(cluster.Kubectl, cluster.Kubeconfig, cluster.Image, cluster.SandboxImage, KillAsync: null),
-                    folder,
-                    example,
-                    deploy,
-                    cancellationToken
-                );
+                Directory.Delete(folder, recursive: true);
             }
-        );
+
+            terminal.Print($"Using the Kubernetes cluster from {cluster.Kubeconfig}.");
+            return RunAsync(
+                terminal,
+                new(cluster.Kubectl, cluster.Kubeconfig, cluster.Image, cluster.SandboxImage, KillAsync: null),
+                folder,
+                example,
+                deploy,
+                cancellationToken
+            );
+        });
 
     private static async Task<int> RunAsync(TextWriter output, string folder, Func<Terminal, Task<bool>> runAsync)
     {

@@ -46,30 +46,21 @@ public static class SandboxCommand
         string? seconds,
         TextWriter output,
         CancellationToken cancellationToken
-    ) =>
-        WithRunningAsync(
-            directory,
-            output,
-            async state =>
-            {
-                var (@namespace, name) = target.Split('/', 2) is [var first, var second] ? (first, second) : (Default, target);
-                var (request, display) =
-                    injectedFault is { Lasts: true, OfNode: true }
-                        ? ($"slow {injectedFault.Name} {target} {seconds}", $"{target}, {seconds} s")
-                    : injectedFault.Lasts
-                        ? ($"slow {injectedFault.Name} {@namespace} {name} {seconds}", $"{@namespace}/{name}, {seconds} s")
-                    : injectedFault.OfNode ? ($"node {injectedFault.Name} {target}", target)
-                    : from is null ? ($"fault {injectedFault.Name} {@namespace} {name}", $"{@namespace}/{name}")
-                    : ($"partition {@namespace} {name} {from}", $"{@namespace}/{name}");
-                var containers = await ControlClient.RequestAsync(state.ControlSocket, request, cancellationToken);
-                await output.WriteLineAsync(
-                    containers.Length == 0
-                        ? $"{injectedFault.Name}: {display}"
-                        : $"{injectedFault.Name}: {display}, containers: {containers}"
-                );
-                return 0;
-            }
-        );
+    ) => WithRunningAsync(directory, output, async state =>
+        {
+            var (@namespace, name) = target.Split('/', 2) is [var first, var second] ? (first, second) : (Default, target);
+            var (request, display) =
+                injectedFault is { Lasts: true, OfNode: true } ? ($"slow {injectedFault.Name} {target} {seconds}", $"{target}, {seconds} s")
+                : injectedFault.Lasts ? ($"slow {injectedFault.Name} {@namespace} {name} {seconds}", $"{@namespace}/{name}, {seconds} s")
+                : injectedFault.OfNode ? ($"node {injectedFault.Name} {target}", target)
+                : from is null ? ($"fault {injectedFault.Name} {@namespace} {name}", $"{@namespace}/{name}")
+                : ($"partition {@namespace} {name} {from}", $"{@namespace}/{name}");
+            var containers = await ControlClient.RequestAsync(state.ControlSocket, request, cancellationToken);
+            await output.WriteLineAsync(
+                containers.Length == 0 ? $"{injectedFault.Name}: {display}" : $"{injectedFault.Name}: {display}, containers: {containers}"
+            );
+            return 0;
+        });
 
     /// <summary>
     /// Listens on a port and tunnels connections over stdin and stdout until the parent process disconnects. This lets pods reach a port on

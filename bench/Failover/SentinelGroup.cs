@@ -53,9 +53,8 @@ internal sealed class SentinelGroup(FailoverRun run) : IAsyncDisposable
 
         string[] writer = ["valkey-write", "--host", Host, "--sentinel-port", $"{Ports[0]}", "--password", Password];
         _programs.Add(
-            run.Environment.StartSandboxCommand(
-                writer,
-                line => Writes.Enqueue(AcknowledgedWrite.Parse(line) ?? throw new FormatException(line))
+            run.Environment.StartSandboxCommand(writer, line =>
+                Writes.Enqueue(AcknowledgedWrite.Parse(line) ?? throw new FormatException(line))
             )
         );
     }

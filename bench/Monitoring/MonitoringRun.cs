@@ -32,8 +32,7 @@ internal sealed class MonitoringRun(KubernetesHost host, TestRepository reposito
     public static async Task<MonitoringUsage> MeasureAsync(int monitors, string executable)
     {
         using var repository = new TestRepository();
-        var assets =
-            Environment.GetEnvironmentVariable("KUBEBUILDER_ASSETS")
+        var assets = Environment.GetEnvironmentVariable("KUBEBUILDER_ASSETS")
             ?? await ProgramRun.OutputAsync(["scripts/kube.sh"], null, CancellationToken.None);
         string[] images = Upstream is null ? [] : ["--image", $"prometheus-config-reloader={Path.GetDirectoryName(Upstream)}"];
         await using var host = await FleetHost.StartSandboxAsync(

@@ -29,20 +29,16 @@ internal static class MemberServer
         builder.WebHost.UseKestrel(kestrel =>
         {
             kestrel.AddServerHeader = false;
-            kestrel.Listen(
-                IPAddress.Loopback,
-                EtcdNames.ClientPort,
-                listen =>
-                {
-                    listen.Protocols = HttpProtocols.Http2;
-                    listen.UseHttps(
-                        new TlsHandshakeCallbackOptions
-                        {
-                            OnConnection = context => ValueTask.FromResult(CreateTlsOptions(members, context.ClientHelloInfo.ServerName)),
-                        }
-                    );
-                }
-            );
+            kestrel.Listen(IPAddress.Loopback, EtcdNames.ClientPort, listen =>
+            {
+                listen.Protocols = HttpProtocols.Http2;
+                listen.UseHttps(
+                    new TlsHandshakeCallbackOptions
+                    {
+                        OnConnection = context => ValueTask.FromResult(CreateTlsOptions(members, context.ClientHelloInfo.ServerName)),
+                    }
+                );
+            });
         });
         var web = builder.Build();
         web.Run(context => HandleAsync(members.Find(context.Request.Host.Host)!, context));

@@ -52,15 +52,14 @@ internal sealed class PodRelay : IAsyncDisposable
 
     private static async Task<string> RunOnceAsync(string[] command, int localPort, CancellationToken cancellationToken)
     {
-        using var relay =
-            Process.Start(
-                new ProcessStartInfo(command[0], command[1..])
-                {
-                    RedirectStandardInput = true,
-                    RedirectStandardOutput = true,
-                    RedirectStandardError = true,
-                }
-            ) ?? throw new InvalidOperationException($"Cannot start {command[0]}");
+        using var relay = Process.Start(
+            new ProcessStartInfo(command[0], command[1..])
+            {
+                RedirectStandardInput = true,
+                RedirectStandardOutput = true,
+                RedirectStandardError = true,
+            }
+        ) ?? throw new InvalidOperationException($"Cannot start {command[0]}");
         try
         {
             var error = relay.StandardError.ReadToEndAsync(cancellationToken);

@@ -143,11 +143,10 @@ internal sealed class SandboxEnvironment : IAsyncDisposable
                 await Task.Delay(50, deadline.Token);
             }
 
-            var state =
-                JsonSerializer.Deserialize<SandboxAddresses>(
-                    await File.ReadAllTextAsync(statePath, cancellationToken),
-                    JsonSerializerOptions.Web
-                ) ?? throw new DemoFailedException($"{statePath} is empty");
+            var state = JsonSerializer.Deserialize<SandboxAddresses>(
+                await File.ReadAllTextAsync(statePath, cancellationToken),
+                JsonSerializerOptions.Web
+            ) ?? throw new DemoFailedException($"{statePath} is empty");
             var kubeconfig = Path.Combine(sandboxFolder, "kubeconfig-inside");
             if (options.Deploy is { } deploy)
             {
@@ -229,8 +228,8 @@ internal sealed class SandboxEnvironment : IAsyncDisposable
     public async Task KillOperatorAsync()
     {
         // The field is cleared first, so that FindUnexpectedExit does not report this exit.
-        await using var program =
-            Interlocked.Exchange(ref _operator, null) ?? throw new InvalidOperationException("The operator is not running");
+        await using var program = Interlocked.Exchange(ref _operator, null)
+            ?? throw new InvalidOperationException("The operator is not running");
         await program.KillAsync();
     }
 

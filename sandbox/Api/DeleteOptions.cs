@@ -29,8 +29,7 @@ internal sealed record DeleteOptions(
     public static DeleteOptions From(JsonNode? requestBody, Func<string, string?> query)
     {
         var body = requestBody is null ? null : new BodyNormalizer().Object(requestBody, Written);
-        var grace =
-            body.Number("gracePeriodSeconds")
+        var grace = body.Number("gracePeriodSeconds")
             ?? (
                 long.TryParse(query("gracePeriodSeconds"), NumberStyles.Integer, CultureInfo.InvariantCulture, out var seconds)
                     ? seconds

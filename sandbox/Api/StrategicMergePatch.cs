@@ -88,8 +88,8 @@ internal static class StrategicMergePatch
                 continue;
             }
 
-            var keyValue =
-                item[key] ?? throw ApiException.BadRequest($"map: {item.ToJsonString()} does not contain declared merge key: {key}");
+            var keyValue = item[key]
+                ?? throw ApiException.BadRequest($"map: {item.ToJsonString()} does not contain declared merge key: {key}");
             var existing = result.OfType<JsonObject>().FirstOrDefault(candidate => JsonNode.DeepEquals(candidate[key], keyValue));
             if (item.Text("$patch") == "delete")
             {

@@ -180,11 +180,10 @@ internal static class Validation
     private static void StatefulSet(JsonObject node, JsonObject? before, List<InvalidField> faults)
     {
         var spec = node.Object("spec");
-        var labels =
-            (spec.At("template", "metadata", "labels") as JsonObject)?.ToDictionary(
-                pair => pair.Key,
-                pair => pair.Value!.GetValue<string>()
-            )
+        var labels = (spec.At("template", "metadata", "labels") as JsonObject)?.ToDictionary(
+            pair => pair.Key,
+            pair => pair.Value!.GetValue<string>()
+        )
             ?? [];
         if (spec["selector"] is not JsonObject { Count: > 0 } selector)
         {

@@ -104,16 +104,11 @@ internal sealed class Writes(Store store, TimeProvider time)
                 next.Metadata().Take(applied.At("metadata", precondition) is null ? live.Metadata() : applied.Metadata(), precondition);
             }
 
-            var stored = Commit(
-                current,
-                next,
-                options,
-                (before, after) =>
-                {
-                    managed.WriteTo(after);
-                    return managed;
-                }
-            );
+            var stored = Commit(current, next, options, (before, after) =>
+            {
+                managed.WriteTo(after);
+                return managed;
+            });
             return new WriteResult(stored, Created: false, warnings);
         }
     }
@@ -187,22 +182,16 @@ internal sealed class Writes(Store store, TimeProvider time)
     private StoredObject Replace(StoredObject current, JsonObject next, WriteOptions options)
     {
         var manager = new FieldManager(options.Manager, "Update", current.Kind.ApiVersion, options.Subresource);
-        return Commit(
-            current,
-            next,
-            options,
-            (before, after) =>
-            {
-                // A client can supply its own managedFields. A single empty entry clears them, and omitting them keeps the current entries.
-                var specified = ManagedFields.Read(next);
-                var cleared =
-                    next.At("metadata", "managedFields") is JsonArray { Count: 1 } entries && entries[0] is JsonObject { Count: 0 };
-                var managed = specified.IsEmpty && !cleared ? ManagedFields.Read(before) : specified;
-                managed.Update(manager, before, after, current.Kind.Schema, Now());
-                managed.WriteTo(after);
-                return managed;
-            }
-        );
+        return Commit(current, next, options, (before, after) =>
+        {
+            // A client can supply its own managedFields. A single empty entry clears them, and omitting them keeps the current entries.
+            var specified = ManagedFields.Read(next);
+            var cleared = next.At("metadata", "managedFields") is JsonArray { Count: 1 } entries && entries[0] is JsonObject { Count: 0 };
+            var managed = specified.IsEmpty && !cleared ? ManagedFields.Read(before) : specified;
+            managed.Update(manager, before, after, current.Kind.Schema, Now());
+            managed.WriteTo(after);
+            return managed;
+        });
     }
 
     /// <summary>

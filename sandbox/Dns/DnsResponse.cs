@@ -67,18 +67,14 @@ internal sealed record DnsResponse(DnsQuery Query, DnsCode Code)
 
         foreach (var target in truncated ? [] : Targets)
         {
-            Record(
-                bytes,
-                DnsType.Service,
-                content =>
-                {
-                    // All targets have the same priority and weight.
-                    Number(content, 0);
-                    Number(content, 0);
-                    Number(content, (ushort)target.Port);
-                    DnsName.Write(content, target.Host);
-                }
-            );
+            Record(bytes, DnsType.Service, content =>
+            {
+                // All targets have the same priority and weight.
+                Number(content, 0);
+                Number(content, 0);
+                Number(content, (ushort)target.Port);
+                DnsName.Write(content, target.Host);
+            });
         }
 
         foreach (var name in truncated ? [] : Names)
@@ -120,19 +116,15 @@ internal sealed record DnsResponse(DnsQuery Query, DnsCode Code)
     private static void StartOfAuthority(List<byte> bytes, string zone)
     {
         DnsName.Write(bytes, zone);
-        Content(
-            bytes,
-            DnsType.StartOfAuthority,
-            content =>
+        Content(bytes, DnsType.StartOfAuthority, content =>
+        {
+            DnsName.Write(content, "ns.dns." + zone);
+            DnsName.Write(content, "hostmaster." + zone);
+            foreach (var number in (uint[])[1, 60, 60, 60, TimeToLive])
             {
-                DnsName.Write(content, "ns.dns." + zone);
-                DnsName.Write(content, "hostmaster." + zone);
-                foreach (var number in (uint[])[1, 60, 60, 60, TimeToLive])
-                {
-                    Number(content, number);
-                }
+                Number(content, number);
             }
-        );
+        });
     }
 
     private static void Content(List<byte> bytes, DnsType type, Action<List<byte>> write)

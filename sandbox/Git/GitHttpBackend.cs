@@ -21,8 +21,7 @@ internal static class GitHttpBackend
         CancellationToken cancellationToken
     )
     {
-        using var backend =
-            Process.Start(StartInfo(options, route, context))
+        using var backend = Process.Start(StartInfo(options, route, context))
             ?? throw new InvalidOperationException($"{options.GitProgram} did not start.");
         try
         {

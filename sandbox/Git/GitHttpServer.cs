@@ -33,17 +33,13 @@ public sealed class GitHttpServer : IAsyncDisposable
         {
             // An initial push sends the entire history in one request body.
             kestrel.Limits.MaxRequestBodySize = null;
-            kestrel.Listen(
-                options.Address,
-                options.Port,
-                listen =>
+            kestrel.Listen(options.Address, options.Port, listen =>
+            {
+                if (options.Certificate is { } certificate)
                 {
-                    if (options.Certificate is { } certificate)
-                    {
-                        listen.UseHttps(certificate);
-                    }
+                    listen.UseHttps(certificate);
                 }
-            );
+            });
         });
         _app = builder.Build();
         _app.Run(ServeAsync);

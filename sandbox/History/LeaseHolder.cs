@@ -55,18 +55,12 @@ internal sealed class LeaseHolder(AppendedLines log, int number, TimeProvider ti
         // Use a new ID for each grant, so that a grant with an unknown outcome cannot be confused with the next grant.
         _lease++;
         _seconds = _random.Next(ShortestSeconds, MaxSeconds + 1);
-        var outcome = await LogAsync(
-            LeaseCall.Grant,
-            async deadline =>
-            {
-                var response = await new Lease.LeaseClient(channel).LeaseGrantAsync(
-                    new() { ID = _lease, TTL = _seconds },
-                    deadline: deadline
-                );
-                _seconds = response.TTL;
-                return (LeaseOutcome.Ok, response.Header);
-            }
-        );
+        var outcome = await LogAsync(LeaseCall.Grant, async deadline =>
+        {
+            var response = await new Lease.LeaseClient(channel).LeaseGrantAsync(new() { ID = _lease, TTL = _seconds }, deadline: deadline);
+            _seconds = response.TTL;
+            return (LeaseOutcome.Ok, response.Header);
+        });
         _stage = outcome == LeaseOutcome.Ok ? Stage.Granted : Stage.None;
         RenewLater();
         _keptUntil = Now() + _random.Next(MaxHoldTime);
@@ -75,36 +69,30 @@ internal sealed class LeaseHolder(AppendedLines log, int number, TimeProvider ti
 
     private async Task<LeaseOutcome> AttachAsync(GrpcChannel channel)
     {
-        var outcome = await LogAsync(
-            LeaseCall.Attach,
-            async deadline =>
-            {
-                var put = new PutRequest { Key = Key, Lease = _lease };
-                return (LeaseOutcome.Ok, (await new KV.KVClient(channel).PutAsync(put, deadline: deadline)).Header);
-            }
-        );
+        var outcome = await LogAsync(LeaseCall.Attach, async deadline =>
+        {
+            var put = new PutRequest { Key = Key, Lease = _lease };
+            return (LeaseOutcome.Ok, (await new KV.KVClient(channel).PutAsync(put, deadline: deadline)).Header);
+        });
         _stage = outcome == LeaseOutcome.Ok ? Stage.Kept : Stage.None;
         return outcome;
     }
 
     private async Task<LeaseOutcome> RenewAsync(GrpcChannel channel)
     {
-        var outcome = await LogAsync(
-            LeaseCall.Renew,
-            async deadline =>
+        var outcome = await LogAsync(LeaseCall.Renew, async deadline =>
+        {
+            using var stream = new Lease.LeaseClient(channel).LeaseKeepAlive(deadline: deadline);
+            await stream.RequestStream.WriteAsync(new() { ID = _lease });
+            if (!await stream.ResponseStream.MoveNext(CancellationToken.None))
             {
-                using var stream = new Lease.LeaseClient(channel).LeaseKeepAlive(deadline: deadline);
-                await stream.RequestStream.WriteAsync(new() { ID = _lease });
-                if (!await stream.ResponseStream.MoveNext(CancellationToken.None))
-                {
-                    return (LeaseOutcome.Unknown, null);
-                }
-
-                var response = stream.ResponseStream.Current;
-                await stream.RequestStream.CompleteAsync();
-                return (response.TTL > 0 ? LeaseOutcome.Ok : LeaseOutcome.Gone, response.Header);
+                return (LeaseOutcome.Unknown, null);
             }
-        );
+
+            var response = stream.ResponseStream.Current;
+            await stream.RequestStream.CompleteAsync();
+            return (response.TTL > 0 ? LeaseOutcome.Ok : LeaseOutcome.Gone, response.Header);
+        });
         if (outcome == LeaseOutcome.Ok)
         {
             RenewLater();
@@ -119,10 +107,8 @@ internal sealed class LeaseHolder(AppendedLines log, int number, TimeProvider ti
 
     private async Task<LeaseOutcome> RevokeAsync(GrpcChannel channel)
     {
-        var outcome = await LogAsync(
-            LeaseCall.Revoke,
-            async deadline =>
-                (LeaseOutcome.Ok, (await new Lease.LeaseClient(channel).LeaseRevokeAsync(new() { ID = _lease }, deadline: deadline)).Header)
+        var outcome = await LogAsync(LeaseCall.Revoke, async deadline =>
+            (LeaseOutcome.Ok, (await new Lease.LeaseClient(channel).LeaseRevokeAsync(new() { ID = _lease }, deadline: deadline)).Header)
         );
         _stage = outcome == LeaseOutcome.Unknown ? Stage.Kept : Stage.Released;
         return outcome;
@@ -130,14 +116,11 @@ internal sealed class LeaseHolder(AppendedLines log, int number, TimeProvider ti
 
     private async Task<LeaseOutcome> ReadAsync(GrpcChannel channel)
     {
-        var outcome = await LogAsync(
-            LeaseCall.Read,
-            async deadline =>
-            {
-                var read = await new KV.KVClient(channel).RangeAsync(new() { Key = Key }, deadline: deadline);
-                return (read.Kvs.Count > 0 ? LeaseOutcome.Ok : LeaseOutcome.Gone, read.Header);
-            }
-        );
+        var outcome = await LogAsync(LeaseCall.Read, async deadline =>
+        {
+            var read = await new KV.KVClient(channel).RangeAsync(new() { Key = Key }, deadline: deadline);
+            return (read.Kvs.Count > 0 ? LeaseOutcome.Ok : LeaseOutcome.Gone, read.Header);
+        });
         _stage = outcome == LeaseOutcome.Gone ? Stage.None : _stage;
         return outcome;
     }

@@ -65,21 +65,16 @@ internal static class Linearizability
 
     private static void Flip(ulong[] done, int operation) => done[operation / 64] ^= 1UL << (operation % 64);
 
-    private static string Key(ulong[] done) =>
-        string.Create(
-            done.Length * 4,
-            done,
-            (text, bits) =>
+    private static string Key(ulong[] done) => string.Create(done.Length * 4, done, (text, bits) =>
+        {
+            for (var index = 0; index < bits.Length; index++)
             {
-                for (var index = 0; index < bits.Length; index++)
+                for (var part = 0; part < 4; part++)
                 {
-                    for (var part = 0; part < 4; part++)
-                    {
-                        text[(index * 4) + part] = (char)(bits[index] >> (part * 16));
-                    }
+                    text[(index * 4) + part] = (char)(bits[index] >> (part * 16));
                 }
             }
-        );
+        });
 
     /// <summary>Builds a chronological linked list of all call and return events, and returns its sentinel head.</summary>
     private static Entry Entries(IReadOnlyList<RegisterOperation> operations)

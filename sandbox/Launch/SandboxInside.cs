@@ -47,14 +47,11 @@ internal static partial class SandboxInside
         );
         var logger = loggers.CreateLogger("sandbox");
         using var stopping = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        using var term = PosixSignalRegistration.Create(
-            PosixSignal.SIGTERM,
-            context =>
-            {
-                context.Cancel = true;
-                stopping.Cancel();
-            }
-        );
+        using var term = PosixSignalRegistration.Create(PosixSignal.SIGTERM, context =>
+        {
+            context.Cancel = true;
+            stopping.Cancel();
+        });
         try
         {
             await RunPartsAsync(inside, logger, stopping);
@@ -136,9 +133,8 @@ internal static partial class SandboxInside
 
         var reached = inside
             .Reach.Select(entry =>
-                SocketForwarder.OnLoopback(
-                    entry.Key,
-                    token => SocketForwarder.ConnectAsync(new UnixDomainSocketEndPoint(entry.Value), token)
+                SocketForwarder.OnLoopback(entry.Key, token =>
+                    SocketForwarder.ConnectAsync(new UnixDomainSocketEndPoint(entry.Value), token)
                 )
             )
             .ToList();

@@ -151,9 +151,8 @@ internal sealed class SandboxOutside(SandboxOptions options, TextWriter output)
     }
 
     private static SocketForwarder Outwards(int port, string socket) =>
-        SocketForwarder.OnUnixSocket(
-            socket,
-            cancellationToken => SocketForwarder.ConnectAsync(new IPEndPoint(IPAddress.Loopback, port), cancellationToken)
+        SocketForwarder.OnUnixSocket(socket, cancellationToken =>
+            SocketForwarder.ConnectAsync(new IPEndPoint(IPAddress.Loopback, port), cancellationToken)
         );
 
     private static Process Start(InsideOptions inside, string log)

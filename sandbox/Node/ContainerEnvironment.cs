@@ -78,13 +78,9 @@ internal sealed partial class ContainerEnvironment(ClusterView view)
     /// </summary>
     public static string Expand(string text, IReadOnlyDictionary<string, string> variables) =>
         Reference()
-            .Replace(
-                text,
-                match =>
-                    match.Value == "$$" ? "$"
-                    : variables.TryGetValue(match.Groups[1].Value, out var value) ? value
-                    : match.Value
-            );
+            .Replace(text, match => match.Value == "$$" ? "$"
+                : variables.TryGetValue(match.Groups[1].Value, out var value) ? value
+                : match.Value);
 
     private IEnumerable<KeyValuePair<string, string>> ReadAllVariables(string @namespace, V1EnvFromSource source)
     {

@@ -152,15 +152,14 @@ internal sealed class ContainerProcess : IContainerShell, IDisposable
             .. _environment.Select(variable => $"{variable.Key}={variable.Value}"),
             .. command,
         ];
-        using var process =
-            Process.Start(
-                new ProcessStartInfo("nsenter", arguments)
-                {
-                    RedirectStandardInput = true,
-                    RedirectStandardOutput = true,
-                    RedirectStandardError = true,
-                }
-            ) ?? throw new HostProgramException("nsenter did not start");
+        using var process = Process.Start(
+            new ProcessStartInfo("nsenter", arguments)
+            {
+                RedirectStandardInput = true,
+                RedirectStandardOutput = true,
+                RedirectStandardError = true,
+            }
+        ) ?? throw new HostProgramException("nsenter did not start");
         using var over = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         var feeding = FeedAsync(streams.Input, process.StandardInput, over.Token);
         try

@@ -57,8 +57,7 @@ internal sealed class PodVolumes(V1Pod pod, ClusterView view, NodeOptions option
     {
         if (volume.PersistentVolumeClaim is { } source)
         {
-            var claim =
-                view.Claims.Get(_namespace, source.ClaimName)
+            var claim = view.Claims.Get(_namespace, source.ClaimName)
                 ?? throw new ContainerConfigException("ContainerCreating", $"persistentvolumeclaim \"{source.ClaimName}\" not found");
             return Directory.CreateDirectory(options.VolumeFolder(_namespace, source.ClaimName, claim.Metadata.Uid)).FullName;
         }

@@ -253,14 +253,11 @@ internal sealed class SandboxNode
             );
             if (!used)
             {
-                succeeded &= await TryAsync(
-                    $"volume of claim {claim}",
-                    async () =>
-                    {
-                        await ClaimVolume.DeleteAsync(_services.Client, uid, cancellationToken);
-                        Directory.Delete(folder, recursive: true);
-                    }
-                );
+                succeeded &= await TryAsync($"volume of claim {claim}", async () =>
+                {
+                    await ClaimVolume.DeleteAsync(_services.Client, uid, cancellationToken);
+                    Directory.Delete(folder, recursive: true);
+                });
             }
         }
 

@@ -40,17 +40,13 @@ public sealed class ObjectServer : IAsyncDisposable
         builder.WebHost.ConfigureKestrel(kestrel =>
         {
             kestrel.Limits.MaxRequestBodySize = null;
-            kestrel.Listen(
-                options.Address,
-                options.Port,
-                listen =>
+            kestrel.Listen(options.Address, options.Port, listen =>
+            {
+                if (options.Certificate is { } certificate)
                 {
-                    if (options.Certificate is { } certificate)
-                    {
-                        listen.UseHttps(certificate);
-                    }
+                    listen.UseHttps(certificate);
                 }
-            );
+            });
         });
         _app = builder.Build();
         _app.Run(ServeAsync);

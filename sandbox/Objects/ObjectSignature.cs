@@ -43,9 +43,8 @@ internal static class ObjectSignature
             return "InvalidAccessKeyId";
         }
 
-        var key = new[] { date, region, service, end }.Aggregate(
-            Encoding.UTF8.GetBytes("AWS4" + secret),
-            (before, part) => HMACSHA256.HashData(before, Encoding.UTF8.GetBytes(part))
+        var key = new[] { date, region, service, end }.Aggregate(Encoding.UTF8.GetBytes("AWS4" + secret), (before, part) =>
+            HMACSHA256.HashData(before, Encoding.UTF8.GetBytes(part))
         );
         var text = string.Join(
             '\n',

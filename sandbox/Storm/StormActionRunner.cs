@@ -149,17 +149,13 @@ internal sealed class StormActionRunner(StormContext scene, StormCommits commits
         }
 
         var pods = pairs.Select(pair => pair.From.Pod).Distinct().ToList();
-        scene.Last(
-            drawn.Action.Name,
-            drawn.Lasts,
-            async token =>
+        scene.Last(drawn.Action.Name, drawn.Lasts, async token =>
+        {
+            foreach (var pod in pods)
             {
-                foreach (var pod in pods)
-                {
-                    await scene.Faults.OfPodAsync(Sandbox.Faults.Heal, pod, token);
-                }
+                await scene.Faults.OfPodAsync(Sandbox.Faults.Heal, pod, token);
             }
-        );
+        });
         return string.Join(", ", pairs.Select(pair => $"{pair.From.Name}→{pair.To.Name}"));
     }
 
@@ -174,10 +170,8 @@ internal sealed class StormActionRunner(StormContext scene, StormCommits commits
             return null;
         }
 
-        scene.Last(
-            $"{drawn.Action.Name}, {members[0].Name}",
-            drawn.Lasts,
-            token => scene.Faults.OfPodAsync(Sandbox.Faults.Heal, members[0].Pod, token)
+        scene.Last($"{drawn.Action.Name}, {members[0].Name}", drawn.Lasts, token =>
+            scene.Faults.OfPodAsync(Sandbox.Faults.Heal, members[0].Pod, token)
         );
         return members[0].Name;
     }
@@ -380,30 +374,22 @@ internal sealed class StormActionRunner(StormContext scene, StormCommits commits
     private string? Freeze(StormEvent drawn)
     {
         scene.Way.Freeze();
-        scene.Last(
-            drawn.Action.Name,
-            drawn.Lasts,
-            _ =>
-            {
-                scene.Way.Thaw();
-                return Task.CompletedTask;
-            }
-        );
+        scene.Last(drawn.Action.Name, drawn.Lasts, _ =>
+        {
+            scene.Way.Thaw();
+            return Task.CompletedTask;
+        });
         return "for the operator";
     }
 
     private string? BeLate(StormEvent drawn, TimeSpan late)
     {
         scene.Way.Late = late;
-        scene.Last(
-            drawn.Action.Name,
-            drawn.Lasts,
-            _ =>
-            {
-                scene.Way.Late = TimeSpan.Zero;
-                return Task.CompletedTask;
-            }
-        );
+        scene.Last(drawn.Action.Name, drawn.Lasts, _ =>
+        {
+            scene.Way.Late = TimeSpan.Zero;
+            return Task.CompletedTask;
+        });
         return string.Create(CultureInfo.InvariantCulture, $"by {late.TotalSeconds} s");
     }
 
@@ -415,15 +401,11 @@ internal sealed class StormActionRunner(StormContext scene, StormCommits commits
         }
 
         await scene.Programs.KillOperatorAsync(0);
-        scene.Last(
-            drawn.Action.Name,
-            drawn.Lasts,
-            _ =>
-            {
-                scene.Programs.StartOperator(0);
-                return Task.CompletedTask;
-            }
-        );
+        scene.Last(drawn.Action.Name, drawn.Lasts, _ =>
+        {
+            scene.Programs.StartOperator(0);
+            return Task.CompletedTask;
+        });
         return "";
     }
 
@@ -461,15 +443,11 @@ internal sealed class StormActionRunner(StormContext scene, StormCommits commits
         }
 
         clock.Jump(ahead);
-        scene.Last(
-            drawn.Action.Name,
-            drawn.Lasts,
-            _ =>
-            {
-                clock.Jump(TimeSpan.Zero);
-                return Task.CompletedTask;
-            }
-        );
+        scene.Last(drawn.Action.Name, drawn.Lasts, _ =>
+        {
+            clock.Jump(TimeSpan.Zero);
+            return Task.CompletedTask;
+        });
         return string.Create(
             CultureInfo.InvariantCulture,
             $"{Math.Abs(ahead.TotalMinutes)} minutes {(ahead > TimeSpan.Zero ? "ahead" : "back")}"
@@ -505,15 +483,11 @@ internal sealed class StormActionRunner(StormContext scene, StormCommits commits
 
         scene.NodeDown = node;
         await scene.Faults.OfNodeAsync(Sandbox.Faults.NodeDown, node, cancellationToken);
-        scene.Last(
-            $"{drawn.Action.Name}, {node}",
-            drawn.Lasts,
-            async token =>
-            {
-                await scene.Faults.OfNodeAsync(Sandbox.Faults.NodeUp, node, token);
-                scene.NodeDown = null;
-            }
-        );
+        scene.Last($"{drawn.Action.Name}, {node}", drawn.Lasts, async token =>
+        {
+            await scene.Faults.OfNodeAsync(Sandbox.Faults.NodeUp, node, token);
+            scene.NodeDown = null;
+        });
         return string.Create(CultureInfo.InvariantCulture, $"{node} for {drawn.Lasts.TotalSeconds:F0} s");
     }
 
@@ -523,21 +497,17 @@ internal sealed class StormActionRunner(StormContext scene, StormCommits commits
         var over = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         string? cut = null;
         var cutting = CutNewcomerAsync(name => cut = name, drawn.Pick % 2 == 0, over.Token);
-        scene.Last(
-            drawn.Action.Name,
-            drawn.Lasts + TimeSpan.FromSeconds(30),
-            async token =>
+        scene.Last(drawn.Action.Name, drawn.Lasts + TimeSpan.FromSeconds(30), async token =>
+        {
+            await over.CancelAsync();
+            await cutting;
+            over.Dispose();
+            if (cut is not null)
             {
-                await over.CancelAsync();
-                await cutting;
-                over.Dispose();
-                if (cut is not null)
-                {
-                    await scene.Faults.OfPodAsync(Sandbox.Faults.Heal, cut + "-0", token);
-                    scene.Journal.Count("newcomer was cut off");
-                }
+                await scene.Faults.OfPodAsync(Sandbox.Faults.Heal, cut + "-0", token);
+                scene.Journal.Count("newcomer was cut off");
             }
-        );
+        });
         return "the next new member";
     }
 

@@ -93,19 +93,15 @@ internal sealed class StormCommits(StormContext scene, IReadOnlyList<string> ver
         var before = desired.Settings;
         desired.CanaryLine = line;
         var description = await CommitAsync(drawn, cancellationToken);
-        scene.Last(
-            drawn.Action.Name,
-            drawn.Lasts,
-            token =>
-            {
-                desired.CanaryLine = null;
+        scene.Last(drawn.Action.Name, drawn.Lasts, token =>
+        {
+            desired.CanaryLine = null;
 
-                // If the operator fetched a change and its revert in one poll, the canary would be unchanged and its wave would be skipped.
-                return drawn.Action == StormAction.CanaryReverted && scene.Rollouts.HasCanaryReceived(desired.Settings)
-                    ? RevertCanaryAsync(before, drawn.Lasts, token)
-                    : desired.PushAsync($"Canary without {line}", token);
-            }
-        );
+            // If the operator fetched a change and its revert in one poll, the canary would be unchanged and its wave would be skipped.
+            return drawn.Action == StormAction.CanaryReverted && scene.Rollouts.HasCanaryReceived(desired.Settings)
+                ? RevertCanaryAsync(before, drawn.Lasts, token)
+                : desired.PushAsync($"Canary without {line}", token);
+        });
         return description;
     }
 
@@ -116,15 +112,11 @@ internal sealed class StormCommits(StormContext scene, IReadOnlyList<string> ver
         scene.Desired.CanarySettings = before;
         scene.Journal.Count(Description);
         scene.Journal.Tell($"{Description} to snapshots {before.SnapshotCount}");
-        scene.Last(
-            Description,
-            lasts,
-            token =>
-            {
-                scene.Desired.CanarySettings = scene.Desired.Settings;
-                return scene.Desired.PushAsync("Apply the change to the canary again", token);
-            }
-        );
+        scene.Last(Description, lasts, token =>
+        {
+            scene.Desired.CanarySettings = scene.Desired.Settings;
+            return scene.Desired.PushAsync("Apply the change to the canary again", token);
+        });
         return scene.Desired.PushAsync("Revert the canary", cancellationToken);
     }
 
@@ -138,15 +130,11 @@ internal sealed class StormCommits(StormContext scene, IReadOnlyList<string> ver
         }
 
         await scene.Desired.PushAsync(line, cancellationToken);
-        scene.Last(
-            $"{drawn.Action.Name}, {line}",
-            drawn.Lasts,
-            async token =>
-            {
-                scene.Desired.Further.Remove(line);
-                await scene.Desired.PushAsync($"Without {line}", token);
-            }
-        );
+        scene.Last($"{drawn.Action.Name}, {line}", drawn.Lasts, async token =>
+        {
+            scene.Desired.Further.Remove(line);
+            await scene.Desired.PushAsync($"Without {line}", token);
+        });
         return line;
     }
 }

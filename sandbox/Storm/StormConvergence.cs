@@ -19,8 +19,7 @@ internal static class StormConvergence
         {
             await scene.EndDueAsync(cancellationToken);
             await person.LookAsync(cancellationToken);
-            left =
-                await DescribeUnconvergedAsync(scene, DesiredCluster.Canary, 1, cancellationToken)
+            left = await DescribeUnconvergedAsync(scene, DesiredCluster.Canary, 1, cancellationToken)
                 ?? await DescribeUnconvergedAsync(scene, DesiredCluster.Name, scene.Desired.Size, cancellationToken)
                 ?? scene.Damaged.Keys.Select(member => $"{member} is still damaged").FirstOrDefault();
             if (left is null)

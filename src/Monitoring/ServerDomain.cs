@@ -55,9 +55,8 @@ public abstract class ServerDomain<TDesired, TLive, TContext>(
     private ArgoAnnotator Annotator => LazyInitializer.EnsureInitialized(ref _annotator, () => new(Services, View, Application));
 
     private ServerExecutor Executor =>
-        LazyInitializer.EnsureInitialized(
-            ref _executor,
-            () => new(Services.Kubernetes, View, Observer.Replicas, Services.Leadership, Services.Time)
+        LazyInitializer.EnsureInitialized(ref _executor, () =>
+            new(Services.Kubernetes, View, Observer.Replicas, Services.Leadership, Services.Time)
         );
 
     /// <summary>

@@ -159,10 +159,7 @@ public sealed class PreviewEngine(Func<AlertDestination, IReadOnlyList<RouteChan
         var routes = firedRoutes.Count > 0 ? firedRoutes : [predictedRoute];
 
         // The label values end here, so no output can contain them.
-        var historyWithoutLabels = history with
-        {
-            Alerts = [],
-        };
+        var historyWithoutLabels = history with { Alerts = [] };
         var combinedRoute = AlertRoute.Combine(routes) with { LosesAlerts = routes.Exists(route => route.IsUndelivered) };
         return new(historyWithoutLabels, combinedRoute, predictedRoute);
     }

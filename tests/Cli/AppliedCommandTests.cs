@@ -289,14 +289,11 @@ public sealed class AppliedCommandTests : IAsyncLifetime
     }
 
     private Task StartAsync(bool withGit = false, Action<OperatorConfiguration>? configure = null) =>
-        _world.StartAsync(
-            withGit,
-            configuration =>
-            {
-                configuration.LeaderElection.Enabled = true;
-                configure?.Invoke(configuration);
-            }
-        );
+        _world.StartAsync(withGit, configuration =>
+        {
+            configuration.LeaderElection.Enabled = true;
+            configure?.Invoke(configuration);
+        });
 
     private string Write(string text) => _world.Git.Write("input.yaml", text);
 

@@ -25,9 +25,8 @@ public sealed partial class CommentRenderingTests
         Assert.DoesNotContain("|---", words, StringComparison.Ordinal);
         Assert.DoesNotContain("](https://github.com", words, StringComparison.Ordinal);
         Assert.Equal(TableHead().Count(text), document.Descendants<Table>().Count());
-        Assert.All(
-            document.Descendants<Table>(),
-            table => Assert.All(table.Descendants<TableRow>(), row => Assert.Equal(table.Descendants<TableRow>().First().Count, row.Count))
+        Assert.All(document.Descendants<Table>(), table =>
+            Assert.All(table.Descendants<TableRow>(), row => Assert.Equal(table.Descendants<TableRow>().First().Count, row.Count))
         );
     }
 
@@ -39,14 +38,8 @@ public sealed partial class CommentRenderingTests
         var text = File.ReadAllText(Path.Combine(Folder, comment));
         var open = text.Split("<details>")[0];
 
-        Assert.All(
-            Markdown.Parse(open, Forge).Descendants<Table>(),
-            table =>
-                Assert.InRange(
-                    table.Descendants<TableRow>().First().Count,
-                    1,
-                    open.Contains("(merged as", StringComparison.Ordinal) ? 4 : 3
-                )
+        Assert.All(Markdown.Parse(open, Forge).Descendants<Table>(), table =>
+            Assert.InRange(table.Descendants<TableRow>().First().Count, 1, open.Contains("(merged as", StringComparison.Ordinal) ? 4 : 3)
         );
     }
 

@@ -103,9 +103,8 @@ public sealed class EveryForgeTests
         await repository.PassAsync();
         Assert.Empty(repository.StandIn.OwnComments(7));
         Assert.Single(repository.StandIn.CreatedStatuses);
-        Assert.Single(
-            Writes(repository),
-            write => write.StartsWith("POST", StringComparison.Ordinal) && write.EndsWith("403", StringComparison.Ordinal)
+        Assert.Single(Writes(repository), write =>
+            write.StartsWith("POST", StringComparison.Ordinal) && write.EndsWith("403", StringComparison.Ordinal)
         );
 
         Lock(repository, false);

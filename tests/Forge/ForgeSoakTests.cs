@@ -51,9 +51,8 @@ public sealed class ForgeSoakTests(ITestOutputHelper output)
             failing = step / 10 % 2 == 1;
             People(repository, heads, random);
             await repository.PassAsync();
-            Assert.All(
-                Enumerable.Range(1, Pulls),
-                number => Assert.True(repository.Forge.OwnComments(number).Count <= 1, $"{number} at {step}")
+            Assert.All(Enumerable.Range(1, Pulls), number =>
+                Assert.True(repository.Forge.OwnComments(number).Count <= 1, $"{number} at {step}")
             );
             time.Advance(Interval);
         }
@@ -66,14 +65,11 @@ public sealed class ForgeSoakTests(ITestOutputHelper output)
         }
 
         output.WriteLine($"{refused} requests refused, {lost} answers lost, {heads.Count} pull requests open");
-        Assert.All(
-            heads,
-            pull =>
-            {
-                Assert.Contains($"at {pull.Value[..8]}", repository.Comment(pull.Key), StringComparison.Ordinal);
-                Assert.Contains(repository.Forge.Statuses, status => status.Commit == pull.Value);
-            }
-        );
+        Assert.All(heads, pull =>
+        {
+            Assert.Contains($"at {pull.Value[..8]}", repository.Comment(pull.Key), StringComparison.Ordinal);
+            Assert.Contains(repository.Forge.Statuses, status => status.Commit == pull.Value);
+        });
     }
 
     private static void People(ReviewedRepository repository, Dictionary<int, string> heads, Random random)

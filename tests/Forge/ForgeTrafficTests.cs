@@ -48,11 +48,9 @@ public sealed class ForgeTrafficTests
 
         await repository.PassAsync();
 
-        Assert.DoesNotContain(
-            repository.Forge.Requests,
-            request =>
-                request.StartsWith("PATCH", StringComparison.Ordinal)
-                || request.Contains("POST /repos/acme/clusters/issues", StringComparison.Ordinal)
+        Assert.DoesNotContain(repository.Forge.Requests, request =>
+            request.StartsWith("PATCH", StringComparison.Ordinal)
+            || request.Contains("POST /repos/acme/clusters/issues", StringComparison.Ordinal)
         );
         Assert.Single(repository.Forge.Comments);
     }
@@ -117,9 +115,8 @@ public sealed class ForgeTrafficTests
         await repository.PassAsync();
 
         Assert.Contains("3 → 7", repository.Comment(7), StringComparison.Ordinal);
-        Assert.Contains(
-            repository.Forge.Requests,
-            request => request.StartsWith("PATCH", StringComparison.Ordinal) && request.EndsWith(" 404", StringComparison.Ordinal)
+        Assert.Contains(repository.Forge.Requests, request =>
+            request.StartsWith("PATCH", StringComparison.Ordinal) && request.EndsWith(" 404", StringComparison.Ordinal)
         );
     }
 

@@ -127,9 +127,8 @@ public abstract class CiJob : IAsyncLifetime
             Directory.CreateDirectory(folder);
             var programs = hostPath.Split(':').Where(Directory.Exists).SelectMany(Directory.GetFiles);
             foreach (
-                var program in programs.ExceptBy(
-                    ["gitops-operator", "promtool", "amtool", "kustomize", "helm"],
-                    file => Path.GetFileName(file)
+                var program in programs.ExceptBy(["gitops-operator", "promtool", "amtool", "kustomize", "helm"], file =>
+                    Path.GetFileName(file)
                 )
             )
             {

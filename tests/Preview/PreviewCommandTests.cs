@@ -82,9 +82,8 @@ public sealed class PreviewCommandTests : IAsyncLifetime
         Assert.Equal(expected, code);
         Assert.Contains(status == 200 ? "2 times" : "| unknown | unknown |", output, StringComparison.Ordinal);
         Assert.DoesNotMatch($"s3cret|{MockPrometheus.LabelValue}", output + errors);
-        Assert.All(
-            _mock.Requests,
-            request => Assert.Matches("^GET /prefix/api/v1/(status/config|rules.*|.*partial_response=false.*) Bearer s3cret shop$", request)
+        Assert.All(_mock.Requests, request =>
+            Assert.Matches("^GET /prefix/api/v1/(status/config|rules.*|.*partial_response=false.*) Bearer s3cret shop$", request)
         );
     }
 

@@ -137,12 +137,8 @@ public sealed class RoutingPreviewTests : IDisposable
     [InlineData("port: web", "port: web, pathPrefix: /alerts", "Not checked: whether Page can still notify")]
     public async Task Server_setting_is_judged_by_its_effect_on_notifications(string oldText, string newText, string? expected)
     {
-        var preview = await PreviewAsync(
-            Rules(Page),
-            Critical,
-            Critical,
-            formerRules: Rules(Page),
-            edit: text => text.Replace(oldText, newText)
+        var preview = await PreviewAsync(Rules(Page), Critical, Critical, formerRules: Rules(Page), edit: text =>
+            text.Replace(oldText, newText)
         );
 
         Assert.Equal(

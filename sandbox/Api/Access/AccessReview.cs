@@ -43,8 +43,7 @@ internal sealed class AccessReview(Store store, ServedKinds kinds)
         string Text(string name) => spec[name]?.ToString() ?? "";
         var group = Text("group");
         var plural = Text("resource");
-        var kind =
-            kinds.All.FirstOrDefault(candidate => candidate.Group == group && candidate.Plural == plural)
+        var kind = kinds.All.FirstOrDefault(candidate => candidate.Group == group && candidate.Plural == plural)
             ?? Kinds.Pod with
             {
                 Group = group,

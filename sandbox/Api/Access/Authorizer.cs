@@ -58,8 +58,7 @@ internal sealed class Authorizer(Store store, ServedKinds kinds)
     /// <exception cref="ApiException">403 if no rule allows the request.</exception>
     public void Demand(ServiceAccountName account, AccessRequest request)
     {
-        var allowing =
-            BoundRules.Of(store, account).FirstOrDefault(rule => rule.Allows(request))
+        var allowing = BoundRules.Of(store, account).FirstOrDefault(rule => rule.Allows(request))
             ?? throw ApiException.Forbidden(
                 account.ToString(),
                 request.Verb,

@@ -112,8 +112,7 @@ internal sealed partial class ApiHandler(Store store, ServedKinds kinds, Service
     private async Task CreateAsync(ApiRequest request, HttpResponse response, CancellationToken cancellationToken)
     {
         var body = await Bodies.ReadObjectAsync(request.Http, options.MaxBodyBytes, cancellationToken);
-        var ns =
-            request.Namespace
+        var ns = request.Namespace
             ?? (request.Kind.Namespaced ? throw ApiException.BadRequest("a namespace is needed to create this kind") : "");
         await RespondAsync(request, response, _writes.Create(request.Kind, ns, body, request.WriteOptions()), cancellationToken);
     }

@@ -48,8 +48,7 @@ internal sealed class ExecStream : IDisposable
             throw ApiException.NotImplemented("a terminal (kubectl exec -t)");
         }
 
-        var protocol =
-            Protocols.FirstOrDefault(sockets.WebSocketRequestedProtocols.Contains)
+        var protocol = Protocols.FirstOrDefault(sockets.WebSocketRequestedProtocols.Contains)
             ?? throw ApiException.BadRequest($"none of the protocols {string.Join(", ", Protocols)} was offered");
         string[] command = [.. http.Query["command"].OfType<string>()];
         if (command.Length == 0)

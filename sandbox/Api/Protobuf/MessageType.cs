@@ -30,8 +30,7 @@ internal sealed record MessageType(string Name, IReadOnlyDictionary<int, Message
 
     private static IEnumerable<string> Lines()
     {
-        using var stream =
-            typeof(MessageType).Assembly.GetManifestResourceStream(typeof(MessageType), "fields.txt")
+        using var stream = typeof(MessageType).Assembly.GetManifestResourceStream(typeof(MessageType), "fields.txt")
             ?? throw new InvalidOperationException("the table of protobuf fields is not in the program");
         using var reader = new StreamReader(stream);
         while (reader.ReadLine() is { } line)

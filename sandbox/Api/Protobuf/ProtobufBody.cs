@@ -30,8 +30,7 @@ internal static class ProtobufBody
             var envelope = Message(body[Magic.Length..], MessageType.Find("runtime.Unknown")!);
             var apiVersion = envelope.Text("typeMeta", "apiVersion") ?? "";
             var kind = envelope.Text("typeMeta", "kind") ?? "";
-            var type =
-                MessageType.OfKind(apiVersion, kind)
+            var type = MessageType.OfKind(apiVersion, kind)
                 ?? throw ApiException.UnsupportedMediaType($"application/json for {kind} of {apiVersion} (use kubectl apply)");
             var node = Message(Convert.FromBase64String(envelope.Text("raw") ?? ""), type);
             node["apiVersion"] = apiVersion;
@@ -53,8 +52,7 @@ internal static class ProtobufBody
         while (reader.Next() is > 0 and var number)
         {
             // Reject unknown fields. Skipping them would silently drop part of the request.
-            var field =
-                type.Fields.GetValueOrDefault(number)
+            var field = type.Fields.GetValueOrDefault(number)
                 ?? throw ApiException.UnsupportedMediaType(
                     $"application/json for a {type.Name} with field {number}, which is not known here"
                 );

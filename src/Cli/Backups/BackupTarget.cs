@@ -20,8 +20,7 @@ internal sealed record BackupTarget(ClusterKey Cluster, IBackupRecords Records, 
             var recordsByDomain = modules()
                 .Where(module => module.Backups is not null)
                 .ToDictionary(module => module.Kinds[0].Domain, module => module.Backups!);
-            var records =
-                recordsByDomain.GetValueOrDefault(cluster.Domain)
+            var records = recordsByDomain.GetValueOrDefault(cluster.Domain)
                 ?? throw new CommandException($"Cannot use {cluster}. These kinds have backups: {string.Join(", ", recordsByDomain.Keys)}");
             return new(cluster, records, program.Connect(parsed.GetValue(kubeconfig), parsed.GetValue(context)));
         };

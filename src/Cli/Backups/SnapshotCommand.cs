@@ -62,8 +62,15 @@ internal static class SnapshotCommand
 
                 ObjectMetadata.Current = ObjectMetadata.FromObject(record);
                 var (timeout, ownerLabel) = (parsed.GetValue(timeoutOption), record.GetLabel(ObjectLabels.Owner));
-                var outcome =
-                    await RequestAndWaitAsync(target, ownerLabel, createName, timeout, TimeProvider.System, loggers, cancellationToken)
+                var outcome = await RequestAndWaitAsync(
+                    target,
+                    ownerLabel,
+                    createName,
+                    timeout,
+                    TimeProvider.System,
+                    loggers,
+                    cancellationToken
+                )
                     ?? throw new CommandException(
                         $"Timed out after {timeout.TotalSeconds:0} s waiting for a snapshot of {target.Cluster}. Check that the operator "
                             + "is running, then check the cluster's status. Snapshots are postponed while the cluster is suspended, has "
@@ -99,8 +106,7 @@ internal static class SnapshotCommand
         var advice = $"To list them, run gitops-operator backups {target.Cluster}";
         if (deletedName is not null)
         {
-            var backup =
-                catalog.FindDeletable(deletedName)
+            var backup = catalog.FindDeletable(deletedName)
                 ?? throw new CommandException($"Cannot find {deletedName} among the manual and safety snapshots. {advice}");
             return now => SnapshotRequest.CreateDeletionName(now, backup);
         }

@@ -174,8 +174,7 @@ internal sealed partial class OperatorClient(string operatorName, Uri? server, s
         var response = await GetRequiredBodyAsync(path, cancellationToken);
         try
         {
-            var status =
-                JsonSerializer.Deserialize<OperatorStatusDto>(response, OperatorStatusDto.Json)
+            var status = JsonSerializer.Deserialize<OperatorStatusDto>(response, OperatorStatusDto.Json)
                 ?? throw new JsonException("the response is empty");
             return status.Operator is { Protocol: not ReportRoutes.Protocol }
                 ? throw new CommandException($"Cannot query the operator at {Connection.Address}: {CommandRoutes.ReleaseMismatch}")

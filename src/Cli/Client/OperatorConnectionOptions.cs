@@ -52,8 +52,10 @@ internal sealed class OperatorConnectionOptions(Command command)
         var operatorName = id is null ? parsed.GetRequiredValue(_operator) : $"{Namespace}/{id}";
         var serverUrl = parsed.GetValue(_server) ?? EnvironmentSetting.Read(ServerVariable);
         var server = serverUrl is null ? null : new Uri(serverUrl);
-        var kubeconfigPath =
-            parsed.GetValue(_kubeconfig) ?? EnvironmentSetting.Read("GITOPS_OPERATOR_KUBECONFIG") ?? fallbackKubeconfig ?? "";
+        var kubeconfigPath = parsed.GetValue(_kubeconfig)
+            ?? EnvironmentSetting.Read("GITOPS_OPERATOR_KUBECONFIG")
+            ?? fallbackKubeconfig
+            ?? "";
         var context = parsed.GetValue(_context);
         var sharedClient = new OperatorClient(operatorName, server, kubeconfigPath, context, TimeProvider.System)
         {

@@ -37,8 +37,7 @@ internal static class RestartCommand
     )
     {
         var status = await client.ReadStatusAsync(cancellationToken);
-        var report =
-            status.Clusters?.Find(candidate => candidate.Cluster == $"{cluster}")
+        var report = status.Clusters?.Find(candidate => candidate.Cluster == $"{cluster}")
             ?? throw new CommandException($"Operator {client.Name} does not manage {cluster}. Check the name with gitops-operator status");
         if (report.ToReport()?.Phase is ClusterPhase.Suspended or ClusterPhase.Orphaned)
         {

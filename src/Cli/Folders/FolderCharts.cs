@@ -58,8 +58,7 @@ internal sealed class FolderCharts(LocalFolder localFolder, SourceFile? chartOut
             return ChartReview.None;
         }
 
-        var baseRef =
-            status?.Repositories?.FirstOrDefault(report => report.Name == repository.Name)?.Revision
+        var baseRef = status?.Repositories?.FirstOrDefault(report => report.Name == repository.Name)?.Revision
             ?? repository.Ref.Replace("refs/heads/", "");
         using var scratch = new ScratchFolder();
         using var charts = repository.OpenCharts(RepositoryCharts.UserCacheFolder, session.Capabilities, TimeProvider.System);

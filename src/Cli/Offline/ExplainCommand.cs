@@ -87,8 +87,7 @@ internal sealed class ExplainCommand(string clusterName, ParseResult parsed, Ter
             throw new CommandException($"Cannot explain {clusterName} offline, because its spec comes from Kubernetes. Omit the path");
         }
 
-        var explainer =
-            FindExplainer(modules, manifest)
+        var explainer = FindExplainer(modules, manifest)
             ?? throw new CommandException(
                 $"Cannot explain {clusterName} offline, because this kind of cluster must be inspected live. Omit the path, or run "
                     + $"gitops-operator validate {folder.Path} to check the manifest"
@@ -156,8 +155,7 @@ internal sealed class ExplainCommand(string clusterName, ParseResult parsed, Ter
         await using var session = await LiveClusterSession.BeginAsync(configuration, terminal, cancellationToken);
         var revision = await session.ReadRepositoriesAsync(cancellationToken);
         RecordAndPrintFindings(revision.Findings);
-        var manifest =
-            revision.Manifests.FirstOrDefault(candidate => candidate.Cluster == cluster)
+        var manifest = revision.Manifests.FirstOrDefault(candidate => candidate.Cluster == cluster)
             ?? throw new CommandException(
                 $"Cannot find a manifest for {clusterName} in the configured sources. Use a name such as etcd/orders"
             );

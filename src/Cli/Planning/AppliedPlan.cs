@@ -41,8 +41,9 @@ internal sealed class AppliedPlan(LocalManifests input, string? namespaceOption,
     /// <param name="status">The status of the running operator, or null if it does not respond.</param>
     public async Task AddToResultAsync(OperatorConfiguration configuration, OperatorStatusDto? status, CancellationToken cancellationToken)
     {
-        var @namespace =
-            namespaceOption ?? KubernetesAccess.LoadConfiguration(configuration.Kubeconfig, configuration.Context).Namespace ?? "default";
+        var @namespace = namespaceOption
+            ?? KubernetesAccess.LoadConfiguration(configuration.Kubeconfig, configuration.Context).Namespace
+            ?? "default";
         string? FindManager(ClusterKey key) =>
             status?.Clusters?.Find(report => report.Cluster == $"{key}" && report.Phase != nameof(ClusterPhase.Orphaned))?.Repository;
         var releases = ListReleases(@namespace);

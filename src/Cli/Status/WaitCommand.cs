@@ -48,9 +48,8 @@ internal sealed class WaitCommand(OperatorClient client, ClusterKey cluster, str
             async (parsed, terminal, cancellationToken) =>
             {
                 using var shards = options.CreateOperatorShards(parsed);
-                var keys = Array.ConvertAll(
-                    parsed.GetRequiredValue(clusters),
-                    name => ClusterArgument.Parse(parsed, name, @namespace).Cluster!.Value
+                var keys = Array.ConvertAll(parsed.GetRequiredValue(clusters), name =>
+                    ClusterArgument.Parse(parsed, name, @namespace).Cluster!.Value
                 );
                 return await WaitForClustersAsync(
                     shards,

@@ -77,11 +77,8 @@ public sealed class KubernetesCache
     /// <param name="prune">Returns the part of an object to keep in the cache.</param>
     public CachedKind<T> RegisterOnDemandWatch<T>(ApiResource resource, Func<T, T> prune, Action<T> onChanged, bool metadataOnly = false)
         where T : class, IKubernetesObject<V1ObjectMeta> =>
-        RegisterKind(
-            resource,
-            onChanged,
-            isAlwaysWatched: false,
-            (collection, publish) => new CollectionSource<T>(_reflectors, collection with { MetadataOnly = metadataOnly }, prune, publish)
+        RegisterKind(resource, onChanged, isAlwaysWatched: false, (collection, publish) =>
+            new CollectionSource<T>(_reflectors, collection with { MetadataOnly = metadataOnly }, prune, publish)
         );
 
     public CachedKinds GroupKinds(IReadOnlyList<ICachedKind> kinds) => new(kinds, MaxAge, _reflectors.Time);

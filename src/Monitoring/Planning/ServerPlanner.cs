@@ -51,9 +51,8 @@ public sealed class ServerPlanner<TContext>
             .. domainRules.BeforePods,
             new("storage-change", StorageRules.DecideStorageChangeRefusal),
             new(ReconcileBlockers.DestructiveSetting.Id, DriftRules.DecideVolumeLossBlock),
-            new(
-                ReconcileBlockers.WorseThanReviewed.Id,
-                context => ReviewRules.DecideHoldIfWorseThanReviewed(context, () => _computePlan(context))
+            new(ReconcileBlockers.WorseThanReviewed.Id, context =>
+                ReviewRules.DecideHoldIfWorseThanReviewed(context, () => _computePlan(context))
             ),
             new("keep-pod", DriftRules.DecideKeptPod),
             new(ReconcileBlockers.NeedsApproval.Id, LossRules.DecideLossApprovalBeforeRepairs),

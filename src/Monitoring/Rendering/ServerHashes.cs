@@ -19,9 +19,8 @@ public abstract record ServerHashes
         Service = (desired, existingHash) => renderService(desired, existingHash).GetAnnotation(ObjectLabels.SpecHashAnnotation);
         StatefulSet = CreateCachingHasher(nameof(StatefulSet), shardWorkload => shardWorkload.HashStatefulSet());
         Template = CreateCachingHasher(nameof(Template), shardWorkload => shardWorkload.HashTemplate());
-        DisruptionBudget = CreateCachingHasher(
-            nameof(DisruptionBudget),
-            shardWorkload => shardWorkload.RenderBudget().GetAnnotation(ObjectLabels.SpecHashAnnotation)
+        DisruptionBudget = CreateCachingHasher(nameof(DisruptionBudget), shardWorkload =>
+            shardWorkload.RenderBudget().GetAnnotation(ObjectLabels.SpecHashAnnotation)
         );
     }
 

@@ -12,8 +12,9 @@ public sealed class CandidateSources(ClusterManifest server, ISelectableObjects?
 {
     private const string UnreadableError = "the manifest is invalid or unreadable. See the validation errors";
 
-    private readonly SelectableObjects _clusterObjects =
-        ((server.Overlay as ChartOverlay)?.Selectable ?? cluster?.Current)?.FilterByPolicy(server) ?? SelectableObjects.None;
+    private readonly SelectableObjects _clusterObjects = ((server.Overlay as ChartOverlay)?.Selectable ?? cluster?.Current)?.FilterByPolicy(
+        server
+    ) ?? SelectableObjects.None;
 
     /// <summary>The valid manifests in Git, and the previous versions of invalid manifests that are still in memory.</summary>
     public required IReadOnlyList<ClusterManifest> GitManifests { get; init; }

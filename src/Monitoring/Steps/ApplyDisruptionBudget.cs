@@ -22,10 +22,11 @@ public abstract partial record ServerStep
         }
 
         public override ServersLive ApplyTo(ServersLive live, ServerModel model) =>
-            ServerModel.WithShard(
-                live,
-                Shard,
-                shard => shard with { DisruptionBudgetHash = model.Compare(live).Pods.GetBudgetHash(Shard) }
+            ServerModel.WithShard(live, Shard, shard =>
+                shard with
+                {
+                    DisruptionBudgetHash = model.Compare(live).Pods.GetBudgetHash(Shard),
+                }
             );
     }
 }

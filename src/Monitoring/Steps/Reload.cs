@@ -49,8 +49,8 @@ public abstract partial record ServerStep
                 return new StepOutcome.NotYet("the pod no longer exists");
             }
 
-            var delivery =
-                execution.Schedule.FindDelivery(live.Cluster, PodUid, Digest) ?? await StartDeliveryAsync(execution, cancellationToken);
+            var delivery = execution.Schedule.FindDelivery(live.Cluster, PodUid, Digest)
+                ?? await StartDeliveryAsync(execution, cancellationToken);
             if (MayMountUnsafeFiles && delivery.Age < RecentRefusals.KubeletDelay)
             {
                 return new StepOutcome.NotYet("waiting two minutes for the kubelet, because loading the earlier files could delete data");

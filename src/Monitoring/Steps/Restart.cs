@@ -32,10 +32,11 @@ public abstract partial record ServerStep
         }
 
         public override ServersLive ApplyTo(ServersLive live, ServerModel model) =>
-            ServerModel.WithShard(
-                live,
-                Shard,
-                shard => shard with { Replicas = shard.Replicas.RemoveAll(replica => replica.PodUid == PodUid) }
+            ServerModel.WithShard(live, Shard, shard =>
+                shard with
+                {
+                    Replicas = shard.Replicas.RemoveAll(replica => replica.PodUid == PodUid),
+                }
             );
 
         protected abstract string DataNoun { get; }

@@ -182,10 +182,7 @@ internal sealed class AppliedCluster(AppliedKind kind, ClusterKey key, AppliedCo
         if (isOwned && facts.Record is { IsDeleted: false, IsRestored: false } stored && kind.LastSeen.TryGetValue(key, out var lastSeen))
         {
             // The deletion may wait until after a restart, which must not lose the object's last edit.
-            facts = facts with
-            {
-                Record = stored.Follow(lastSeen, Read(lastSeen).Manifest is not null),
-            };
+            facts = facts with { Record = stored.Follow(lastSeen, Read(lastSeen).Manifest is not null) };
             await context.Records.WriteIfChangedAsync(facts.Record, cancellationToken);
         }
 

@@ -92,9 +92,8 @@ internal sealed class AppliedRecords(OwnedObjects objects, OwnerId owner, string
     }
 
     public Task DeleteAsync(ClusterKey cluster, CancellationToken cancellationToken) =>
-        Impersonation.RunAsync(
-            account,
-            () => objects.DeleteAsync(objects.Kinds.ConfigMaps, GetKey(cluster), owner, uid: null, cancellationToken)
+        Impersonation.RunAsync(account, () =>
+            objects.DeleteAsync(objects.Kinds.ConfigMaps, GetKey(cluster), owner, uid: null, cancellationToken)
         );
 
     public static ObjectKey GetKey(ClusterKey cluster) => new(cluster.Namespace, $"{cluster.Domain}-{cluster.Name}{Suffix}");

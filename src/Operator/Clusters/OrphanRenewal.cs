@@ -56,9 +56,8 @@ internal sealed partial class OrphanRenewal(
         var domain = domains.First(domain => domain.Domain == orphan.Cluster.Domain);
         try
         {
-            await Impersonation.RunAsync(
-                scopes.FindServiceAccount(orphan.Repository),
-                async () => reports.UpdateOrphanCertificates(orphan, await domain.RenewCertificatesAsync(orphan.Cluster, cancellationToken))
+            await Impersonation.RunAsync(scopes.FindServiceAccount(orphan.Repository), async () =>
+                reports.UpdateOrphanCertificates(orphan, await domain.RenewCertificatesAsync(orphan.Cluster, cancellationToken))
             );
         }
 #pragma warning disable CA1031 // A failure must not block the other orphans. This orphan is retried later.

@@ -156,12 +156,11 @@ internal static class KubernetesAccess
     /// </summary>
     private static K8SConfiguration ParseKubeconfigFile(string file)
     {
-        var kubeconfig =
-            new DeserializerBuilder()
-                .IgnoreUnmatchedProperties()
-                .WithTypeMapping<ClusterEndpoint, ProxiedEndpoint>()
-                .Build()
-                .Deserialize<K8SConfiguration?>(File.ReadAllText(file))
+        var kubeconfig = new DeserializerBuilder()
+            .IgnoreUnmatchedProperties()
+            .WithTypeMapping<ClusterEndpoint, ProxiedEndpoint>()
+            .Build()
+            .Deserialize<K8SConfiguration?>(File.ReadAllText(file))
             ?? throw new KubeConfigException("the file is empty");
 
         // Relative paths in a kubeconfig are resolved against the file's directory.

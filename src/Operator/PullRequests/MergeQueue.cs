@@ -37,10 +37,8 @@ internal sealed class MergeQueue(
 
         foreach (var merge in queuedMerges)
         {
-            await _tracker.RunWithBackoffAsync(
-                merge.Pull.Number,
-                merge.Pull.Head,
-                cache => ReviewEntryAsync(merge, cache, targetRevision, cancellationToken)
+            await _tracker.RunWithBackoffAsync(merge.Pull.Number, merge.Pull.Head, cache =>
+                ReviewEntryAsync(merge, cache, targetRevision, cancellationToken)
             );
         }
 

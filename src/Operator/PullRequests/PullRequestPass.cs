@@ -118,10 +118,8 @@ internal sealed partial class PullRequestPass(
         foreach (var number in _tracker.ListNumbersExcept(openPulls.Select(pull => pull.Number)))
         {
             Publisher.Forget(number);
-            await _tracker.RunWithBackoffAsync(
-                number,
-                head: null,
-                cache => MergedPullUpdater.UpdateClosedPullAsync(number, cache, cancellationToken)
+            await _tracker.RunWithBackoffAsync(number, head: null, cache =>
+                MergedPullUpdater.UpdateClosedPullAsync(number, cache, cancellationToken)
             );
         }
     }

@@ -32,10 +32,8 @@ internal sealed partial class ReviewPublisher(
         }
 
         var cache = tracker.Find(mostOverduePull.Number)!;
-        await _commentAttempts.RunWithBackoffAsync(
-            mostOverduePull.Number,
-            mostOverduePull.Head,
-            _ => comments.InvalidateDigestIfEditedAsync(mostOverduePull.Number, cache, cancellationToken)
+        await _commentAttempts.RunWithBackoffAsync(mostOverduePull.Number, mostOverduePull.Head, _ =>
+            comments.InvalidateDigestIfEditedAsync(mostOverduePull.Number, cache, cancellationToken)
         );
     }
 
@@ -100,10 +98,8 @@ internal sealed partial class ReviewPublisher(
             || review.Blocker is not null
             || review.Releases.Any(release => release.NeedsComment);
         var wasAlreadyRejected = cache.IsCommentRejected;
-        await _commentAttempts.RunWithBackoffAsync(
-            pull.Number,
-            pull.Head,
-            _ => comments.UpsertIfChangedAsync(pull.Number, cache, comment, createIfMissing: needsComment, cancellationToken)
+        await _commentAttempts.RunWithBackoffAsync(pull.Number, pull.Head, _ =>
+            comments.UpsertIfChangedAsync(pull.Number, cache, comment, createIfMissing: needsComment, cancellationToken)
         );
         if (cache.IsCommentRejected && !wasAlreadyRejected)
         {

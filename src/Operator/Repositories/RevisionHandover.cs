@@ -293,10 +293,7 @@ internal sealed class RevisionHandover(
         {
             // Keeping a cluster makes this repository its owner. An invalid manifest must not let the repository claim a cluster whose
             // namespace or kind is not allowed.
-            var manifestRevision = manifestReader.CreateManifestRevision(cluster, revision, approvals) with
-            {
-                HoldReason = blocker,
-            };
+            var manifestRevision = manifestReader.CreateManifestRevision(cluster, revision, approvals) with { HoldReason = blocker };
             var mayOwnCluster =
                 manifestReader.MayDefine(cluster)
                 || assignments.RunningKeys.Contains(cluster)

@@ -147,19 +147,12 @@ internal sealed partial class WebhookRoutes(
     }
 
     private static PartitionedRateLimiter<T> CreateLimiter<T>()
-        where T : notnull =>
-        PartitionedRateLimiter.Create<T, T>(key =>
-            RateLimitPartition.GetTokenBucketLimiter(
-                key,
-                _ =>
-                    new()
-                    {
-                        TokenLimit = MaxCalls,
-                        TokensPerPeriod = MaxCalls / 10,
-                        ReplenishmentPeriod = TimeSpan.FromSeconds(1),
-                    }
-            )
-        );
+        where T : notnull => PartitionedRateLimiter.Create<T, T>(key => RateLimitPartition.GetTokenBucketLimiter(key, _ => new()
+                {
+                    TokenLimit = MaxCalls,
+                    TokensPerPeriod = MaxCalls / 10,
+                    ReplenishmentPeriod = TimeSpan.FromSeconds(1),
+                }));
 
     private static IResult CreateRateLimitResponse() =>
         CreateResponse(StatusCodes.Status429TooManyRequests, "too many requests. Polling still detects changes");

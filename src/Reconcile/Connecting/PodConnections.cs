@@ -262,15 +262,11 @@ public sealed class PodConnections
             return;
         }
 
-        _forwardErrorsByAddress.AddOrUpdate(
-            hostAndPort,
-            error,
-            (_, previousError) =>
-            {
-                var hasSucceededBefore = previousError is null;
-                return hasSucceededBefore ? null : error;
-            }
-        );
+        _forwardErrorsByAddress.AddOrUpdate(hostAndPort, error, (_, previousError) =>
+        {
+            var hasSucceededBefore = previousError is null;
+            return hasSucceededBefore ? null : error;
+        });
     }
 
     public static async Task<Stream> ConnectDirectlyAsync(DnsEndPoint address, CancellationToken cancellationToken)

@@ -44,11 +44,7 @@ internal sealed class ClusterStatus(ClusterKey cluster, Action<ClusterEvent> not
         HealthFailures.Restore(storedReport);
 
         // Drop the old validation findings, because this process validates the manifests again.
-        _storedReport = storedReport with
-        {
-            Findings = [],
-            FindingDetails = [],
-        };
+        _storedReport = storedReport with { Findings = [], FindingDetails = [] };
         if (storedReport.Phase == ClusterPhase.Progressing)
         {
             // The previous operator process was in the middle of a change and may have stopped any member.

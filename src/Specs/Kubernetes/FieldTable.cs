@@ -31,8 +31,7 @@ public sealed class FieldTable
         params ReadOnlySpan<TextFormat> formats
     )
     {
-        using var stream =
-            typeInAssembly.Assembly.GetManifestResourceStream(resourceName)
+        using var stream = typeInAssembly.Assembly.GetManifestResourceStream(resourceName)
             ?? throw new InvalidOperationException($"{typeInAssembly.Assembly.GetName().Name} was built without {resourceName}");
         using var reader = new StreamReader(stream);
         return ParseTable(reader, baseTable, [.. formats, .. KubernetesText.Formats]);

@@ -55,8 +55,8 @@ internal static class ScalarValidator
         }
 
         var advice = field.Details.ShowsRange ? $"{field.Advice}, from {min} to {max}" : field.Advice;
-        var message =
-            FindRefusedValueError(field, text) ?? $"{DisplayText.EscapeAndShorten(text)} is out of range. {DisplayText.AsSentence(advice)}";
+        var message = FindRefusedValueError(field, text)
+            ?? $"{DisplayText.EscapeAndShorten(text)} is out of range. {DisplayText.AsSentence(advice)}";
         fields.AddError(field.Name, message, rule);
         return null;
     }

@@ -47,10 +47,8 @@ internal static class DeliverySemantics
             var laterUnreadableFiles = new List<ArgoFile>();
             foreach (var argoFile in applicationFiles)
             {
-                var remainingContent = RemoveOverriddenAndRecordDefinitions(
-                    contents[argoFile.FileIndex],
-                    lastLocationsByKey,
-                    key => FindUnreadableOverride(key, argoFile.SourceIndex, laterUnreadableFiles)
+                var remainingContent = RemoveOverriddenAndRecordDefinitions(contents[argoFile.FileIndex], lastLocationsByKey, key =>
+                    FindUnreadableOverride(key, argoFile.SourceIndex, laterUnreadableFiles)
                 );
                 contents[argoFile.FileIndex] = remainingContent;
                 if (remainingContent.Findings.Any(finding => finding.IsOfUnknownManifest))

@@ -163,8 +163,8 @@ public sealed class ManifestInterpreter(
     /// <summary>Reads the optional <c>spec</c> of a manifest whose real spec comes from Kubernetes.</summary>
     private static Fields ReadPlaceholderSpec(Fields rootFields)
     {
-        var spec =
-            rootFields.ReadMapping("spec", SpecAdvice) ?? new Fields(new YamlMapping(rootFields.Location), "spec", rootFields.Findings);
+        var spec = rootFields.ReadMapping("spec", SpecAdvice)
+            ?? new Fields(new YamlMapping(rootFields.Location), "spec", rootFields.Findings);
         RejectFieldsOfExternalSpec(spec);
         return spec;
     }

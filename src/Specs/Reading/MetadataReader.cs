@@ -128,10 +128,8 @@ public static partial class MetadataReader
 
     private static ImmutableSortedDictionary<string, string> ReadAnnotations(Fields metadata, MetadataStyle style)
     {
-        var annotations = ReadStringMap(
-            metadata,
-            "annotations",
-            (fields, key, value) => ValidateAnnotation(fields, key, value, style.OwnAnnotations)
+        var annotations = ReadStringMap(metadata, "annotations", (fields, key, value) =>
+            ValidateAnnotation(fields, key, value, style.OwnAnnotations)
         );
         var totalBytes = annotations.Sum(annotation =>
             Encoding.UTF8.GetByteCount(annotation.Key) + Encoding.UTF8.GetByteCount(annotation.Value)

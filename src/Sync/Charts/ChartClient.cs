@@ -243,28 +243,25 @@ internal sealed class ChartClient(IReadOnlyList<ChartLocation> locations, string
     private Uri? FindProxy(Uri url) => ProxyChoice.FindProxy(url, proxy, Environment.GetEnvironmentVariable);
 
     private HttpClient GetClient(PermittedPrefix prefix, Uri url) =>
-        _clients.GetOrAdd(
-            (prefix.Location.CaFile, FindProxy(url), prefix.IsUnlisted),
-            key =>
+        _clients.GetOrAdd((prefix.Location.CaFile, FindProxy(url), prefix.IsUnlisted), key =>
+        {
+            var handler = new SocketsHttpHandler
             {
-                var handler = new SocketsHttpHandler
-                {
-                    AllowAutoRedirect = false,
-                    UseCookies = false,
-                    UseProxy = key.Proxy is not null,
-                    Proxy = ProxyChoice.CreateWebProxy(url, proxy),
-                    PooledConnectionLifetime = TimeSpan.FromMinutes(5),
-                    ConnectCallback = key is { IsUnlisted: true, Proxy: null } ? Network.ConnectAsync : null,
-                };
-                if (key.CaFile is not null)
-                {
-                    handler.SslOptions.RemoteCertificateValidationCallback = new PrivateAuthority(
-                        key.CaFile,
-                        trustsSystemCas: key.IsUnlisted
-                    ).Accepts;
-                }
-
-                return new(handler) { Timeout = Timeout.InfiniteTimeSpan };
+                AllowAutoRedirect = false,
+                UseCookies = false,
+                UseProxy = key.Proxy is not null,
+                Proxy = ProxyChoice.CreateWebProxy(url, proxy),
+                PooledConnectionLifetime = TimeSpan.FromMinutes(5),
+                ConnectCallback = key is { IsUnlisted: true, Proxy: null } ? Network.ConnectAsync : null,
+            };
+            if (key.CaFile is not null)
+            {
+                handler.SslOptions.RemoteCertificateValidationCallback = new PrivateAuthority(
+                    key.CaFile,
+                    trustsSystemCas: key.IsUnlisted
+                ).Accepts;
             }
-        );
+
+            return new(handler) { Timeout = Timeout.InfiniteTimeSpan };
+        });
 }

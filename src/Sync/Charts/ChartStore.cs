@@ -100,8 +100,7 @@ public sealed class ChartStore(IReadOnlyList<ChartLocation> locations, string ca
         var index = await GetIndexAsync(indexUrl, scope).WaitAsync(cancellationToken);
         var entries = index.ListVersions(chart.Name, cancellationToken);
         var version = VersionRange.Select(entries.ConvertAll(entry => entry.Version), chart.Version);
-        var entry =
-            entries.Find(entry => entry.Version == version)
+        var entry = entries.Find(entry => entry.Version == version)
             ?? throw new ChartException(
                 entries.Count == 0
                     ? $"{failure}: the index has no chart with this name. Check the name and the repository's URL"

@@ -27,8 +27,7 @@ public sealed class CheckoutPair(string root, string baseRef, string scratchFold
 
     private static Commit FindMergeBase(Repository checkout, string baseRef)
     {
-        var baseCommit =
-            (checkout.Lookup(baseRef) ?? checkout.Lookup($"origin/{baseRef}"))?.Peel<Commit>()
+        var baseCommit = (checkout.Lookup(baseRef) ?? checkout.Lookup($"origin/{baseRef}"))?.Peel<Commit>()
             ?? throw new IOException($"cannot find the base '{baseRef}'. Set --base to the branch that you will merge into, and fetch it");
         return checkout.ObjectDatabase.FindMergeBase(baseCommit, checkout.Head.Tip ?? baseCommit)
             ?? throw new IOException($"HEAD and '{baseRef}' have no common commit. In a shallow clone, run: git fetch --unshallow");
@@ -51,9 +50,8 @@ public sealed class CheckoutPair(string root, string baseRef, string scratchFold
     private FilteredEntry OpenWorkingCopy(Repository checkout)
     {
         var trackedPaths = checkout.Index.SelectMany(entry => TreePath.ListFromRoot(entry.Path)).ToHashSet();
-        return new(
-            new DiskEntry(new DirectoryInfo(root), isRoot: true),
-            isHidden: entryPath => !trackedPaths.Contains(entryPath.TrimEnd('/')) && checkout.Ignore.IsPathIgnored(entryPath)
+        return new(new DiskEntry(new DirectoryInfo(root), isRoot: true), isHidden: entryPath =>
+            !trackedPaths.Contains(entryPath.TrimEnd('/')) && checkout.Ignore.IsPathIgnored(entryPath)
         );
     }
 }

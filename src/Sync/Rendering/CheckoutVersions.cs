@@ -84,9 +84,8 @@ public sealed partial class CheckoutVersions(
     {
         var changedPaths = trees.ChangedPaths;
         using var repository = new Repository(trees.GitFolder);
-        var rootWithoutCharts = new FilteredEntry(
-            rootEntry,
-            isHidden: entryPath => IsChartTemplates(rootEntry, entryPath) || oldErrors.Any(error => error.Location.Path == entryPath)
+        var rootWithoutCharts = new FilteredEntry(rootEntry, isHidden: entryPath =>
+            IsChartTemplates(rootEntry, entryPath) || oldErrors.Any(error => error.Location.Path == entryPath)
         );
         var renderResult = renderer.Render(CreateTree(rootWithoutCharts), repository, new(name, path, mode, identity));
         var renderedFiles = renderResult as RevisionFiles.Read;

@@ -151,16 +151,11 @@ public sealed class OutsideCommandsTests(ITestOutputHelper output)
         var hosts = new List<IHost>();
         for (var index = 0; index < 2; index++)
         {
-            hosts.Add(
-                await world.StartOperatorAsync(
-                    $"shard-{index}",
-                    configure: configuration =>
-                    {
-                        configuration.Shard = new() { Index = index, Of = 2 };
-                        configuration.LeaderElection.Name = "databases";
-                    }
-                )
-            );
+            hosts.Add(await world.StartOperatorAsync($"shard-{index}", configure: configuration =>
+                {
+                    configuration.Shard = new() { Index = index, Of = 2 };
+                    configuration.LeaderElection.Name = "databases";
+                }));
         }
 
         await OperatorWorld.UntilAsync(() => Task.FromResult(hosts.Any(HasLooked)), "the cluster was looked at");
@@ -234,14 +229,11 @@ public sealed class OutsideCommandsTests(ITestOutputHelper output)
         host.Services.GetServices<IClusterDomain>().Any(domain => domain.Plan(new("etcd", "default", "orders")) is not null);
 
     private static Task<IHost> StartAsync(OperatorWorld world, bool tls) =>
-        world.StartOperatorAsync(
-            $"tls-{tls}",
-            configure: configuration =>
-            {
-                var etcd = configuration.Modules.Select(module => module.Options!).Single(options => options.Section == "etcd");
-                ((GitOpsOperator.Domains.Etcd.EtcdManagement)etcd.Values).Tls = tls;
-            }
-        );
+        world.StartOperatorAsync($"tls-{tls}", configure: configuration =>
+        {
+            var etcd = configuration.Modules.Select(module => module.Options!).Single(options => options.Section == "etcd");
+            ((GitOpsOperator.Domains.Etcd.EtcdManagement)etcd.Values).Tls = tls;
+        });
 
     private static string Write(OperatorWorld world, string document)
     {

@@ -37,18 +37,14 @@ public sealed class WebIdentityTests : IDisposable
         var desired = Desired("https://s3.example.com");
         V1Pod[] pods = [Backup(desired), Restore(desired)];
 
-        Assert.All(
-            pods,
-            pod =>
-            {
-                Assert.Equal("etcd-backups", pod.Spec.ServiceAccountName);
-                var transfer = Assert.Single(
-                    pod.Spec.InitContainers.Concat(pod.Spec.Containers),
-                    candidate => candidate.Args?.Contains("--store") == true
-                );
-                Assert.Null(transfer.EnvFrom);
-            }
-        );
+        Assert.All(pods, pod =>
+        {
+            Assert.Equal("etcd-backups", pod.Spec.ServiceAccountName);
+            var transfer = Assert.Single(pod.Spec.InitContainers.Concat(pod.Spec.Containers), candidate =>
+                candidate.Args?.Contains("--store") == true
+            );
+            Assert.Null(transfer.EnvFrom);
+        });
     }
 
     [Fact]
@@ -59,12 +55,10 @@ public sealed class WebIdentityTests : IDisposable
         await using var etcd = Assert.Single(await EtcdProcess.StartClusterAsync(Binaries.Etcd(Binaries.Newer), 1, Token));
         await File.WriteAllTextAsync(GetPath(Snapshot), "the data", Token);
 
-        var (code, text) = await RunAsync(
-            "trusted-token",
-            desired =>
-                Backup(desired)
-                    .Spec.Containers.Single(container => container.Name == "prove")
-                    .Args.Select(argument => argument.StartsWith("http://", StringComparison.Ordinal) ? etcd.ClientUrl : argument)
+        var (code, text) = await RunAsync("trusted-token", desired =>
+            Backup(desired)
+                .Spec.Containers.Single(container => container.Name == "prove")
+                .Args.Select(argument => argument.StartsWith("http://", StringComparison.Ordinal) ? etcd.ClientUrl : argument)
         );
 
         Assert.True(code == 0, text);

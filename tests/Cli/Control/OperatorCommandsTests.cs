@@ -62,9 +62,8 @@ public sealed partial class OperatorCommandsTests(ITestOutputHelper output)
     public async Task Reconcile_polls_immediately_and_reports_the_result()
     {
         await using var world = await OperatorWorld.StartAsync();
-        var host = await world.StartOperatorAsync(
-            "operator",
-            configure: configuration => configuration.Repositories[0].Interval = TimeSpan.FromHours(1)
+        var host = await world.StartOperatorAsync("operator", configure: configuration =>
+            configuration.Repositories[0].Interval = TimeSpan.FromHours(1)
         );
         await OperatorWorld.UntilReadyAsync(host);
         world.Commit("orders.yaml", text => text.Replace("3.5.16", "3.5.17", StringComparison.Ordinal));

@@ -43,11 +43,9 @@ public sealed class ServerPlanTests
         Assert.Contains(digest, plan);
         Assert.True(await SendsAlertsAsync(world));
 
-        world.Commit(
-            "orders.yaml",
-            _ =>
-                Manifest("Prometheus", AlertingSpec.Replace("alerting", "alerts"))
-                    .Replace("name: main", $"name: main, annotations: {{gitops-operator.dev/approve: '{digest}'}}")
+        world.Commit("orders.yaml", _ =>
+            Manifest("Prometheus", AlertingSpec.Replace("alerting", "alerts"))
+                .Replace("name: main", $"name: main, annotations: {{gitops-operator.dev/approve: '{digest}'}}")
         );
         await WaitAsync(world, host, report => report.Phase == ClusterPhase.Converged);
         Assert.False(await SendsAlertsAsync(world));
@@ -135,15 +133,12 @@ public sealed class ServerPlanTests
         await Kubectl.RunAsync(Token, "--kubeconfig", world.Kubeconfig, "apply", "--server-side", "-f", world.Write("live.yaml", objects));
 
     private static Task<IHost> StartAsync(OperatorWorld world, params WaveConfiguration[] waves) =>
-        world.StartOperatorAsync(
-            "operator",
-            configure: configuration =>
-            {
-                configuration.Repositories[0].Waves = waves;
-                configuration.Timing.Resync = TimeSpan.FromSeconds(2);
-                configuration.Modules.Select(module => module.Options?.Values).OfType<PrometheusOptions>().Single().Enabled = true;
-            }
-        );
+        world.StartOperatorAsync("operator", configure: configuration =>
+        {
+            configuration.Repositories[0].Waves = waves;
+            configuration.Timing.Resync = TimeSpan.FromSeconds(2);
+            configuration.Modules.Select(module => module.Options?.Values).OfType<PrometheusOptions>().Single().Enabled = true;
+        });
 
     private static async Task<ClusterReport> WaitAsync(
         OperatorWorld world,

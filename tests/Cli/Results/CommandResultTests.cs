@@ -117,9 +117,8 @@ public sealed class CommandResultTests
             Findings = { new(FindingSeverity.Error, new(Hostile, 1, 1), "", Hostile, "rule") },
         };
 
-        Assert.All(
-            [Print(revision, format), Print(folder, format)],
-            printed => Assert.DoesNotMatch(@"(?m)\e|##vso\[|^\s*::", printed.Output + printed.Error)
+        Assert.All([Print(revision, format), Print(folder, format)], printed =>
+            Assert.DoesNotMatch(@"(?m)\e|##vso\[|^\s*::", printed.Output + printed.Error)
         );
     }
 

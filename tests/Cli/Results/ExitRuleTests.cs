@@ -217,9 +217,8 @@ public sealed class ExitRuleTests(ExitRuleTests.Situations situations, ITestOutp
             }
 
             var read = ConfigurationReader.Read(configuration, _ => null, _ => { });
-            var host = await world.StartOperatorAsync(
-                "operator",
-                configure: started => (started.Repositories, started.Timing.Grace) = (read.Repositories, TimeSpan.FromHours(1))
+            var host = await world.StartOperatorAsync("operator", configure: started =>
+                (started.Repositories, started.Timing.Grace) = (read.Repositories, TimeSpan.FromHours(1))
             );
             await OperatorWorld.UntilAsync(
                 () => Task.FromResult(OperatorWorld.State(host).Repositories.All.All(repository => repository.IsPolled)),

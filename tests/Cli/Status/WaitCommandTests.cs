@@ -20,26 +20,23 @@ public sealed class WaitCommandTests
     public async Task Wait_retries_until_a_slow_poll_completes()
     {
         var waited = new ConcurrentQueue<int>();
-        await using var page = await ServedPage.StartPollingAsync(
-            _sample,
-            request =>
+        await using var page = await ServedPage.StartPollingAsync(_sample, request =>
+        {
+            waited.Enqueue(int.Parse(request.Query[PollRoutes.WaitedParameter]!, CultureInfo.InvariantCulture));
+            if (waited.Count < 3)
             {
-                waited.Enqueue(int.Parse(request.Query[PollRoutes.WaitedParameter]!, CultureInfo.InvariantCulture));
-                if (waited.Count < 3)
-                {
-                    return HttpResults.Accepted();
-                }
-
-                _sample.Add(
-                    "platform",
-                    PageSample.Converged("team-000", 0) with
-                    {
-                        Skipped = [SkippedResource.Create("rules.yaml:1", "PrometheusRule a/b", "bad expression")],
-                    }
-                );
-                return HttpResults.Ok();
+                return HttpResults.Accepted();
             }
-        );
+
+            _sample.Add(
+                "platform",
+                PageSample.Converged("team-000", 0) with
+                {
+                    Skipped = [SkippedResource.Create("rules.yaml:1", "PrometheusRule a/b", "bad expression")],
+                }
+            );
+            return HttpResults.Ok();
+        });
 
         var (code, text) = await WaitAsync(page, "1m");
 

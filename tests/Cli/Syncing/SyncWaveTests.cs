@@ -29,9 +29,8 @@ public sealed class SyncWaveTests
         await using var world = await OperatorWorld.StartAsync();
         var toys = new ToyCommands(world);
         var sync = await CreateClustersAsync(world, toys, nodes: 2, soak: "0s");
-        world.Commit(
-            "toys.yaml",
-            _ => string.Join("---\n", ToyCommands.Manifest("a", 1), ToyCommands.Manifest("b", 3), ToyCommands.Manifest("c", 3))
+        world.Commit("toys.yaml", _ =>
+            string.Join("---\n", ToyCommands.Manifest("a", 1), ToyCommands.Manifest("b", 3), ToyCommands.Manifest("c", 3))
         );
 
         var result = await toys.RunAsync(sync);

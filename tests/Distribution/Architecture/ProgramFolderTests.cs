@@ -30,9 +30,8 @@ public sealed class ProgramFolderTests
 
         // The five outputs are the status branch, custom resources, Events, HTTP and the web UI.
         Assert.True(outputs.Count >= 5, string.Join(", ", outputs.Select(entry => entry.Key)));
-        Assert.All(
-            outputs,
-            output => Assert.All(output.Value, used => Assert.True(used == State || SourceFolders.IsWithin(used, Outputs), used))
+        Assert.All(outputs, output =>
+            Assert.All(output.Value, used => Assert.True(used == State || SourceFolders.IsWithin(used, Outputs), used))
         );
     }
 

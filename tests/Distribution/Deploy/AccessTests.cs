@@ -73,26 +73,19 @@ public sealed class AccessTests
             );
         }
 
-        world.Commit(
-            "elsewhere.yaml",
-            _ =>
-                "apiVersion: gitops-operator.dev/v1alpha1\nkind: EtcdCluster\nmetadata: {name: elsewhere, namespace: "
-                + "kube-system}\nspec: {size: 1, version: 3.5.16, storage: {size: 1Gi}}\n"
+        world.Commit("elsewhere.yaml", _ =>
+            "apiVersion: gitops-operator.dev/v1alpha1\nkind: EtcdCluster\nmetadata: {name: elsewhere, namespace: "
+            + "kube-system}\nspec: {size: 1, version: 3.5.16, storage: {size: 1Gi}}\n"
         );
         var kubeconfig = await world.CreateKubeconfigAsync(Namespace, "gitops-operator");
         var calls = new ConcurrentDictionary<string, int>();
         using var listener = RefusedCalls(calls);
-        var host = await world.StartOperatorAsync(
-            "restricted",
-            kubeconfig,
-            Namespace,
-            configure: configuration =>
-            {
-                configuration.Namespaces = ["default", "kube-public"];
-                var prometheus = configuration.Modules.Select(module => module.Options?.Values).OfType<PrometheusOptions>().Single();
-                prometheus.Enabled = prometheus.ObjectsFromCluster = true;
-            }
-        );
+        var host = await world.StartOperatorAsync("restricted", kubeconfig, Namespace, configure: configuration =>
+        {
+            configuration.Namespaces = ["default", "kube-public"];
+            var prometheus = configuration.Modules.Select(module => module.Options?.Values).OfType<PrometheusOptions>().Single();
+            prometheus.Enabled = prometheus.ObjectsFromCluster = true;
+        });
         await OperatorWorld.UntilReadyAsync(host);
 
         using var client = new Kubernetes(world.Api.ClientConfiguration());
@@ -119,9 +112,8 @@ public sealed class AccessTests
         // Only namespaced permissions are granted, so any cluster-wide request would be recorded as forbidden.
         Assert.Empty(calls);
         Assert.Empty((await client.AppsV1.ListNamespacedStatefulSetAsync("kube-system", cancellationToken: Token)).Items);
-        var finding = Assert.Single(
-            OperatorWorld.State(host).Repositories["platform"].Report.Findings,
-            finding => finding is { Severity: FindingSeverity.Error, Subject.Name: "elsewhere" }
+        var finding = Assert.Single(OperatorWorld.State(host).Repositories["platform"].Report.Findings, finding =>
+            finding is { Severity: FindingSeverity.Error, Subject.Name: "elsewhere" }
         );
         Assert.Matches("does not watch .+ default, kube-public", finding.Message);
     }

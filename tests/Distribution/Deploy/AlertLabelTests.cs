@@ -14,19 +14,16 @@ public sealed partial class AlertLabelTests
             .ToList();
 
         Assert.NotEmpty(alerts);
-        Assert.All(
-            alerts,
-            alert =>
-            {
-                var source = alert.Contains("namespace: \"{{ $labels.cluster_namespace }}\"", StringComparison.Ordinal)
-                    ? "cluster_namespace"
-                    : "namespace";
+        Assert.All(alerts, alert =>
+        {
+            var source = alert.Contains("namespace: \"{{ $labels.cluster_namespace }}\"", StringComparison.Ordinal)
+                ? "cluster_namespace"
+                : "namespace";
 
-                // The namespace of the operator's own series is the operator's namespace.
-                Assert.Equal(file == "operator" ? "cluster_namespace" : "namespace", source);
-                Assert.All(AggregationRegex().Matches(alert), match => Assert.Contains(source, match.Groups["labels"].Value.Split(", ")));
-            }
-        );
+            // The namespace of the operator's own series is the operator's namespace.
+            Assert.Equal(file == "operator" ? "cluster_namespace" : "namespace", source);
+            Assert.All(AggregationRegex().Matches(alert), match => Assert.Contains(source, match.Groups["labels"].Value.Split(", ")));
+        });
     }
 
     [Theory]

@@ -61,10 +61,8 @@ public sealed partial class DeployTests : IDisposable
         var pod = deployment.Spec.Template.Spec;
         Assert.True(pod.SecurityContext.RunAsNonRoot);
         Assert.Equal("RuntimeDefault", pod.SecurityContext.SeccompProfile.Type);
-        Assert.All(
-            pod.Volumes,
-            volume =>
-                Assert.True((volume.ConfigMap ?? volume.Secret ?? volume.Projected ?? (object?)volume.EmptyDir) is not null, volume.Name)
+        Assert.All(pod.Volumes, volume =>
+            Assert.True((volume.ConfigMap ?? volume.Secret ?? volume.Projected ?? (object?)volume.EmptyDir) is not null, volume.Name)
         );
         var container = Assert.Single(pod.Containers);
         Assert.False(container.SecurityContext.AllowPrivilegeEscalation);
@@ -73,9 +71,8 @@ public sealed partial class DeployTests : IDisposable
         Assert.Null(container.SecurityContext.Capabilities.Add);
         Assert.NotNull(container.Resources.Limits["memory"]);
         Assert.Equal(("/healthz", "/readyz"), (container.LivenessProbe.HttpGet.Path, container.ReadinessProbe.HttpGet.Path));
-        Assert.All(
-            (V1Probe[])[container.StartupProbe, container.LivenessProbe, container.ReadinessProbe],
-            probe => Assert.Equal(("health", DeployCopy.ProbeTimeout.TotalSeconds), (probe.HttpGet.Port.Value, probe.TimeoutSeconds ?? 1))
+        Assert.All((V1Probe[])[container.StartupProbe, container.LivenessProbe, container.ReadinessProbe], probe =>
+            Assert.Equal(("health", DeployCopy.ProbeTimeout.TotalSeconds), (probe.HttpGet.Port.Value, probe.TimeoutSeconds ?? 1))
         );
     }
 
@@ -123,9 +120,8 @@ public sealed partial class DeployTests : IDisposable
     public async Task Base_RBAC_has_no_wildcards_and_no_access_to_Secrets()
     {
         var text = await File.ReadAllLinesAsync(Checkout.File("deploy", "rbac.yaml"), Token);
-        Assert.DoesNotContain(
-            text,
-            line => line.Contains('*', StringComparison.Ordinal) || line.Contains("secrets", StringComparison.Ordinal)
+        Assert.DoesNotContain(text, line =>
+            line.Contains('*', StringComparison.Ordinal) || line.Contains("secrets", StringComparison.Ordinal)
         );
     }
 
@@ -172,9 +168,8 @@ public sealed partial class DeployTests : IDisposable
         var pod = KubernetesYaml.LoadAllFromString(text).OfType<V1Deployment>().Single().Spec.Template.Spec;
 
         Assert.False(pod.AutomountServiceAccountToken);
-        var volume = Assert.Single(
-            pod.Volumes,
-            volume => volume.Projected?.Sources.Any(source => source.ServiceAccountToken is not null) == true
+        var volume = Assert.Single(pod.Volumes, volume =>
+            volume.Projected?.Sources.Any(source => source.ServiceAccountToken is not null) == true
         );
         Assert.Equal(
             "/var/run/secrets/kubernetes.io/serviceaccount",
@@ -207,15 +202,12 @@ public sealed partial class DeployTests : IDisposable
         Assert.Contains(container.Env, variable => variable.Name == "GITOPS_OPERATOR_ADDRESS");
         Assert.Equal(["1536Mi", "50m"], [container.Resources.Limits["memory"].ToString(), container.Resources.Requests["cpu"].ToString()]);
         Assert.Equal(["2", "3"], pod.InitContainers.Select(init => init.Image.Split(":v")[1].Split('.')[0]));
-        Assert.All(
-            pod.InitContainers,
-            init =>
-            {
-                Assert.Contains($"cp /bin/promtool /promtool/{init.Image.Split(":v")[1]}/", init.Command[^1], StringComparison.Ordinal);
-                Assert.False(init.SecurityContext.AllowPrivilegeEscalation);
-                Assert.Equal(["ALL"], init.SecurityContext.Capabilities.Drop);
-            }
-        );
+        Assert.All(pod.InitContainers, init =>
+        {
+            Assert.Contains($"cp /bin/promtool /promtool/{init.Image.Split(":v")[1]}/", init.Command[^1], StringComparison.Ordinal);
+            Assert.False(init.SecurityContext.AllowPrivilegeEscalation);
+            Assert.Equal(["ALL"], init.SecurityContext.Capabilities.Drop);
+        });
     }
 
     [Fact]
@@ -239,9 +231,8 @@ public sealed partial class DeployTests : IDisposable
     {
         var objects = KubernetesYaml.LoadAllFromString(await RenderWithAsync("prometheus", "alertmanager", "namespaced"));
         Assert.Empty(objects.OfType<V1ClusterRoleBinding>());
-        Assert.All(
-            objects.OfType<V1RoleBinding>(),
-            binding => Assert.Equal((Namespace, "Role"), (binding.Metadata.NamespaceProperty, binding.RoleRef.Kind))
+        Assert.All(objects.OfType<V1RoleBinding>(), binding =>
+            Assert.Equal((Namespace, "Role"), (binding.Metadata.NamespaceProperty, binding.RoleRef.Kind))
         );
 
         // Each RoleBinding for a namespace must reference a ClusterRole and a service account that exist.
@@ -252,9 +243,8 @@ public sealed partial class DeployTests : IDisposable
             );
             Assert.Contains(objects.OfType<V1ClusterRole>(), role => role.Metadata.Name == access.RoleRef.Name);
             var subject = Assert.Single(access.Subjects);
-            Assert.Contains(
-                objects.OfType<V1ServiceAccount>(),
-                account => (account.Metadata.NamespaceProperty, account.Metadata.Name) == (subject.NamespaceProperty, subject.Name)
+            Assert.Contains(objects.OfType<V1ServiceAccount>(), account =>
+                (account.Metadata.NamespaceProperty, account.Metadata.Name) == (subject.NamespaceProperty, subject.Name)
             );
         }
     }
@@ -320,16 +310,14 @@ public sealed partial class DeployTests : IDisposable
             new("orders.yaml", "blob", Encoding.UTF8.GetBytes(EtcdManifestWithEverything.Text)),
         ]);
         var member = EtcdWrites.Of((EtcdClusterManifest)state.Manifests.Single()).OfType<V1StatefulSet>().First();
-        var port = Assert.Single(
-            member.Spec.Template.Spec.Containers.SelectMany(container => container.Ports ?? []),
-            port => port.ContainerPort == EtcdNames.MetricsPort
+        var port = Assert.Single(member.Spec.Template.Spec.Containers.SelectMany(container => container.Ports ?? []), port =>
+            port.ContainerPort == EtcdNames.MetricsPort
         );
 
         var monitors = await File.ReadAllTextAsync(Checkout.File("deploy", "monitoring", "pod-monitor.yaml"), Token);
 
-        var ofMembers = Assert.Single(
-            monitors.Split("\n---\n"),
-            text => text.Contains("name: gitops-operator-etcd\n", StringComparison.Ordinal)
+        var ofMembers = Assert.Single(monitors.Split("\n---\n"), text =>
+            text.Contains("name: gitops-operator-etcd\n", StringComparison.Ordinal)
         );
         var application = member.Spec.Template.Metadata.Labels["app.kubernetes.io/name"];
         Assert.Contains($"matchLabels:\n      app.kubernetes.io/name: {application}\n", ofMembers, StringComparison.Ordinal);

@@ -36,10 +36,8 @@ internal sealed class InstalledCommandLine(string packages) : IDisposable
         );
 
         await using var world = await OperatorWorld.StartAsync();
-        var host = await world.StartOperatorAsync(
-            "operator",
-            configure: configuration =>
-                configuration.Modules.Select(module => module.Options?.Values).OfType<EtcdManagement>().Single().Tls = true
+        var host = await world.StartOperatorAsync("operator", configure: configuration =>
+            configuration.Modules.Select(module => module.Options?.Values).OfType<EtcdManagement>().Single().Tls = true
         );
         await OperatorWorld.UntilReadyAsync(host);
         string[] reach = ["--server", $"{host.Services.GetRequiredService<HttpEndpoint>().Address}", "--kubeconfig", world.Kubeconfig];

@@ -116,15 +116,12 @@ public sealed class KubeletServiceTests
         using var client = new Kubernetes(world.Api.ClientConfiguration());
         await MakeNodeAsync(client, "a", "10.0.0.1");
 
-        await world.StartOperatorAsync(
-            "kubelets",
-            configure: configuration =>
-            {
-                var prometheus = configuration.Modules.Select(module => module.Options?.Values).OfType<PrometheusOptions>().Single();
-                prometheus.Enabled = true;
-                prometheus.KubeletService = "kube-system/kubelet";
-            }
-        );
+        await world.StartOperatorAsync("kubelets", configure: configuration =>
+        {
+            var prometheus = configuration.Modules.Select(module => module.Options?.Values).OfType<PrometheusOptions>().Single();
+            prometheus.Enabled = true;
+            prometheus.KubeletService = "kube-system/kubelet";
+        });
 
         await OperatorWorld.UntilAsync(
             async () => (await client.CoreV1.ListNamespacedServiceAsync("kube-system", cancellationToken: Token)).Items.Count > 0,

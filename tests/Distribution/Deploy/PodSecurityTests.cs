@@ -94,15 +94,12 @@ public sealed partial class PodSecurityTests
         Assert.Equal((true, "RuntimeDefault"), (context?.RunAsNonRoot, context?.SeccompProfile?.Type));
         Assert.All(new[] { context!.RunAsUser, context.RunAsGroup, context.FsGroup }, id => Assert.True(hasIds ? id > 0 : id is null));
         Assert.All(pod.Volumes, volume => Assert.Null(volume.HostPath));
-        Assert.All(
-            pod.Containers.Concat(pod.InitContainers ?? []).Select(container => container.SecurityContext),
-            own =>
-            {
-                Assert.False(own.AllowPrivilegeEscalation);
-                Assert.Equal(["ALL"], own.Capabilities.Drop);
-                Assert.Null(own.RunAsUser);
-            }
-        );
+        Assert.All(pod.Containers.Concat(pod.InitContainers ?? []).Select(container => container.SecurityContext), own =>
+        {
+            Assert.False(own.AllowPrivilegeEscalation);
+            Assert.Equal(["ALL"], own.Capabilities.Drop);
+            Assert.Null(own.RunAsUser);
+        });
     }
 
     [GeneratedRegex(@"^ +(runAsUser|runAsGroup|fsGroup): \d+\n", RegexOptions.Multiline)]

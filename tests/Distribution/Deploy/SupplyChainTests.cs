@@ -38,9 +38,8 @@ public sealed partial class SupplyChainTests
         }
 
         // If UBUNTU_SNAPSHOT is set, apt must install all packages from that snapshot.
-        Assert.All(
-            Apt().Matches(text),
-            match => Assert.Contains("${UBUNTU_SNAPSHOT:+--snapshot \"$UBUNTU_SNAPSHOT\"}", match.Value, StringComparison.Ordinal)
+        Assert.All(Apt().Matches(text), match =>
+            Assert.Contains("${UBUNTU_SNAPSHOT:+--snapshot \"$UBUNTU_SNAPSHOT\"}", match.Value, StringComparison.Ordinal)
         );
     }
 
@@ -118,9 +117,8 @@ public sealed partial class SupplyChainTests
             Assert.Empty(((string[])["git", "openssh-client", "tzdata", "zlib1g"]).Except(records.Keys));
             Assert.Contains(records.Keys, name => name.StartsWith("libcurl", StringComparison.Ordinal));
             Assert.All(records, record => Assert.Matches(@"(?m)^Version: \S+$", File.ReadAllText(record.Value)));
-            Assert.All(
-                records.Keys,
-                name => Assert.True(File.Exists(Path.Combine(root.FullName, "usr/share/doc", name, "copyright")), name)
+            Assert.All(records.Keys, name =>
+                Assert.True(File.Exists(Path.Combine(root.FullName, "usr/share/doc", name, "copyright")), name)
             );
             Assert.True(File.Exists(Path.Combine(root.FullName, "usr/share/common-licenses/GPL-2")));
         }

@@ -14,13 +14,10 @@ public sealed partial class SecurityGuaranteeTests
 
         Assert.InRange(promises.Count, 30, 200);
         Assert.All(promises, promise => Assert.Matches(TestName(), promise));
-        Assert.All(
-            TestName().Matches(page),
-            test =>
-                Assert.Contains(
-                    sources[test.Groups["class"].Value],
-                    source => source.Contains($" {test.Groups["method"].Value}(", StringComparison.Ordinal)
-                )
+        Assert.All(TestName().Matches(page), test =>
+            Assert.Contains(sources[test.Groups["class"].Value], source =>
+                source.Contains($" {test.Groups["method"].Value}(", StringComparison.Ordinal)
+            )
         );
     }
 

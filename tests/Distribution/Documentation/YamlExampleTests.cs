@@ -24,19 +24,16 @@ public sealed partial class YamlExampleTests : IDisposable
         var manifests = Examples.Where(example => ApiVersion().IsMatch(example.Text) && Kind().IsMatch(example.Text)).ToList();
 
         Assert.NotEmpty(manifests);
-        await Assert.AllAsync(
-            manifests,
-            async example =>
-            {
-                using var output = new StringWriter();
-                var code = await CommandLine.RunAsync(
-                    ["validate", Save(example.Text)],
-                    Modules.Create,
-                    new() { Output = output, Error = output }
-                );
-                Assert.True(code == 0, $"{example.Page}:\n{output}");
-            }
-        );
+        await Assert.AllAsync(manifests, async example =>
+        {
+            using var output = new StringWriter();
+            var code = await CommandLine.RunAsync(
+                ["validate", Save(example.Text)],
+                Modules.Create,
+                new() { Output = output, Error = output }
+            );
+            Assert.True(code == 0, $"{example.Page}:\n{output}");
+        });
     }
 
     [Fact]
@@ -45,9 +42,8 @@ public sealed partial class YamlExampleTests : IDisposable
         var configurations = Examples.Where(example => example.Text.StartsWith("# config.yaml", StringComparison.Ordinal)).ToList();
 
         Assert.NotEmpty(configurations);
-        Assert.All(
-            configurations,
-            example => ConfigurationReader.ReadWithoutCredentials(Save(WithRepository(example.Text)), _ => null, Modules.Create)
+        Assert.All(configurations, example =>
+            ConfigurationReader.ReadWithoutCredentials(Save(WithRepository(example.Text)), _ => null, Modules.Create)
         );
     }
 

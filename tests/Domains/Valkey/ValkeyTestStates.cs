@@ -41,21 +41,14 @@ internal static class ValkeyTestStates
     {
         var forecast = ValkeyForecast.Simulate(desired, start ?? new(desired.Cluster));
         Assert.Null(forecast.Stop);
-        return forecast.End.Members.Aggregate(
-            forecast.End with
-            {
-                IsSettled = true,
-            },
-            (live, member) =>
-                live.WithMember(
-                    member.Index,
-                    _ =>
-                        member with
-                        {
-                            Pod = member.Pod! with { Uid = "observed" },
-                            Server = member.Server! with { RunId = "observed", Offset = 100, Keys = 5, UsedMemory = 300 << 20 },
-                        }
-                )
+        return forecast.End.Members.Aggregate(forecast.End with { IsSettled = true }, (live, member) =>
+            live.WithMember(member.Index, _ =>
+                member with
+                {
+                    Pod = member.Pod! with { Uid = "observed" },
+                    Server = member.Server! with { RunId = "observed", Offset = 100, Keys = 5, UsedMemory = 300 << 20 },
+                }
+            )
         );
     }
 
@@ -66,9 +59,13 @@ internal static class ValkeyTestStates
         ValkeyPlanner.Rules.Decide(new(desired, live)).Decision;
 
     public static ValkeyLive Crash(ValkeyLive live, int index) =>
-        live.WithMember(
-            index,
-            member => member with { Server = null, IsOverdue = true, Pod = member.Pod! with { IsRunning = false, IsReady = false } }
+        live.WithMember(index, member =>
+            member with
+            {
+                Server = null,
+                IsOverdue = true,
+                Pod = member.Pod! with { IsRunning = false, IsReady = false },
+            }
         );
 
     public static ValkeyLive LosePrimary(ValkeyLive live) =>

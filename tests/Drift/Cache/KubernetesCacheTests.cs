@@ -88,9 +88,8 @@ public sealed class KubernetesCacheTests
         await view.WaitSyncedAsync(Token);
 
         Assert.Equal(["ours", "system"], view.ConfigMaps.Objects.Values.Select(item => item.Name()).Order());
-        Assert.All(
-            [.. world.Calls.Calls, .. world.Calls.Watches],
-            call => Assert.Matches("^(GET )?/(api|apis/[a-z]+)/v1/namespaces/(default|kube-system)/", call)
+        Assert.All([.. world.Calls.Calls, .. world.Calls.Watches], call =>
+            Assert.Matches("^(GET )?/(api|apis/[a-z]+)/v1/namespaces/(default|kube-system)/", call)
         );
     }
 

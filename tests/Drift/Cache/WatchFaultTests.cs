@@ -38,16 +38,12 @@ public sealed class WatchFaultTests
         var announced = new ConcurrentDictionary<ObjectKey, string?>();
         var lostSight = 0;
         CachedKind<V1ConfigMap>? maps = null;
-        maps = cache.RegisterWatch<V1ConfigMap>(
-            ApiResources.ConfigMaps,
-            CacheContent.OwnedAndNames,
-            item =>
-            {
-                var key = ObjectKey.From(item);
-                announced[key] = maps!.Find(key.Namespace, key.Name)?.ResourceVersion();
-                lostSight += key.Name == Anchor && announced[key] is null ? 1 : 0;
-            }
-        );
+        maps = cache.RegisterWatch<V1ConfigMap>(ApiResources.ConfigMaps, CacheContent.OwnedAndNames, item =>
+        {
+            var key = ObjectKey.From(item);
+            announced[key] = maps!.Find(key.Namespace, key.Name)?.ResourceVersion();
+            lostSight += key.Name == Anchor && announced[key] is null ? 1 : 0;
+        });
         await writer.CoreV1.CreateNamespacedConfigMapAsync(
             Map(Anchor, 0, OwnLabels),
             "default",

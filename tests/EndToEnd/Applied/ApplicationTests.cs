@@ -184,9 +184,8 @@ public sealed class ApplicationTests
     {
         await run.FailHelmAsync(deploy);
         Assert.Contains(field, await cluster.ReadStalledAsync(), StringComparison.Ordinal);
-        await run.WaitUntilAsync(
-            $"a warning about {field}",
-            async () => (await cluster.KubectlAsync("describe")).Split("\nEvents:")[1].Contains(field, StringComparison.Ordinal)
+        await run.WaitUntilAsync($"a warning about {field}", async () =>
+            (await cluster.KubectlAsync("describe")).Split("\nEvents:")[1].Contains(field, StringComparison.Ordinal)
         );
     }
 

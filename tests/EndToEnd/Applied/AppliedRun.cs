@@ -68,9 +68,8 @@ internal sealed partial class AppliedRun : IAsyncDisposable
             values,
             .. options,
         ]);
-        await WaitUntilAsync(
-            "the end of the operator's previous pod",
-            async () => await ReadOperatorPodsAsync("{..deletionTimestamp}") == ""
+        await WaitUntilAsync("the end of the operator's previous pod", async () =>
+            await ReadOperatorPodsAsync("{..deletionTimestamp}") == ""
         );
     }
 
@@ -178,9 +177,8 @@ internal sealed partial class AppliedRun : IAsyncDisposable
     private Task<T> GuardAsync<T>(string expected, Func<CancellationToken, Task<T>> wait) => _watchdog.GuardAsync(expected, wait, Token);
 
     private Task<string> RunHelmAsync(string tool, string[] arguments) =>
-        GuardAsync(
-            $"{tool} {string.Join(' ', arguments)}",
-            token => ProgramRun.OutputAsync(CreateCommand(Binaries.RequireTool(tool), [.. arguments, TestWaitLimit.Argument]), null, token)
+        GuardAsync($"{tool} {string.Join(' ', arguments)}", token =>
+            ProgramRun.OutputAsync(CreateCommand(Binaries.RequireTool(tool), [.. arguments, TestWaitLimit.Argument]), null, token)
         );
 
     private string[] CreateCommand(string program, string[] arguments) =>
@@ -189,9 +187,8 @@ internal sealed partial class AppliedRun : IAsyncDisposable
     private async Task<string> FailAsync(string program, string[] arguments)
     {
         var command = $"{Path.GetFileName(program)} {string.Join(' ', arguments)}";
-        var result = await GuardAsync(
-            $"the failure of {command}",
-            token => ProgramRun.RunAsync(CreateCommand(program, arguments), null, token)
+        var result = await GuardAsync($"the failure of {command}", token =>
+            ProgramRun.RunAsync(CreateCommand(program, arguments), null, token)
         );
         Assert.True(result.ExitCode != 0, $"{command} succeeded:\n{result.Output}{result.Error}");
         TestContext.Current.TestOutputHelper?.WriteLine($"$ {command}\n{result.Error}");

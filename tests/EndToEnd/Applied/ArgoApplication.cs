@@ -47,10 +47,8 @@ internal sealed class ArgoApplication(AppliedRun run, string name)
     public async Task<string> WaitForHealthAsync(string objectName, string health, string cause = "")
     {
         var actual = (Health: "", Message: "");
-        await run.WaitUntilAsync(
-            $"{objectName} to be {health} {cause}",
-            async () =>
-                (actual = await ReadHealthAsync(objectName)).Health == health && actual.Message.Contains(cause, StringComparison.Ordinal)
+        await run.WaitUntilAsync($"{objectName} to be {health} {cause}", async () =>
+            (actual = await ReadHealthAsync(objectName)).Health == health && actual.Message.Contains(cause, StringComparison.Ordinal)
         );
         return actual.Message;
     }

@@ -179,14 +179,10 @@ internal sealed class ArgoCd : IAsyncDisposable
         );
     }
 
-    private Task WaitForPortAsync(string port) =>
-        _run.WaitUntilAsync(
-            $"Argo CD to listen on port {port}",
-            async () =>
-            {
-                Assert.True(_servers.TrueForAll(server => server.Running), $"Argo CD exited. See {_run.Sandbox.EnvironmentFolder}");
-                var probe = await _run.Sandbox.Environment.RunAsync(["bash", "-c", $": </dev/tcp/127.0.0.1/{port}"], AppliedRun.Token);
-                return probe.ExitCode == 0;
-            }
-        );
+    private Task WaitForPortAsync(string port) => _run.WaitUntilAsync($"Argo CD to listen on port {port}", async () =>
+        {
+            Assert.True(_servers.TrueForAll(server => server.Running), $"Argo CD exited. See {_run.Sandbox.EnvironmentFolder}");
+            var probe = await _run.Sandbox.Environment.RunAsync(["bash", "-c", $": </dev/tcp/127.0.0.1/{port}"], AppliedRun.Token);
+            return probe.ExitCode == 0;
+        });
 }

@@ -116,9 +116,8 @@ public sealed class ArgoMoveTests
 
     /// <summary>The operator deletes the record once it has followed the object's deletion.</summary>
     private static Task WaitForReleaseAsync(AppliedRun run) =>
-        run.WaitUntilAsync(
-            "the release of the cluster",
-            async () => !(await run.KubectlAsync("get", "configmaps")).Contains("valkey-carts-applied", StringComparison.Ordinal)
+        run.WaitUntilAsync("the release of the cluster", async () =>
+            !(await run.KubectlAsync("get", "configmaps")).Contains("valkey-carts-applied", StringComparison.Ordinal)
         );
 
     private async Task<string> MergeAsync(AppliedRun run, string expected, params (string Path, string? Text)[] edits)

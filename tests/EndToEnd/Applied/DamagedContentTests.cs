@@ -55,9 +55,8 @@ public sealed class DamagedContentTests
             $"---\n{{apiVersion: monitoring.coreos.com/v1, kind: ServiceMonitor, metadata: {{name: deep}}, spec: {DeepValue}}}"
         );
 
-        await run.WaitUntilAsync(
-            "the report of the deep field",
-            async () => (await applied[1].ReadStalledAsync()).Contains("cannot parse", StringComparison.Ordinal)
+        await run.WaitUntilAsync("the report of the deep field", async () =>
+            (await applied[1].ReadStalledAsync()).Contains("cannot parse", StringComparison.Ordinal)
         );
         await FailOverAsync(run, witness);
 
@@ -113,9 +112,8 @@ public sealed class DamagedContentTests
                 continue;
             }
 
-            var annotations = DamageEntries(
-                item["metadata"]!["annotations"],
-                key => key.StartsWith("gitops-operator.dev/", StringComparison.Ordinal)
+            var annotations = DamageEntries(item["metadata"]!["annotations"], key =>
+                key.StartsWith("gitops-operator.dev/", StringComparison.Ordinal)
             );
             var patch = new JsonObject { ["metadata"] = new JsonObject { ["annotations"] = annotations } };
             if (item["data"] is { } data)

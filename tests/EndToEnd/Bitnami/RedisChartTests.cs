@@ -84,9 +84,8 @@ public sealed class RedisChartTests
 
         // Sentinel has the default user's password, and tries to turn the new primary back into a replica.
         await run.Carts.AdministerAsync(0, "ACL", "LOG", "RESET");
-        await run.WaitUntilAsync(
-            "a denied command from Sentinel",
-            async () => (await run.Carts.AdministerAsync(0, "ACL", "LOG")).Contains("slaveof", StringComparison.Ordinal)
+        await run.WaitUntilAsync("a denied command from Sentinel", async () =>
+            (await run.Carts.AdministerAsync(0, "ACL", "LOG")).Contains("slaveof", StringComparison.Ordinal)
         );
         Assert.StartsWith("master", await run.Carts.AdministerAsync(0, "ROLE"), StringComparison.Ordinal);
         await release.UninstallAsync();

@@ -21,9 +21,8 @@ public sealed class DatabaseTaskTests
         var backups = await database.Backups.ListAsync();
         Assert.Equal(["1", "1"], backups.Select(backup => backup.Keys));
         var newestFile = backups[0].RestoreLines[0].Split('"')[^2];
-        await database.WaitAsync(
-            "the newest snapshot",
-            status => status.Conditions.Any(condition => condition.Type == "SnapshotKept" && condition.Message.Split(' ')[0] == newestFile)
+        await database.WaitAsync("the newest snapshot", status =>
+            status.Conditions.Any(condition => condition.Type == "SnapshotKept" && condition.Message.Split(' ')[0] == newestFile)
         );
         Assert.Equal("", await database.KubectlAsync("get", "configmap", $"{database.Prefix}-snapshot-request", "--ignore-not-found"));
     }

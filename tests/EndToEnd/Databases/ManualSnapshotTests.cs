@@ -72,11 +72,9 @@ public sealed class ManualSnapshotTests
     {
         var previous = hour == 1 ? null : (await database.Backups.ListAsync())[0].RestoreLines[1].Split('"')[1];
         await database.CommitAsync([WriteBackup(hour)]);
-        await database.WaitAsync(
-            "the backup",
-            status =>
-                ValkeyBackups.FindCondition(status) is { Status: "True", Message: var message }
-                && (previous is null || !message.Contains(previous, StringComparison.Ordinal))
+        await database.WaitAsync("the backup", status =>
+            ValkeyBackups.FindCondition(status) is { Status: "True", Message: var message }
+            && (previous is null || !message.Contains(previous, StringComparison.Ordinal))
         );
     }
 

@@ -44,9 +44,8 @@ internal sealed class TestedDatabase(ValkeyRun run, string domain) : IAsyncDispo
               {{{string.Join("\n  ", fields)}}}
             """
         );
-        return await WaitAsync(
-            rule ?? "convergence",
-            status => status.Revision == commit && (rule is null ? status.Phase == "Converged" : status.Blocked?.Rule == rule)
+        return await WaitAsync(rule ?? "convergence", status =>
+            status.Revision == commit && (rule is null ? status.Phase == "Converged" : status.Blocked?.Rule == rule)
         );
     }
 

@@ -59,9 +59,8 @@ public sealed partial class OperatorUpgradeTests
         await run.Carts.StartWritingAsync();
 
         var blockedClient = run.Carts.SendAsync("BLPOP", "upgrade", "0");
-        await run.WaitUntilAsync(
-            "a blocked client",
-            async () => (await run.Carts.SendAsync("INFO", "clients")).Contains("blocked_clients:1", StringComparison.Ordinal)
+        await run.WaitUntilAsync("a blocked client", async () =>
+            (await run.Carts.SendAsync("INFO", "clients")).Contains("blocked_clients:1", StringComparison.Ordinal)
         );
 
         await UpgradeAsync(run);

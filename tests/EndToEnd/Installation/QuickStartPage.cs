@@ -29,9 +29,8 @@ internal static partial class QuickStartPage
             .SelectMany(step => Block().Matches(step))
             .Where(block => block.Groups["type"].Value == "text");
         var lines = samples.SelectMany(block => block.Groups["text"].Value.Split('\n')).Where(line => line is not ("" or "..."));
-        Assert.All(
-            lines,
-            line => Assert.Contains(VaryingText().Replace(line, ""), VaryingText().Replace(output, ""), StringComparison.Ordinal)
+        Assert.All(lines, line =>
+            Assert.Contains(VaryingText().Replace(line, ""), VaryingText().Replace(output, ""), StringComparison.Ordinal)
         );
     }
 

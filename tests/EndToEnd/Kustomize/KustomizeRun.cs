@@ -152,13 +152,11 @@ internal sealed class KustomizeRun : IAsyncDisposable
 
     /// <summary>Waits until a file of the status branch reports a converged cluster at a commit.</summary>
     public Task WaitForConvergedAsync(string file, string commit, int members) =>
-        WaitForStatusAsync(
-            file,
-            text =>
-                text.Length > 0
-                && StatusFile.Parse(text) is { Phase: "Converged" } status
-                && status.Revision == commit
-                && status.Members.Count(member => member.Healthy) == members
+        WaitForStatusAsync(file, text =>
+            text.Length > 0
+            && StatusFile.Parse(text) is { Phase: "Converged" } status
+            && status.Revision == commit
+            && status.Members.Count(member => member.Healthy) == members
         );
 
     public Task<string> WaitForStatusAsync(string file, Func<string, bool> condition) =>

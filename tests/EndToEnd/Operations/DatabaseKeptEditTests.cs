@@ -35,9 +35,8 @@ public sealed class DatabaseKeptEditTests
 
         await run.KubectlAsync("set", "resources", $"statefulset/{member}", "--limits=memory=512Mi");
         await run.KubectlAsync("delete", pod);
-        await run.WaitUntilAsync(
-            "the edited pod",
-            async () => await ReadPodAsync("{.spec.containers[0].resources.limits.memory}") == "512Mi"
+        await run.WaitUntilAsync("the edited pod", async () =>
+            await ReadPodAsync("{.spec.containers[0].resources.limits.memory}") == "512Mi"
         );
         await run.KubectlAsync("wait", "--for=condition=Ready", pod, TestWaitLimit.Argument);
         var editedPod = await ReadPodAsync("{.metadata.uid} {.status.containerStatuses[0].restartCount}");

@@ -39,9 +39,8 @@ public sealed class KeptEditTests
         var pods = await ListPodUidsAsync();
 
         var edits = "";
-        await run.WaitUntilAsync(
-            "an answer from each server",
-            async () => !(edits = await RunAsync("diff", cluster)).Contains("does not respond", StringComparison.Ordinal)
+        await run.WaitUntilAsync("an answer from each server", async () =>
+            !(edits = await RunAsync("diff", cluster)).Contains("does not respond", StringComparison.Ordinal)
         );
         var lines = edits.Split("in the manifest:\n\n")[1].Split("\n\n")[0];
         Assert.Equal(manifest["spec"]!["storage"] is not null, lines.Contains("3Gi", StringComparison.Ordinal));

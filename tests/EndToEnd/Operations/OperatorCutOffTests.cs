@@ -85,9 +85,8 @@ public sealed class OperatorCutOffTests
         var meanwhile = await run.IdentitiesAsync(Token);
 
         // The current step can still complete. During an upgrade, that step recreates one pod.
-        Assert.DoesNotContain(
-            identities.Except(meanwhile),
-            deletedObject => !(how.Upgrades && deletedObject.StartsWith($"Pod/{how.Held!.Split('/')[1]}-", StringComparison.Ordinal))
+        Assert.DoesNotContain(identities.Except(meanwhile), deletedObject =>
+            !(how.Upgrades && deletedObject.StartsWith($"Pod/{how.Held!.Split('/')[1]}-", StringComparison.Ordinal))
         );
         await run.HealOperatorAsync(Token);
         var healed = EtcdRun.Now();

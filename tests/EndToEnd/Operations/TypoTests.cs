@@ -129,10 +129,8 @@ public sealed class TypoTests
 
         /// <summary>A missing node label is only a wait at first, because an autoscaler may add the node.</summary>
         public Task AssertBlockedAsync(string manifest, string cause) =>
-            CommitAsync(
-                manifest,
-                $"a blocker for {cause}",
-                status => (status.Blocked?.Reason ?? FindWaitForNode(status))?.Contains(cause, StringComparison.Ordinal) == true
+            CommitAsync(manifest, $"a blocker for {cause}", status =>
+                (status.Blocked?.Reason ?? FindWaitForNode(status))?.Contains(cause, StringComparison.Ordinal) == true
             );
 
         public async Task WaitForNewPodAsync() =>

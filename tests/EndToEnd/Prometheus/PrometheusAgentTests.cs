@@ -63,13 +63,11 @@ public sealed class PrometheusAgentTests
                 cancellationToken
             )
         );
-        Assert.Contains(
-            run.Heard,
-            line =>
-                line.Contains(
-                    "waiting for the other replicas in prom-agent-edge to start serving before restarting prom-agent-edge-0",
-                    StringComparison.Ordinal
-                )
+        Assert.Contains(run.Heard, line =>
+            line.Contains(
+                "waiting for the other replicas in prom-agent-edge to start serving before restarting prom-agent-edge-0",
+                StringComparison.Ordinal
+            )
         );
         await run.AgreesWithTheModelAsync(cancellationToken);
 

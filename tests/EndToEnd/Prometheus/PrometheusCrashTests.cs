@@ -28,23 +28,17 @@ public sealed class PrometheusCrashTests
 
     [Fact]
     public Task Version_upgrade_completes_after_a_crash_at_any_write() =>
-        ChangeAsync(
-            2,
-            WritePrometheus(Newer, replicas: 2),
-            WritePrometheus(Newest, replicas: 2),
-            samePods: false,
-            async run =>
+        ChangeAsync(2, WritePrometheus(Newer, replicas: 2), WritePrometheus(Newest, replicas: 2), samePods: false, async run =>
+        {
+            foreach (var pod in (string[])["prometheus-main-0", "prometheus-main-1"])
             {
-                foreach (var pod in (string[])["prometheus-main-0", "prometheus-main-1"])
-                {
-                    Assert.StartsWith(
-                        Newest,
-                        (await run.QueryAsync(pod, "/api/v1/status/buildinfo", Token)).GetProperty("version").GetString(),
-                        StringComparison.Ordinal
-                    );
-                }
+                Assert.StartsWith(
+                    Newest,
+                    (await run.QueryAsync(pod, "/api/v1/status/buildinfo", Token)).GetProperty("version").GetString(),
+                    StringComparison.Ordinal
+                );
             }
-        );
+        });
 
     [Fact]
     public Task Volume_expansion_completes_after_a_crash_at_any_write() =>

@@ -144,9 +144,8 @@ public sealed class PrometheusTests
             text => text.Contains("phase: Converged", StringComparison.Ordinal) && text.Contains("1 rule group", StringComparison.Ordinal),
             cancellationToken
         );
-        Assert.Contains(
-            run.Heard,
-            line => line.Contains("not complete yet: the replica reloaded, but the kubelet has not delivered", StringComparison.Ordinal)
+        Assert.Contains(run.Heard, line =>
+            line.Contains("not complete yet: the replica reloaded, but the kubelet has not delivered", StringComparison.Ordinal)
         );
         await run.AgreesWithTheModelAsync(cancellationToken);
     }
@@ -174,13 +173,11 @@ public sealed class PrometheusTests
             .Select(line => line.Split(' ')[0])
             .ToList();
         Assert.Equal(2, restarts.Count(word => word == "restart"));
-        Assert.Contains(
-            run.Heard,
-            line =>
-                line.Contains(
-                    "waiting for the other replicas in prometheus-main to start serving before restarting prometheus-main-0",
-                    StringComparison.Ordinal
-                )
+        Assert.Contains(run.Heard, line =>
+            line.Contains(
+                "waiting for the other replicas in prometheus-main to start serving before restarting prometheus-main-0",
+                StringComparison.Ordinal
+            )
         );
         await run.AgreesWithTheModelAsync(cancellationToken);
     }

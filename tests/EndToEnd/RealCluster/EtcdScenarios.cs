@@ -30,10 +30,8 @@ internal sealed class EtcdScenarios(ClusterRun run, bool requiresSeparateNodes)
 
     /// <summary>Requires that the third member waits for its node, and that the status explains the wait.</summary>
     public Task UntilWaitingForNodeAsync() =>
-        run.UntilFileAsync(
-            $"status/{Orders}.yaml",
-            "a member that cannot be scheduled",
-            yaml => yaml.Contains("anti-affinity", StringComparison.Ordinal)
+        run.UntilFileAsync($"status/{Orders}.yaml", "a member that cannot be scheduled", yaml =>
+            yaml.Contains("anti-affinity", StringComparison.Ordinal)
         );
 
     /// <summary>Requires that an action neither replaces nor restarts a member's pod.</summary>
@@ -158,10 +156,8 @@ internal sealed class EtcdScenarios(ClusterRun run, bool requiresSeparateNodes)
             Enumerable.Repeat(InjectingWebhook.RaisedMemory, _size),
             await ListMembersAsync("{.spec.containers[1].resources.requests.memory}")
         );
-        await run.UntilFileAsync(
-            $"drift/{Orders}.yaml",
-            "the webhook's change",
-            yaml => yaml.Contains("admission", StringComparison.Ordinal)
+        await run.UntilFileAsync($"drift/{Orders}.yaml", "the webhook's change", yaml =>
+            yaml.Contains("admission", StringComparison.Ordinal)
         );
 
         var before = await ListVersionsAsync();
@@ -226,11 +222,8 @@ internal sealed class EtcdScenarios(ClusterRun run, bool requiresSeparateNodes)
     }
 
     private Task<StatusFile> UntilConvergedAsync() =>
-        run.UntilAsync(
-            Orders,
-            $"{_size} healthy voters",
-            status =>
-                status.Phase == "Converged" && status.Revision == _commit && status.HealthyVoters == _size && status.Members.Count == _size
+        run.UntilAsync(Orders, $"{_size} healthy voters", status =>
+            status.Phase == "Converged" && status.Revision == _commit && status.HealthyVoters == _size && status.Members.Count == _size
         );
 
     private async Task AssertHealthyAsync()

@@ -63,10 +63,8 @@ internal static class MonitoringScenario
             StringComparison.Ordinal
         );
         var commit = await run.CommitAsync("prometheus.yaml", manifest);
-        await run.UntilAsync(
-            $"{Namespace}/prometheus-main",
-            $"the result of {field}",
-            status => status.Revision == commit && isExpected(status)
+        await run.UntilAsync($"{Namespace}/prometheus-main", $"the result of {field}", status =>
+            status.Revision == commit && isExpected(status)
         );
     }
 

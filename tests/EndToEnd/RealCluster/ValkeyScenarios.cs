@@ -183,10 +183,8 @@ internal sealed class ValkeyScenarios(ClusterRun run)
               {{_features}}
             """
         );
-        await run.UntilAsync(
-            $"{Namespace}/valkey-carts",
-            "convergence",
-            status => status.Phase == "Converged" && status.Revision == commit
+        await run.UntilAsync($"{Namespace}/valkey-carts", "convergence", status =>
+            status.Phase == "Converged" && status.Revision == commit
         );
     }
 

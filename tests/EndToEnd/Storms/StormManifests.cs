@@ -19,9 +19,8 @@ internal static class StormManifests
     [
         ("unreadable file", _ => "version https://git-lfs.github.com/spec/v1\noid sha256:00\nsize 12\n"),
         ("misspelt kind", text => text.Replace("\nmetadata:", "e\nmetadata:", StringComparison.Ordinal)),
-        (
-            "conflict marker",
-            text => text.Replace("\nspec:\n", "\n<<<<<<< HEAD\nspec:\n=======\nspec:\n>>>>>>> theirs\n", StringComparison.Ordinal)
+        ("conflict marker", text =>
+            text.Replace("\nspec:\n", "\n<<<<<<< HEAD\nspec:\n=======\nspec:\n>>>>>>> theirs\n", StringComparison.Ordinal)
         ),
     ];
 

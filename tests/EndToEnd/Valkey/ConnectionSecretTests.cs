@@ -38,9 +38,8 @@ public sealed class ConnectionSecretTests
                 fields: ["auth: {secretName: own}", "tls: {client: {mode: Allowed}}", "clientService: {replicasName: reads}"]
             )
         );
-        await run.WaitUntilAsync(
-            "the replicas' host",
-            async () => await run.ReadSecretAsync(Secret, "replicasHost") == "reads.default.svc"
+        await run.WaitUntilAsync("the replicas' host", async () =>
+            await run.ReadSecretAsync(Secret, "replicasHost") == "reads.default.svc"
         );
     }
 
@@ -75,9 +74,8 @@ public sealed class ConnectionSecretTests
         Assert.Equal(uri, await run.ReadSecretAsync(Secret, "uri"));
 
         await run.KubectlAsync("delete", "-f", file);
-        await run.WaitUntilAsync(
-            "the deletion of both Secrets",
-            async () => !(await run.KubectlAsync("get", "secrets")).Contains("-connection", StringComparison.Ordinal)
+        await run.WaitUntilAsync("the deletion of both Secrets", async () =>
+            !(await run.KubectlAsync("get", "secrets")).Contains("-connection", StringComparison.Ordinal)
         );
         await ApplyAsync();
         Assert.Equal(uri, await run.ReadSecretAsync(Secret, "uri"));

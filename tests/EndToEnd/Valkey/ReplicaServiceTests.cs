@@ -22,9 +22,8 @@ public sealed class ReplicaServiceTests
         await run.UseTlsAsync(run.Carts);
         await run.Carts.SendAsync("SET", "cart", "full");
         string[] tlsRead = [.. await CreateClientAsync(run, Host), "--tls", "-p", "6380", "--cacert", run.Carts.TrustFile!, "GET", "cart"];
-        await run.WaitUntilAsync(
-            "a read over TLS",
-            async () => (await run.Sandbox.Environment.RunAsync(tlsRead, ValkeyRun.Token)).Output.Trim() == "full"
+        await run.WaitUntilAsync("a read over TLS", async () =>
+            (await run.Sandbox.Environment.RunAsync(tlsRead, ValkeyRun.Token)).Output.Trim() == "full"
         );
 
         await using var firstReader = await ConnectAsync(run, 1, "GET", "cart");
@@ -112,9 +111,8 @@ public sealed class ReplicaServiceTests
     private static Task WaitForEndpointsAsync(ValkeyRun run, params int[] indexes)
     {
         string[] query = ["get", "endpoints", "reads", "--ignore-not-found", "-o", "jsonpath={.subsets[*].addresses[*].targetRef.name}"];
-        return run.WaitUntilAsync(
-            $"the endpoints {string.Join(", ", indexes)}",
-            async () => (await run.KubectlAsync(query)).Split(' ').ToHashSet().SetEquals(indexes.Select(run.Carts.GetPod))
+        return run.WaitUntilAsync($"the endpoints {string.Join(", ", indexes)}", async () =>
+            (await run.KubectlAsync(query)).Split(' ').ToHashSet().SetEquals(indexes.Select(run.Carts.GetPod))
         );
     }
 }

@@ -20,9 +20,8 @@ public sealed class ValkeyBackupTests
         Assert.Equal("Converged", failed.Phase);
         Assert.Contains("Create the bucket", ValkeyBackups.FindCondition(failed)!.Message, StringComparison.Ordinal);
         Assert.Contains(second.File, ValkeyBackups.FindCondition(failed)!.Message, StringComparison.Ordinal);
-        await run.WaitUntilAsync(
-            "the warning",
-            async () => (await run.KubectlAsync("get", "events", "-o", "json")).Contains("BackupFailed", StringComparison.Ordinal)
+        await run.WaitUntilAsync("the warning", async () =>
+            (await run.KubectlAsync("get", "events", "-o", "json")).Contains("BackupFailed", StringComparison.Ordinal)
         );
 
         Assert.Equal("1", await run.Carts.SendAsync("HSETEX", "coupons", "EX", "86400", "FIELDS", "1", "spring", "10"));

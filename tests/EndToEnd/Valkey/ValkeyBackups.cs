@@ -68,9 +68,8 @@ internal static partial class ValkeyBackups
               volumes: [{name: backups, persistentVolumeClaim: {claimName: valkey-carts-backups}}]
             """
         );
-        await run.WaitUntilAsync(
-            "the list",
-            async () => await run.KubectlAsync("get", "pod", "list", "-o", "jsonpath={.status.phase}") == "Succeeded"
+        await run.WaitUntilAsync("the list", async () =>
+            await run.KubectlAsync("get", "pod", "list", "-o", "jsonpath={.status.phase}") == "Succeeded"
         );
         var log = await run.KubectlAsync("logs", "list");
         await run.KubectlAsync("delete", "pod", "list");

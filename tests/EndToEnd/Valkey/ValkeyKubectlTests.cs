@@ -38,8 +38,7 @@ public sealed class ValkeyKubectlTests
     }
 
     private static Task WaitForFieldAsync(ValkeyRun run, string path, string expected) =>
-        run.WaitUntilAsync(
-            $"{path} to be {expected}",
-            async () => await run.KubectlAsync("get", "valkey/carts", "--ignore-not-found", "-o", $"jsonpath={path}") == expected
+        run.WaitUntilAsync($"{path} to be {expected}", async () =>
+            await run.KubectlAsync("get", "valkey/carts", "--ignore-not-found", "-o", $"jsonpath={path}") == expected
         );
 }

@@ -88,9 +88,8 @@ public sealed class ValkeyProductionTests
             "10",
             $"http://{address.Trim()}:9090/api/v1/query?query={Uri.EscapeDataString(query)}",
         ];
-        await run.WaitUntilAsync(
-            query,
-            async () => JsonNode.Parse(await run.Sandbox.Environment.ExecuteAsync(request, Token))!["data"]!["result"]!.AsArray().Count > 0
+        await run.WaitUntilAsync(query, async () =>
+            JsonNode.Parse(await run.Sandbox.Environment.ExecuteAsync(request, Token))!["data"]!["result"]!.AsArray().Count > 0
         );
     }
 }

@@ -122,9 +122,8 @@ internal sealed class ValkeyRun(SandboxRun sandbox) : IAsyncDisposable
     public async Task WaitForReplicasAsync(int count)
     {
         await Carts.WaitForWritesAsync();
-        await WaitUntilAsync(
-            $"{count} replicas",
-            async () => (await Carts.SendAsync("INFO", "replication")).AsSpan().Count("state=online") == count
+        await WaitUntilAsync($"{count} replicas", async () =>
+            (await Carts.SendAsync("INFO", "replication")).AsSpan().Count("state=online") == count
         );
         await Carts.WaitForWritesAsync();
     }

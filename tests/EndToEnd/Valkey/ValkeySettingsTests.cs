@@ -47,12 +47,10 @@ public sealed class ValkeySettingsTests
         await run.WaitForTextAsync("drift/default/valkey-carts.yaml", "users.default");
         await run.WaitForTextAsync("drift/default/valkey-carts.yaml", "client-output-buffer-limit");
         Assert.DoesNotContain("wrong", await run.WaitForTextAsync("drift/default/valkey-carts.yaml", "primaryauth"));
-        await run.WaitUntilAsync(
-            "the corrections",
-            async () =>
-                await run.Carts.AdministerAsync(0, "CONFIG", "GET", "maxclients") == "maxclients\n10000"
-                && await run.Carts.AdministerAsync(0, "CONFIG", "GET", "primaryauth") != "primaryauth\nwrong"
-                && await run.Carts.AdministerAsync(0, "ACL", "DRYRUN", "default", "CONFIG", "GET", "primaryauth") != "OK"
+        await run.WaitUntilAsync("the corrections", async () =>
+            await run.Carts.AdministerAsync(0, "CONFIG", "GET", "maxclients") == "maxclients\n10000"
+            && await run.Carts.AdministerAsync(0, "CONFIG", "GET", "primaryauth") != "primaryauth\nwrong"
+            && await run.Carts.AdministerAsync(0, "ACL", "DRYRUN", "default", "CONFIG", "GET", "primaryauth") != "OK"
         );
     }
 

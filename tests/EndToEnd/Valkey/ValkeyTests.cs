@@ -108,17 +108,14 @@ public sealed class ValkeyTests(ITestOutputHelper output)
         await run.Carts.AdministerAsync(0, "CONFIG", "SET", "timeout", "5");
         await run.Carts.AdministerAsync(1, "REPLICAOF", "NO", "ONE");
         await run.KubectlAsync("patch", "pdb", "valkey-carts", "--type=merge", "-p", """{"spec": {"minAvailable": 0}}""");
-        await run.WaitUntilAsync(
-            "the setting",
-            async () => await run.Carts.AdministerAsync(0, "CONFIG", "GET", "timeout") == "timeout\n600"
+        await run.WaitUntilAsync("the setting", async () =>
+            await run.Carts.AdministerAsync(0, "CONFIG", "GET", "timeout") == "timeout\n600"
         );
-        await run.WaitUntilAsync(
-            "the budget",
-            async () => await run.KubectlAsync("get", "pdb", "valkey-carts", "-o", "jsonpath={.spec.minAvailable}") == "1"
+        await run.WaitUntilAsync("the budget", async () =>
+            await run.KubectlAsync("get", "pdb", "valkey-carts", "-o", "jsonpath={.spec.minAvailable}") == "1"
         );
-        await run.WaitUntilAsync(
-            "the role",
-            async () => (await run.Carts.AdministerAsync(1, "ROLE")).StartsWith("slave", StringComparison.Ordinal)
+        await run.WaitUntilAsync("the role", async () =>
+            (await run.Carts.AdministerAsync(1, "ROLE")).StartsWith("slave", StringComparison.Ordinal)
         );
 
         manifest = manifest.Replace("1Gi", "2Gi", StringComparison.Ordinal).Replace("size: 2\n", "size: 1\n", StringComparison.Ordinal);

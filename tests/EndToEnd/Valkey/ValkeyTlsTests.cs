@@ -21,13 +21,11 @@ public sealed class ValkeyTlsTests
 
         var draft = Path.Combine(run.Sandbox.Folder, "required.yaml");
         await File.WriteAllTextAsync(draft, run.Carts.WriteManifest(3, fields: "tls: {}"), ValkeyRun.Token);
-        await run.WaitUntilAsync(
-            "the count of plaintext clients",
-            async () =>
-                (await run.Sandbox.Environment.PlanAsync([draft], ValkeyRun.Token)).Output.Contains(
-                    "still has 1 client connection",
-                    StringComparison.Ordinal
-                )
+        await run.WaitUntilAsync("the count of plaintext clients", async () =>
+            (await run.Sandbox.Environment.PlanAsync([draft], ValkeyRun.Token)).Output.Contains(
+                "still has 1 client connection",
+                StringComparison.Ordinal
+            )
         );
 
         await run.CommitAsync(run.Carts.WriteManifest(3, fields: "tls: {}"));

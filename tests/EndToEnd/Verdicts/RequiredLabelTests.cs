@@ -85,10 +85,7 @@ public sealed class RequiredLabelTests
         await WaitForLabelAsync(run, "team", "web");
 
         // The restart of the only Alertmanager needs a trial pod.
-        shapes[^1] = Alertmanager with
-        {
-            Memory = 300,
-        };
+        shapes[^1] = Alertmanager with { Memory = 300 };
         var removal = await run.ReviewAndMergeAsync(Namespace, WriteFiles(shapes, Metadata), PlanCommands.None);
         await WaitForLabelAsync(run, "tier", value: null);
         await WaitForConvergenceAsync(run, shapes, removal.Head);

@@ -144,10 +144,7 @@ internal sealed class VerdictCases(int seed)
         if (initial.Kind == "etcd")
         {
             // A smaller volume needs a temporary fourth member.
-            var larger = spread with
-            {
-                Volume = spread.Volume + 1,
-            };
+            var larger = spread with { Volume = spread.Volume + 1 };
             yield return WithAmpleQuota("nodes-short-for-replacement", larger, new(spread, AtRisk, "anti-affinity"));
         }
 

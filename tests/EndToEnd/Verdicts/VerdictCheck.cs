@@ -154,9 +154,8 @@ internal sealed partial class VerdictCheck(VerdictRun run, VerdictCase item)
         var isApproved = pull.Preparation == Preparation.ApproveRejection;
         if (isApproved)
         {
-            await WaitForStatusAsync(
-                "the policy's message",
-                _ => StatusText.Contains(VerdictCase.RegistryMessage, StringComparison.Ordinal)
+            await WaitForStatusAsync("the policy's message", _ =>
+                StatusText.Contains(VerdictCase.RegistryMessage, StringComparison.Ordinal)
             );
         }
 
@@ -280,9 +279,8 @@ internal sealed partial class VerdictCheck(VerdictRun run, VerdictCase item)
     private async Task WaitForCompletionAsync(ProposedShape pull, string head)
     {
         var converges = pull.Outcome == ExpectedOutcome.Converges;
-        await WaitForStatusAsync(
-            "the end of the change",
-            status => status.Revision == head && (converges ? status.Phase == "Converged" : status.Phase is "Blocked" or "Refused")
+        await WaitForStatusAsync("the end of the change", status =>
+            status.Revision == head && (converges ? status.Phase == "Converged" : status.Phase is "Blocked" or "Refused")
         );
 
         // The usage proves that the pods and volumes have changed, and that an exact quota has no room left.
@@ -316,17 +314,13 @@ internal sealed partial class VerdictCheck(VerdictRun run, VerdictCase item)
     private async Task CheckRefusalAsync(ProposedShape pull, string head)
     {
         var waits = pull.Outcome == ExpectedOutcome.Waits;
-        await WaitForStatusAsync(
-            "the refusal",
-            status =>
-                status.Phase switch
-                {
-                    "Blocked" or "Refused" => true,
-                    "Converged" => status.Revision == head,
-                    "Progressing" => waits,
-                    _ => false,
-                }
-        );
+        await WaitForStatusAsync("the refusal", status => status.Phase switch
+            {
+                "Blocked" or "Refused" => true,
+                "Converged" => status.Revision == head,
+                "Progressing" => waits,
+                _ => false,
+            });
         var isReported =
             pull.Outcome == ExpectedOutcome.Rejected
                 ? _status.Blocked?.Rule is "write-refused" or "write-forbidden"

@@ -159,15 +159,11 @@ public sealed class AppliedDeletionTests
             () => Task.FromResult(TimeProvider.System.GetUtcNow().UtcDateTime > createdAt + TimeSpan.FromSeconds(1)),
             "a second has passed"
         );
-        await RunAsync(
-            world,
-            isOperatorDown,
-            async () =>
-            {
-                await world.KubectlAsync("delete", "crd", "etcdclusters.gitops-operator.dev");
-                await (isRecreated ? world.InstallDefinitionAsync() : Task.CompletedTask);
-            }
-        );
+        await RunAsync(world, isOperatorDown, async () =>
+        {
+            await world.KubectlAsync("delete", "crd", "etcdclusters.gitops-operator.dev");
+            await (isRecreated ? world.InstallDefinitionAsync() : Task.CompletedTask);
+        });
 
         await AssertKeptAsync(world);
     }

@@ -43,9 +43,8 @@ public sealed class AppliedOwnershipTests
         await world.StartAsync(withGit: true);
         await world.EvaluateAsync();
         Assert.Equal(AppliedSource.Name, world.State.Clusters.FindRepository(AppliedWorld.GetKey("carts")));
-        Assert.Contains(
-            world.State.Repositories["platform"].Report.Findings,
-            finding => finding.Message.Contains("source: Git", StringComparison.Ordinal)
+        Assert.Contains(world.State.Repositories["platform"].Report.Findings, finding =>
+            finding.Message.Contains("source: Git", StringComparison.Ordinal)
         );
 
         await world.AnnotateAsync("carts", "Git");
@@ -69,9 +68,8 @@ public sealed class AppliedOwnershipTests
 
         world.Git.Commit("carts.yaml", _ => AppliedWorld.Format("carts"));
         await world.EvaluateAsync();
-        Assert.Contains(
-            world.State.Repositories["platform"].Report.Findings,
-            finding => finding.Message.Contains("source: Git", StringComparison.Ordinal)
+        Assert.Contains(world.State.Repositories["platform"].Report.Findings, finding =>
+            finding.Message.Contains("source: Git", StringComparison.Ordinal)
         );
         Assert.Null(world.State.Clusters.FindRepository(AppliedWorld.GetKey("carts")));
 

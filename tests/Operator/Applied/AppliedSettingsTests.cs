@@ -133,9 +133,8 @@ public sealed class AppliedSettingsTests
     public async Task Delivered_object_without_a_manifest_is_stalled_only_after_a_poll_if_the_feature_is_disabled(string tool, string marks)
     {
         await using var world = await AppliedWorld.CreateAsync();
-        await world.StartAsync(
-            withGit: true,
-            configuration => (configuration.AppliedObjects.Enabled, configuration.Repositories[0].Interval) = (false, TimeSpan.FromHours(1))
+        await world.StartAsync(withGit: true, configuration =>
+            (configuration.AppliedObjects.Enabled, configuration.Repositories[0].Interval) = (false, TimeSpan.FromHours(1))
         );
 
         await world.ApplyAsync("carts", metadata: marks, manager: tool);

@@ -34,9 +34,8 @@ public sealed class StopSwitchTests
             "Run gitops-operator resume, or kubectl -n default annotate configmap gitops-operator-default gitops-operator.dev/stop-",
             refusal.Remediation
         );
-        Assert.DoesNotContain(
-            (await client.CoreV1.ListNamespacedConfigMapAsync("default", cancellationToken: Token)).Items,
-            map => map.Metadata.Name != Name
+        Assert.DoesNotContain((await client.CoreV1.ListNamespacedConfigMapAsync("default", cancellationToken: Token)).Items, map =>
+            map.Metadata.Name != Name
         );
         Assert.Empty((await client.CoreV1.ListNamespacedServiceAsync("default", cancellationToken: Token)).Items);
 

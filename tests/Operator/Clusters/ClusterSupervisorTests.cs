@@ -32,13 +32,8 @@ public sealed class ClusterSupervisorTests
 
     private static async Task<bool> IsIdleAsync(ClusterReport report)
     {
-        await using var clusters = new ClusterSupervisor(
-            [new RecordingDomain { Report = report }],
-            new(),
-            new(),
-            Shard.Unsharded,
-            _ => { }
-        );
+        await using var clusters = new ClusterSupervisor([new RecordingDomain { Report = report }], new(), new(), Shard.Unsharded, _ =>
+        { });
         clusters.KeepAcceptedManifest(Orders, "platform", new ManifestRevision("https://git.example/platform.git", ""));
         return clusters.IsIdle;
     }

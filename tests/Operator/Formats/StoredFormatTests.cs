@@ -77,9 +77,8 @@ public sealed class StoredFormatTests
     }
 
     internal static HashSet<Type> ListStoredTypes() =>
-        ReachableTypes.List(
-            Formats.Values.Select(format => format.Type),
-            type => ListProperties(type).Select(property => property.PropertyType)
+        ReachableTypes.List(Formats.Values.Select(format => format.Type), type =>
+            ListProperties(type).Select(property => property.PropertyType)
         );
 
     private static IEnumerable<JsonPropertyInfo> ListProperties(Type type)

@@ -119,13 +119,11 @@ public sealed class HostileRepositoryTests : IDisposable
             )
         );
         Assert.Contains(attack.Message, messages, StringComparison.Ordinal);
-        Assert.All(
-            domain.HandedOver.Skip(1),
-            description =>
-                Assert.Contains(
-                    description,
-                    (string[])[$"{Orders} with size 3", $"{Orders} kept", "etcd/evil kept", "etcd/kube-system/evil kept"]
-                )
+        Assert.All(domain.HandedOver.Skip(1), description =>
+            Assert.Contains(
+                description,
+                (string[])[$"{Orders} with size 3", $"{Orders} kept", "etcd/evil kept", "etcd/kube-system/evil kept"]
+            )
         );
         Assert.True(allocated < attack.Megabytes * 1_000_000L, $"{allocated / 1e6:F0} MB were allocated");
     }
@@ -189,10 +187,8 @@ public sealed class HostileRepositoryTests : IDisposable
     private static ObjectId Bomb(Repository bare) =>
         Enumerable
             .Range(0, 9)
-            .Aggregate(
-                Inner(bare),
-                (below, _) =>
-                    Enumerable.Range(0, 10).Aggregate(new RawTree(bare), (tree, number) => tree.Entry("40000", $"f{number}", below)).Write()
+            .Aggregate(Inner(bare), (below, _) =>
+                Enumerable.Range(0, 10).Aggregate(new RawTree(bare), (tree, number) => tree.Entry("40000", $"f{number}", below)).Write()
             );
 
     private static ObjectId Deep(Repository bare) =>

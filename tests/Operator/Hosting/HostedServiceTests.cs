@@ -44,15 +44,12 @@ public sealed class HostedServiceTests : IDisposable
     public async Task Task_that_fails_because_of_the_shutdown_keeps_the_exit_code()
     {
         var started = new TaskCompletionSource();
-        using var service = new TestService(
-            _lifetime,
-            async cancellationToken =>
-            {
-                started.SetResult();
-                await Task.Delay(Timeout.Infinite, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-                throw new IOException();
-            }
-        );
+        using var service = new TestService(_lifetime, async cancellationToken =>
+        {
+            started.SetResult();
+            await Task.Delay(Timeout.Infinite, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            throw new IOException();
+        });
         await service.StartAsync(Token);
         await started.Task;
 

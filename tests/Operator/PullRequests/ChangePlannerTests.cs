@@ -54,9 +54,8 @@ public sealed class ChangePlannerTests
     {
         var blocker = new Blocker(ReconcileBlockers.NeedsApproval, "it loses data", "Approve it") { Approval = "digest" };
 
-        var reviews = await PlanAsync(
-            Read(),
-            (manifest, _) => manifest.Approvals.Contains("digest") ? Draft(manifest, RiskClass.Data) : Draft(manifest, stop: blocker)
+        var reviews = await PlanAsync(Read(), (manifest, _) =>
+            manifest.Approvals.Contains("digest") ? Draft(manifest, RiskClass.Data) : Draft(manifest, stop: blocker)
         );
 
         Assert.Equal(ReviewVerdict.NeedsApproval, reviews[0].Verdict);
@@ -69,15 +68,13 @@ public sealed class ChangePlannerTests
         var shortage = new Blocker(ReconcileBlockers.WriteForbidden, "exceeded quota", "Raise it");
         PlanFindings freesPod = new() { QuotaDemands = [new("team", "pods", Needed: -1, Available: 0)] };
 
-        var reviews = await PlanAsync(
-            Read(),
-            (manifest, revision) =>
-                IsAlertmanager(manifest)
-                    ? Draft(manifest) with
-                    {
-                        Findings = [freesPod],
-                    }
-                    : Draft(manifest, stop: revision.ProposedObjects.Freed.IsEmpty ? shortage : null)
+        var reviews = await PlanAsync(Read(), (manifest, revision) =>
+            IsAlertmanager(manifest)
+                ? Draft(manifest) with
+                {
+                    Findings = [freesPod],
+                }
+                : Draft(manifest, stop: revision.ProposedObjects.Freed.IsEmpty ? shortage : null)
         );
 
         Assert.All(reviews, review => Assert.Equal(ReviewVerdict.Safe, review.Verdict));

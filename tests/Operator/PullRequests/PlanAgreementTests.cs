@@ -23,21 +23,18 @@ public sealed class PlanAgreementTests
         Propose(world, server + ExternalSecret("vault"));
         using var remote = new LibGit2Sharp.Repository(world.RepositoryUrl);
         remote.Refs.Add(forge.HeadRef(1), world.Head);
-        var host = await world.StartOperatorAsync(
-            "operator",
-            configure: configuration =>
+        var host = await world.StartOperatorAsync("operator", configure: configuration =>
+        {
+            configuration.Timing.Resync = TimeSpan.FromSeconds(1);
+            configuration.Modules.Select(module => module.Options?.Values).OfType<PrometheusOptions>().Single().Enabled = true;
+            configuration.Repositories[0].PullRequests = new()
             {
-                configuration.Timing.Resync = TimeSpan.FromSeconds(1);
-                configuration.Modules.Select(module => module.Options?.Values).OfType<PrometheusOptions>().Single().Enabled = true;
-                configuration.Repositories[0].PullRequests = new()
-                {
-                    Api = $"{forge.Api}",
-                    Repository = forge.Repository,
-                    TokenFile = world.Write("token", forge.AcceptedToken),
-                    Interval = TimeSpan.FromSeconds(1),
-                };
-            }
-        );
+                Api = $"{forge.Api}",
+                Repository = forge.Repository,
+                TokenFile = world.Write("token", forge.AcceptedToken),
+                Interval = TimeSpan.FromSeconds(1),
+            };
+        });
         ClusterReport? FindReport() => OperatorWorld.State(host).Clusters.Find("platform", new("prometheus", "default", "main"));
         Task WaitAsync(string commit, ClusterPhase phase) =>
             OperatorWorld.UntilAsync(

@@ -87,19 +87,16 @@ public sealed class ReviewAgreementTests
         await ApplyAsync($"{MonitoringCrds.Of("PrometheusRule")}");
         await ApplyAsync($"{MonitoringCrds.Of("AlertmanagerConfig", version: "v1alpha1")}");
         await ApplyAsync($"{Rules("critical")}---\n{Routes(dropped: "none")}---\n{Servers}");
-        var host = await world.StartOperatorAsync(
-            "operator",
-            configure: configuration =>
-            {
-                EnableServers(configuration);
-                configuration.AppliedObjects.Enabled = true;
-                configuration.AppliedObjects.Kinds = ["Prometheus", "Alertmanager"];
-                configuration.Repositories = [];
-                var options = configuration.Modules.Select(module => module.Options?.Values).ToList();
-                options.OfType<PrometheusOptions>().Single().ObjectsFromCluster = true;
-                options.OfType<AlertmanagerOptions>().Single().ObjectsFromCluster = true;
-            }
-        );
+        var host = await world.StartOperatorAsync("operator", configure: configuration =>
+        {
+            EnableServers(configuration);
+            configuration.AppliedObjects.Enabled = true;
+            configuration.AppliedObjects.Kinds = ["Prometheus", "Alertmanager"];
+            configuration.Repositories = [];
+            var options = configuration.Modules.Select(module => module.Options?.Values).ToList();
+            options.OfType<PrometheusOptions>().Single().ObjectsFromCluster = true;
+            options.OfType<AlertmanagerOptions>().Single().ObjectsFromCluster = true;
+        });
         await WaitForServersAsync(host);
         string[] flags = ["--namespace=default", "--server", $"{host.Services.GetRequiredService<HttpEndpoint>().Address}"];
 
@@ -239,21 +236,18 @@ public sealed class ReviewAgreementTests
 
     private static async Task<IHost> StartOperatorAsync(OperatorWorld world, FakeGitHub forge)
     {
-        var host = await world.StartOperatorAsync(
-            "operator",
-            configure: configuration =>
+        var host = await world.StartOperatorAsync("operator", configure: configuration =>
+        {
+            EnableServers(configuration);
+            configuration.Repositories[0].PullRequests = new()
             {
-                EnableServers(configuration);
-                configuration.Repositories[0].PullRequests = new()
-                {
-                    Api = $"{forge.Api}",
-                    Repository = forge.Repository,
-                    TokenFile = world.Write("token", forge.AcceptedToken),
-                    Interval = TimeSpan.FromSeconds(1),
-                    PassingVerdicts = [new() { Authors = ["bot"], Verdicts = ["safe", "partlyChecked"] }],
-                };
-            }
-        );
+                Api = $"{forge.Api}",
+                Repository = forge.Repository,
+                TokenFile = world.Write("token", forge.AcceptedToken),
+                Interval = TimeSpan.FromSeconds(1),
+                PassingVerdicts = [new() { Authors = ["bot"], Verdicts = ["safe", "partlyChecked"] }],
+            };
+        });
         await WaitForServersAsync(host);
         return host;
     }

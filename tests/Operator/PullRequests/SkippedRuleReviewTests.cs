@@ -110,22 +110,19 @@ public sealed class SkippedRuleReviewTests : IDisposable
     }
 
     private async Task StartOperatorAsync(OperatorWorld world, FakeGitHub forge) =>
-        await world.StartOperatorAsync(
-            "operator",
-            configure: configuration =>
+        await world.StartOperatorAsync("operator", configure: configuration =>
+        {
+            var prometheus = configuration.Modules.Select(module => module.Options?.Values).OfType<PrometheusOptions>().Single();
+            prometheus.Enabled = true;
+            prometheus.Promtool = Promtool.Versions;
+            var repository = configuration.Repositories.Single();
+            repository.Url = _git.FileUrl;
+            repository.PullRequests = new()
             {
-                var prometheus = configuration.Modules.Select(module => module.Options?.Values).OfType<PrometheusOptions>().Single();
-                prometheus.Enabled = true;
-                prometheus.Promtool = Promtool.Versions;
-                var repository = configuration.Repositories.Single();
-                repository.Url = _git.FileUrl;
-                repository.PullRequests = new()
-                {
-                    Api = $"{forge.Api}",
-                    Repository = forge.Repository,
-                    TokenFile = world.Write("token", forge.AcceptedToken),
-                    Interval = TimeSpan.FromSeconds(1),
-                };
-            }
-        );
+                Api = $"{forge.Api}",
+                Repository = forge.Repository,
+                TokenFile = world.Write("token", forge.AcceptedToken),
+                Interval = TimeSpan.FromSeconds(1),
+            };
+        });
 }

@@ -115,13 +115,8 @@ internal sealed class FollowedRepository : IAsyncDisposable
             mirror,
             new(scope, mirror, records),
             new(scope, mirror, records),
-            new(
-                mirror,
-                reader,
-                DriftMode.Correct,
-                reviewed ?? new(),
-                windows,
-                _ => Task.FromResult(readStatuses?.Invoke() ?? statuses ?? RecordedClusterStatuses.None)
+            new(mirror, reader, DriftMode.Correct, reviewed ?? new(), windows, _ =>
+                Task.FromResult(readStatuses?.Invoke() ?? statuses ?? RecordedClusterStatuses.None)
             ),
             new(scope, mirror, clusters, known, new(limit), rollout, windows, records),
             clusters,

@@ -8,9 +8,8 @@ public sealed class SignedRepositoryTests
     public async Task Unsigned_commit_is_not_applied_and_is_named_in_the_error()
     {
         await using var world = await OperatorWorld.StartAsync();
-        var host = await world.StartOperatorAsync(
-            "operator",
-            configure: configuration => configuration.Repositories.Single().Verify = new() { Keys = world.Write("signers", "") }
+        var host = await world.StartOperatorAsync("operator", configure: configuration =>
+            configuration.Repositories.Single().Verify = new() { Keys = world.Write("signers", "") }
         );
         var state = OperatorWorld.State(host);
         await OperatorWorld.UntilAsync(() => Task.FromResult(state.Repositories["platform"].IsPolled), "it was polled");

@@ -17,23 +17,19 @@ public sealed class SlowRepositoriesTests
         using var server = new TcpListener(IPAddress.Loopback, 0);
         server.Start();
         await using var world = await OperatorWorld.StartAsync();
-        var host = await world.StartOperatorAsync(
-            "operator",
-            configure: configuration =>
-                configuration.Repositories = [
-                    .. Enumerable
-                        .Range(0, unresponsive + Others)
-                        .Select(index => new RepositoryConfiguration
-                        {
-                            Name = $"{(index < unresponsive ? "silent" : "other")}-{index}",
-                            Url = index < unresponsive ? $"http://{server.LocalEndpoint}/{index}.git" : world.RepositoryUrl,
-                            Path = index < unresponsive ? "" : $"team-{index}",
-                            Interval = TimeSpan.FromSeconds(1),
-                            Timeout = TimeSpan.FromMinutes(5),
-                            WriteBack = false,
-                        }),
-                ]
-        );
+        var host = await world.StartOperatorAsync("operator", configure: configuration => configuration.Repositories = [
+                .. Enumerable
+                    .Range(0, unresponsive + Others)
+                    .Select(index => new RepositoryConfiguration
+                    {
+                        Name = $"{(index < unresponsive ? "silent" : "other")}-{index}",
+                        Url = index < unresponsive ? $"http://{server.LocalEndpoint}/{index}.git" : world.RepositoryUrl,
+                        Path = index < unresponsive ? "" : $"team-{index}",
+                        Interval = TimeSpan.FromSeconds(1),
+                        Timeout = TimeSpan.FromMinutes(5),
+                        WriteBack = false,
+                    }),
+            ]);
         var polls = new ConcurrentDictionary<string, int>();
         OperatorWorld.State(host).Repositories.Polled += name => polls.AddOrUpdate(name, 1, (_, before) => before + 1);
 

@@ -132,9 +132,8 @@ public sealed class TruncatedFileTests : IDisposable
     private static string FindLost(params string[] history) =>
         string.Join(
             ' ',
-            new TruncatedFiles(
-                new(Modules.AllKinds),
-                path => Enumerable.Reverse(history).Select(text => new SourceFile(path, "", Encoding.UTF8.GetBytes(text)))
+            new TruncatedFiles(new(Modules.AllKinds), path =>
+                Enumerable.Reverse(history).Select(text => new SourceFile(path, "", Encoding.UTF8.GetBytes(text)))
             )
                 .FindLostClusters("fleet.yaml")
                 .Select(cluster => cluster.Name)

@@ -28,9 +28,8 @@ public sealed class RolloutRecordTests : IAsyncLifetime
             name => $"{name}.rollout",
             name => StartRollout(name, clusters: 10_000)
         );
-        Assert.All(
-            rollouts.Values,
-            rollout => Assert.True(RolloutRecord.Write(rollout).Length > 1 << 20, "as text, one alone is too long")
+        Assert.All(rollouts.Values, rollout =>
+            Assert.True(RolloutRecord.Write(rollout).Length > 1 << 20, "as text, one alone is too long")
         );
         var before = _records.Open();
         foreach (var (key, rollout) in rollouts)

@@ -16,9 +16,8 @@ public sealed class AssignedUserIdTests
     {
         await using var world = await OperatorWorld.StartAsync();
         using var client = new Kubernetes(world.Api.ClientConfiguration());
-        world.Commit(
-            "copy.yaml",
-            _ => world.Document.Replace("orders", "copy", StringComparison.Ordinal) + "\n  restore: {claim: backups, file: a.db}\n"
+        world.Commit("copy.yaml", _ =>
+            world.Document.Replace("orders", "copy", StringComparison.Ordinal) + "\n  restore: {claim: backups, file: a.db}\n"
         );
         var file = world.Write("config.yaml", $"repositories: [{{name: platform, url: {world.RepositoryUrl}}}]\netcd: {etcd}\n");
         var configuration = ConfigurationReader.Read(file, _ => null, _ => { });
@@ -31,9 +30,8 @@ public sealed class AssignedUserIdTests
             specs => $"expected a member and a restore pod, but found {specs.Length} objects",
             Token
         );
-        Assert.All(
-            pods.Select(pod => pod.SecurityContext),
-            context => Assert.Equal((id, id, id), (context.RunAsUser, context.RunAsGroup, context.FsGroup))
+        Assert.All(pods.Select(pod => pod.SecurityContext), context =>
+            Assert.Equal((id, id, id), (context.RunAsUser, context.RunAsGroup, context.FsGroup))
         );
     }
 

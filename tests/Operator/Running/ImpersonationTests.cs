@@ -16,9 +16,8 @@ public sealed class ImpersonationTests
         await using var world = await OperatorWorld.StartAsync();
         await ApplyAsync("-k", Checkout.File("deploy"));
         await ApplyAsync("-f", world.Write("team.yaml", Team));
-        world.Commit(
-            "elsewhere.yaml",
-            _ => world.Document.Replace("name: orders", "name: elsewhere\n  namespace: kube-public", StringComparison.Ordinal)
+        world.Commit("elsewhere.yaml", _ =>
+            world.Document.Replace("name: orders", "name: elsewhere\n  namespace: kube-public", StringComparison.Ordinal)
         );
         var host = await world.StartOperatorAsync(
             "tenant",

@@ -16,19 +16,15 @@ public sealed class InvalidCanaryManifestTests
         await using var world = await OperatorWorld.StartAsync();
         using var client = new Kubernetes(world.Api.ClientConfiguration());
         world.Commit("stock.yaml", _ => world.Document.Replace("orders", "stock", StringComparison.Ordinal));
-        var host = await world.StartOperatorAsync(
-            "operator",
-            configure: configuration =>
-                configuration.Repositories.Single().Waves = [
-                    new WaveConfiguration { Name = "canary", Clusters = ["etcd/default/orders", "etcd/default/oders"] },
-                ]
+        var host = await world.StartOperatorAsync("operator", configure: configuration =>
+            configuration.Repositories.Single().Waves = [
+                new WaveConfiguration { Name = "canary", Clusters = ["etcd/default/orders", "etcd/default/oders"] },
+            ]
         );
         await OperatorWorld.UntilAsync(async () => await AcceptedAsync(client, "stock") is not null, "both clusters are begun");
         await FollowedAsync(world, host);
-        Assert.Contains(
-            OperatorWorld.State(host).Repositories["platform"].Report.Findings,
-            finding =>
-                finding.Rule == "pattern-without-cluster" && finding.Message.Contains("'etcd/default/oders'", StringComparison.Ordinal)
+        Assert.Contains(OperatorWorld.State(host).Repositories["platform"].Report.Findings, finding =>
+            finding.Rule == "pattern-without-cluster" && finding.Message.Contains("'etcd/default/oders'", StringComparison.Ordinal)
         );
 
         world.Commit("stock.yaml", text => text.Replace("size: 3", "size: 5", StringComparison.Ordinal));

@@ -42,20 +42,15 @@ public sealed class MovedManifestTests : IDisposable
             "the cluster is managed"
         );
 
-        Task<IHost> StartAsync(string name) =>
-            world.StartOperatorAsync(
-                name,
-                configure: configuration =>
-                    configuration.Repositories.Add(
-                        new RepositoryConfiguration
-                        {
-                            Name = "other",
-                            Url = _other.FileUrl,
-                            Interval = TimeSpan.FromSeconds(1),
-                            WriteBack = false,
-                        }
-                    )
-            );
+        Task<IHost> StartAsync(string name) => world.StartOperatorAsync(name, configure: configuration => configuration.Repositories.Add(
+                    new RepositoryConfiguration
+                    {
+                        Name = "other",
+                        Url = _other.FileUrl,
+                        Interval = TimeSpan.FromSeconds(1),
+                        WriteBack = false,
+                    }
+                ));
 
         async Task<string?> GetRepositoryAsync() =>
             (await client.AppsV1.ListNamespacedStatefulSetAsync("default", cancellationToken: Token))

@@ -124,10 +124,8 @@ public sealed class RestartWithoutGitTests
         await world.StopOperatorAsync(host);
         var before = world.StatusFile(Orders);
 
-        host = await world.StartOperatorAsync(
-            "second",
-            writeBack: true,
-            configure: configuration => configuration.Repositories[0].Ref = "refs/heads/master"
+        host = await world.StartOperatorAsync("second", writeBack: true, configure: configuration =>
+            configuration.Repositories[0].Ref = "refs/heads/master"
         );
 
         await UntilAsync(Summary, text => text.Contains(Banner, StringComparison.Ordinal));

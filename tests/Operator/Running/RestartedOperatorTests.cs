@@ -93,11 +93,9 @@ public sealed class RestartedOperatorTests
                 break;
             case "is held back":
                 world.Commit("stock.yaml", text => text.Replace("size: 3", "size: 5", StringComparison.Ordinal));
-                world.Commit(
-                    "orders.yaml",
-                    text =>
-                        text.Replace("size: 3", "size: 5", StringComparison.Ordinal)
-                            .Replace("suspend: true", "suspend: false", StringComparison.Ordinal)
+                world.Commit("orders.yaml", text =>
+                    text.Replace("size: 3", "size: 5", StringComparison.Ordinal)
+                        .Replace("suspend: true", "suspend: false", StringComparison.Ordinal)
                 );
                 break;
             case "cannot be read":

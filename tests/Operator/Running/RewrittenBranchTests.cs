@@ -78,19 +78,15 @@ public sealed class RewrittenBranchTests : IDisposable
 
     /// <param name="name">The name of the replica's state folder.</param>
     private Task<IHost> StartAsync(OperatorWorld world, string name) =>
-        world.StartOperatorAsync(
-            name,
-            configure: configuration =>
-                configuration.Repositories = [
-                    new RepositoryConfiguration
-                    {
-                        Name = "platform",
-                        Url = _git.FileUrl,
-                        Interval = TimeSpan.FromSeconds(1),
-                        WriteBack = false,
-                    },
-                ]
-        );
+        world.StartOperatorAsync(name, configure: configuration => configuration.Repositories = [
+                new RepositoryConfiguration
+                {
+                    Name = "platform",
+                    Url = _git.FileUrl,
+                    Interval = TimeSpan.FromSeconds(1),
+                    WriteBack = false,
+                },
+            ]);
 
     private void Rewrite(string message)
     {

@@ -31,9 +31,8 @@ public sealed class ScheduleTests
     {
         await using var world = await OperatorWorld.StartAsync();
         string[] names = ["a", "b", "c", "d"];
-        var host = await world.StartOperatorAsync(
-            "operator",
-            configure: configuration => configuration.Repositories = [.. names.Select(Repository)]
+        var host = await world.StartOperatorAsync("operator", configure: configuration =>
+            configuration.Repositories = [.. names.Select(Repository)]
         );
 
         var known = OperatorWorld.State(host).Repositories;

@@ -33,15 +33,13 @@ public sealed class ToolCheckFairnessTests : IDisposable
     private static string Until(string file) => $"until [ -e '{file}' ]; do sleep 0.05; done";
 
     private static Task<(bool, string?)> CheckAsync(string account, string script) =>
-        Impersonation.RunAsync<(bool, string?)>(
-            account,
-            () =>
-                ConfigurationTool.ValidateAsync(
-                    "/bin/sh",
-                    [script],
-                    [],
-                    new(TimeSpan.FromMinutes(1), 64 << 20),
-                    TestContext.Current.CancellationToken
-                )
+        Impersonation.RunAsync<(bool, string?)>(account, () =>
+            ConfigurationTool.ValidateAsync(
+                "/bin/sh",
+                [script],
+                [],
+                new(TimeSpan.FromMinutes(1), 64 << 20),
+                TestContext.Current.CancellationToken
+            )
         );
 }

@@ -26,18 +26,13 @@ internal static class WebhookFixture
         string name = "operator",
         PullRequestConfiguration? pulls = null,
         TimeProvider? clock = null
-    ) =>
-        world.StartOperatorAsync(
-            name,
-            clock: clock,
-            configure: configuration =>
-            {
-                var repository = configuration.Repositories.Single();
-                repository.Interval = TimeSpan.FromHours(1);
-                repository.PullRequests = pulls;
-                repository.Webhook = new() { Forge = forge, SecretFile = world.Write("secret", secrets) };
-            }
-        );
+    ) => world.StartOperatorAsync(name, clock: clock, configure: configuration =>
+        {
+            var repository = configuration.Repositories.Single();
+            repository.Interval = TimeSpan.FromHours(1);
+            repository.PullRequests = pulls;
+            repository.Webhook = new() { Forge = forge, SecretFile = world.Write("secret", secrets) };
+        });
 
     public static Task FirstPollAsync(IHost host) =>
         OperatorWorld.UntilAsync(

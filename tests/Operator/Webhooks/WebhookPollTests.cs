@@ -115,9 +115,8 @@ public sealed class WebhookPollTests
 
         // On a busy machine, the requests take longer than one second, which allows additional polls.
         var maxPolls = 2 + (int)(TimeProvider.System.GetElapsedTime(began) / PollHints.MinInterval);
-        Assert.All(
-            responses,
-            response => Assert.Contains(response.Code, (HttpStatusCode[])[HttpStatusCode.Accepted, HttpStatusCode.TooManyRequests])
+        Assert.All(responses, response =>
+            Assert.Contains(response.Code, (HttpStatusCode[])[HttpStatusCode.Accepted, HttpStatusCode.TooManyRequests])
         );
         Assert.Contains(responses, response => response.Code == HttpStatusCode.TooManyRequests);
         await Task.Delay(PollHints.MinInterval * 3, Token);

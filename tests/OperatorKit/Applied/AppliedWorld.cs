@@ -45,16 +45,13 @@ internal sealed class AppliedWorld(OperatorWorld world) : IAsyncDisposable
 
     public async Task StartAsync(bool withGit = false, Action<OperatorConfiguration>? configure = null)
     {
-        _host = await world.StartOperatorAsync(
-            "operator",
-            configure: configuration =>
-            {
-                configuration.AppliedObjects.Enabled = true;
-                configuration.LeaderElection.Enabled = false;
-                configuration.Repositories = withGit ? configuration.Repositories : [];
-                configure?.Invoke(configuration);
-            }
-        );
+        _host = await world.StartOperatorAsync("operator", configure: configuration =>
+        {
+            configuration.AppliedObjects.Enabled = true;
+            configuration.LeaderElection.Enabled = false;
+            configuration.Repositories = withGit ? configuration.Repositories : [];
+            configure?.Invoke(configuration);
+        });
         await OperatorWorld.UntilAsync(
             () => Task.FromResult(State.Repositories.All.All(source => source.IsPolled)),
             "all sources are read"

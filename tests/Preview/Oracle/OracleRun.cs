@@ -48,15 +48,11 @@ internal sealed class OracleRun(string folder)
             await installation.WaitForConvergenceAsync();
             await WaitUntilInstallationDeliversAsync(await baseline);
             var reviews = commands.SelectMany(_ => proposals.Index(), (command, proposal) => (Command: command, Proposal: proposal));
-            return await MapAsync(
-                [.. reviews],
-                ConcurrentJudgements,
-                async review =>
-                {
-                    var ((commandName, command), (index, (name, manifests))) = review;
-                    return (commandName, index, await command(installation, name, manifests));
-                }
-            );
+            return await MapAsync([.. reviews], ConcurrentJudgements, async review =>
+            {
+                var ((commandName, command), (index, (name, manifests))) = review;
+                return (commandName, index, await command(installation, name, manifests));
+            });
         }
     }
 

@@ -113,18 +113,15 @@ internal sealed class OracleServers(string parentFolder, string name, WebhookRec
     private Task WaitForRoundsAsync(int rounds, string path, string list, string keyField, string timeField)
     {
         HashSet<(string Key, string Time)> runs = [];
-        return WaitUntilAsync(
-            $"{timeField} has {rounds} values",
-            async () =>
-            {
-                var items = (await QueryAsync(path))[list]!
-                    .AsArray()
-                    .Select(item => (Key: $"{item!["scrapePool"]} {item[keyField]}", Time: $"{item[timeField]}"))
-                    .ToList();
-                runs.UnionWith(items.Where(item => !item.Time.StartsWith("0001-", StringComparison.Ordinal)));
-                return items.TrueForAll(item => runs.Count(run => run.Key == item.Key) >= rounds);
-            }
-        );
+        return WaitUntilAsync($"{timeField} has {rounds} values", async () =>
+        {
+            var items = (await QueryAsync(path))[list]!
+                .AsArray()
+                .Select(item => (Key: $"{item!["scrapePool"]} {item[keyField]}", Time: $"{item[timeField]}"))
+                .ToList();
+            runs.UnionWith(items.Where(item => !item.Time.StartsWith("0001-", StringComparison.Ordinal)));
+            return items.TrueForAll(item => runs.Count(run => run.Key == item.Key) >= rounds);
+        });
     }
 
     private async Task<JsonNode> QueryAsync(string path) =>

@@ -197,32 +197,28 @@ public sealed class PodConnectionsTests
         api.Urls.Add("http://127.0.0.1:0");
         api.UseWebSockets();
         api.MapGet("/served", () => "served");
-        api.MapGet(
-            "/api/v1/namespaces/default/pods/{name}",
-            (string name) => pod?.Invoke(name) is { } text ? Results.Text(text, "application/json") : Results.NotFound()
+        api.MapGet("/api/v1/namespaces/default/pods/{name}", (string name) =>
+            pod?.Invoke(name) is { } text ? Results.Text(text, "application/json") : Results.NotFound()
         );
-        api.MapGet(
-            "/api/v1/namespaces/default/pods/{pod}/portforward",
-            async (HttpContext context, string pod) =>
+        api.MapGet("/api/v1/namespaces/default/pods/{pod}/portforward", async (HttpContext context, string pod) =>
+        {
+            if (getStatus(pod) is not StatusCodes.Status101SwitchingProtocols and var code)
             {
-                if (getStatus(pod) is not StatusCodes.Status101SwitchingProtocols and var code)
-                {
-                    context.Response.StatusCode = code;
-                    return;
-                }
-
-                using var socket = await context.WebSockets.AcceptWebSocketAsync("v4.channel.k8s.io");
-                await socket.SendAsync(new byte[] { 0, 75, 9 }, WebSocketMessageType.Binary, endOfMessage: true, context.RequestAborted);
-                await socket.ReceiveAsync(new byte[4096], context.RequestAborted);
-                await socket.SendAsync(
-                    "\0HTTP/1.1 200 OK\r\nContent-Length: 6\r\n\r\nserved"u8.ToArray(),
-                    WebSocketMessageType.Binary,
-                    endOfMessage: true,
-                    context.RequestAborted
-                );
-                await socket.CloseAsync(WebSocketCloseStatus.NormalClosure, null, context.RequestAborted);
+                context.Response.StatusCode = code;
+                return;
             }
-        );
+
+            using var socket = await context.WebSockets.AcceptWebSocketAsync("v4.channel.k8s.io");
+            await socket.SendAsync(new byte[] { 0, 75, 9 }, WebSocketMessageType.Binary, endOfMessage: true, context.RequestAborted);
+            await socket.ReceiveAsync(new byte[4096], context.RequestAborted);
+            await socket.SendAsync(
+                "\0HTTP/1.1 200 OK\r\nContent-Length: 6\r\n\r\nserved"u8.ToArray(),
+                WebSocketMessageType.Binary,
+                endOfMessage: true,
+                context.RequestAborted
+            );
+            await socket.CloseAsync(WebSocketCloseStatus.NormalClosure, null, context.RequestAborted);
+        });
         await api.StartAsync(Token);
         return api;
     }

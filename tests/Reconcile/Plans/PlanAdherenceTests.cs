@@ -41,10 +41,8 @@ public sealed class PlanAdherenceTests
     private static PlannedPass Read(string[] parts)
     {
         var plan = new RecordedPlan(parts[0], [.. parts[2].Split(", ", StringSplitOptions.RemoveEmptyEntries)]);
-        return PlannedPass.From(
-            new RecordedPass<RecordedPlan>(default, "toy/default/one", parts[1], plan),
-            plan,
-            step => step != "note"
+        return PlannedPass.From(new RecordedPass<RecordedPlan>(default, "toy/default/one", parts[1], plan), plan, step =>
+            step != "note"
         ) with
         {
             IsUnforeseen = parts[1].StartsWith("lost: ", StringComparison.Ordinal),

@@ -145,15 +145,12 @@ public abstract class ListContract(ApiUnderTest api)
         Assert.Equal(("PartialObjectMetadataList", "meta.k8s.io/v1"), ((string?)first["kind"], (string?)first["apiVersion"]));
         var items = first["items"]!.AsArray();
         Assert.Equal(["a", "b"], items.Select(item => (string?)item!["metadata"]!["name"]));
-        Assert.All(
-            items,
-            item =>
-            {
-                Assert.Equal(("PartialObjectMetadata", "meta.k8s.io/v1"), ((string?)item!["kind"], (string?)item["apiVersion"]));
-                Assert.Equal(["apiVersion", "kind", "metadata"], item.AsObject().Select(field => field.Key).Order());
-                Assert.NotNull(item["metadata"]!["uid"]);
-            }
-        );
+        Assert.All(items, item =>
+        {
+            Assert.Equal(("PartialObjectMetadata", "meta.k8s.io/v1"), ((string?)item!["kind"], (string?)item["apiVersion"]));
+            Assert.Equal(["apiVersion", "kind", "metadata"], item.AsObject().Select(field => field.Key).Order());
+            Assert.NotNull(item["metadata"]!["uid"]);
+        });
         var (_, rest) = await GetAsync(session, $"pods?limit=2&continue={first["metadata"]!["continue"]}", Lists);
         Assert.Equal("c", (string?)Assert.Single(rest["items"]!.AsArray())!["metadata"]!["name"]);
     }

@@ -22,9 +22,8 @@ public sealed class ClusterZoneTests
         var response = await QueryAsync(Message.Query(Client, Message.A));
         Assert.Equal(NoError, response.Code);
         Assert.Equal(["10.128.0.10", "10.128.0.11"], response.Answers.Select(record => record.Address.ToString()));
-        Assert.All(
-            response.Answers,
-            record => Assert.Equal((Client, Message.A, 1, 0u), (record.Name, record.Type, record.Class, record.TimeToLive))
+        Assert.All(response.Answers, record =>
+            Assert.Equal((Client, Message.A, 1, 0u), (record.Name, record.Type, record.Class, record.TimeToLive))
         );
         Assert.Empty(response.Authorities);
     }

@@ -136,10 +136,8 @@ public sealed class PodTests(SandboxFixture sandbox)
         var pod = Shell("waiting", "echo \"told: $WORD\"; exec sleep 1000");
         pod.Spec.Containers[0].EnvFrom = [new() { ConfigMapRef = new() { Name = "later" } }];
         await CreateAsync(pod, ns);
-        var waiting = await UntilAsync(
-            ns,
-            "waiting",
-            p => p.Status?.ContainerStatuses?[0].State.Waiting?.Reason == "CreateContainerConfigError"
+        var waiting = await UntilAsync(ns, "waiting", p =>
+            p.Status?.ContainerStatuses?[0].State.Waiting?.Reason == "CreateContainerConfigError"
         );
         Assert.Equal("configmap \"later\" not found", waiting.Status.ContainerStatuses[0].State.Waiting.Message);
 

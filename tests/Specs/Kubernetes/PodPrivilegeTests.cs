@@ -98,9 +98,8 @@ public sealed class PodPrivilegeTests
     {
         foreach (var (text, path) in Documents(field))
         {
-            var refused = Assert.Single(
-                Read(text, new() { ServiceAccounts = ["team-*"] }).Findings,
-                finding => finding.Severity == FindingSeverity.Error
+            var refused = Assert.Single(Read(text, new() { ServiceAccounts = ["team-*"] }).Findings, finding =>
+                finding.Severity == FindingSeverity.Error
             );
             Assert.Equal(("service-account-not-allowed", $"{path}serviceAccountName"), (refused.Rule, refused.Field));
             Assert.Contains($"\"{name}\"", refused.Message, StringComparison.Ordinal);

@@ -134,20 +134,16 @@ public sealed class FuzzTests
             damaged.Count(letter => letter is (byte)'\n' or (byte)'\r')
             + Encoding.UTF8.GetString(damaged).Count(letter => letter is '\u2028')
             + 1;
-        Assert.All(
-            state.Findings,
-            finding =>
-            {
-                Assert.InRange(finding.Location.Line, 1, lines + 1);
-                Assert.InRange(finding.Location.Column, 1, damaged.Length + 1);
-                Assert.DoesNotContain(finding.ToString(), char.IsControl);
-                Assert.Contains(ManifestKinds.Rules, rule => rule.Id == finding.Rule);
-                Assert.NotEqual(ManifestRules.ReaderFailed.Id, finding.Rule);
-            }
-        );
-        Assert.DoesNotContain(
-            state.Manifests,
-            manifest => state.Findings.Any(finding => finding.Severity == FindingSeverity.Error && finding.Subject == manifest.Key)
+        Assert.All(state.Findings, finding =>
+        {
+            Assert.InRange(finding.Location.Line, 1, lines + 1);
+            Assert.InRange(finding.Location.Column, 1, damaged.Length + 1);
+            Assert.DoesNotContain(finding.ToString(), char.IsControl);
+            Assert.Contains(ManifestKinds.Rules, rule => rule.Id == finding.Rule);
+            Assert.NotEqual(ManifestRules.ReaderFailed.Id, finding.Rule);
+        });
+        Assert.DoesNotContain(state.Manifests, manifest =>
+            state.Findings.Any(finding => finding.Severity == FindingSeverity.Error && finding.Subject == manifest.Key)
         );
         Assert.Distinct(state.Manifests.Select(manifest => manifest.Key));
     }

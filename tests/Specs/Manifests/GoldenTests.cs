@@ -63,9 +63,8 @@ public sealed class GoldenTests
             output.Append(await File.ReadAllTextAsync(file, TestContext.Current.CancellationToken));
         }
 
-        Assert.DoesNotContain(
-            ManifestKinds.Rules,
-            rule => !elsewhere.Contains(rule.Id) && !output.ToString().Contains($"[{rule.Id}]", StringComparison.Ordinal)
+        Assert.DoesNotContain(ManifestKinds.Rules, rule =>
+            !elsewhere.Contains(rule.Id) && !output.ToString().Contains($"[{rule.Id}]", StringComparison.Ordinal)
         );
     }
 

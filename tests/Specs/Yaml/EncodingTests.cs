@@ -53,9 +53,8 @@ public sealed class EncodingTests
 
     [Fact]
     public void File_of_null_bytes_is_rejected() =>
-        Assert.Contains(
-            SpecManifests.Read(SpecManifests.File("a.yaml", new byte[100])).Findings,
-            finding => finding.Severity == FindingSeverity.Error
+        Assert.Contains(SpecManifests.Read(SpecManifests.File("a.yaml", new byte[100])).Findings, finding =>
+            finding.Severity == FindingSeverity.Error
         );
 
     [Fact]

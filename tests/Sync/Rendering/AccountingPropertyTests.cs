@@ -53,17 +53,14 @@ public sealed class AccountingPropertyTests
 
         var reading = folder.Read("");
 
-        Assert.All(
-            manifests,
-            manifest =>
-            {
-                var read = reading
-                    .Manifests.Where(document => document.Location.Path == manifest.Path)
-                    .Select(manifest => manifest.Key.Namespace);
-                var reported = reading.Findings.Where(finding => finding.Location.Path == manifest.Path).Select(finding => finding.Rule);
-                Assert.Contains(Assert.Single(read.Concat(reported)), manifest.Outcomes);
-            }
-        );
+        Assert.All(manifests, manifest =>
+        {
+            var read = reading
+                .Manifests.Where(document => document.Location.Path == manifest.Path)
+                .Select(manifest => manifest.Key.Namespace);
+            var reported = reading.Findings.Where(finding => finding.Location.Path == manifest.Path).Select(finding => finding.Rule);
+            Assert.Contains(Assert.Single(read.Concat(reported)), manifest.Outcomes);
+        });
     }
 
     private static IEnumerable<(string Path, string[] Outcomes)> WriteSource(RenderedFolder folder, string name, Random random)

@@ -88,8 +88,7 @@ public sealed record MatrixEdit(JsonNode Original, string Path, JsonNode? Value)
     private static JsonNode? Read(JsonNode item, string path) =>
         path.Split('/')
             .Skip(1)
-            .Aggregate(
-                (JsonNode?)item,
-                (node, name) => node is JsonArray items ? items.FirstOrDefault() : node?[name.Replace("~1", "/", StringComparison.Ordinal)]
+            .Aggregate((JsonNode?)item, (node, name) =>
+                node is JsonArray items ? items.FirstOrDefault() : node?[name.Replace("~1", "/", StringComparison.Ordinal)]
             );
 }

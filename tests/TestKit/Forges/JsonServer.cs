@@ -20,19 +20,13 @@ public abstract class JsonServer : IAsyncDisposable
         var builder = WebApplication.CreateSlimBuilder();
         builder.Logging.ClearProviders();
         builder.WebHost.UseKestrelHttpsConfiguration();
-        builder.WebHost.ConfigureKestrel(kestrel =>
-            kestrel.Listen(
-                System.Net.IPAddress.Loopback,
-                0,
-                listen =>
+        builder.WebHost.ConfigureKestrel(kestrel => kestrel.Listen(System.Net.IPAddress.Loopback, 0, listen =>
+            {
+                if (certificate is not null)
                 {
-                    if (certificate is not null)
-                    {
-                        listen.UseHttps(certificate);
-                    }
+                    listen.UseHttps(certificate);
                 }
-            )
-        );
+            }));
         _app = builder.Build();
         _app.Run(HandleAsync);
     }

@@ -23,8 +23,7 @@ public sealed class TieredTestFramework : XunitTestFramework
     /// <param name="traits">The traits of the test case, including those of its theory row.</param>
     public static string ResolveTier(Type testClass, MethodInfo method, IReadOnlyDictionary<string, HashSet<string>> traits)
     {
-        var declared =
-            method.GetCustomAttribute<TierAttribute>()
+        var declared = method.GetCustomAttribute<TierAttribute>()
             ?? testClass.GetCustomAttribute<TierAttribute>()
             ?? testClass.Assembly.GetCustomAttribute<TierAttribute>();
         var tier = traits.TryGetValue(Tier.Trait, out var rowTiers) ? string.Join(" and ", rowTiers) : declared?.Name ?? Tier.Check;
@@ -59,15 +58,11 @@ public sealed class TieredTestFramework : XunitTestFramework
             // Filters and shards see the rows of a theory only if each row is a test case.
             discoveryOptions.SetValue<bool?>(TestOptionsNames.Discovery.PreEnumerateTheories, true);
             var cases = new List<IXunitTestCase>();
-            await base.FindTestsForMethod(
-                testMethod,
-                discoveryOptions,
-                found =>
-                {
-                    cases.Add((IXunitTestCase)found);
-                    return new(true);
-                }
-            );
+            await base.FindTestsForMethod(testMethod, discoveryOptions, found =>
+            {
+                cases.Add((IXunitTestCase)found);
+                return new(true);
+            });
 
             if (cases.Count == 0)
             {

@@ -62,8 +62,9 @@ internal static class PodCells
     private static string OfContainers(JsonObject pod, string otherwise)
     {
         var statuses = pod.Items("status", "containerStatuses").ToList();
-        var reason =
-            statuses.Select(status => status.Text("state", "waiting", "reason") ?? Ended(status)).FirstOrDefault(text => text is not null)
+        var reason = statuses
+            .Select(status => status.Text("state", "waiting", "reason") ?? Ended(status))
+            .FirstOrDefault(text => text is not null)
             ?? otherwise;
         var runs = statuses.Exists(status => status.Flag("ready") && status.At("state", "running") is not null);
         var ready = pod.Items("status", "conditions")

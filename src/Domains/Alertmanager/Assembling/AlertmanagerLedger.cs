@@ -35,14 +35,10 @@ internal sealed class AlertmanagerLedger(AlertmanagerManifest manifest, Configur
         };
 
         // The base is never merged, but an invalid base counts as selected so that its error is reported.
-        AddCandidates(
-            sources,
-            sources.CollectCandidates(),
-            [selector],
-            (candidate, namespaceLabels) =>
-                IsBase(candidate)
-                    ? new(candidate.Error is not null, "this resource is the base configuration (spec.alertmanagerConfiguration)")
-                    : selector.Evaluate(candidate.Key.Namespace, candidate.Labels!, namespaceLabels)
+        AddCandidates(sources, sources.CollectCandidates(), [selector], (candidate, namespaceLabels) =>
+            IsBase(candidate)
+                ? new(candidate.Error is not null, "this resource is the base configuration (spec.alertmanagerConfiguration)")
+                : selector.Evaluate(candidate.Key.Namespace, candidate.Labels!, namespaceLabels)
         );
         foreach (var resource in ListConfigs(ResourceForm.Current))
         {

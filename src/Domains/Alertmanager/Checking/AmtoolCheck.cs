@@ -33,10 +33,8 @@ public sealed class AmtoolCheck : IDisposable
         _standalonePath = standalone?.Path;
         _versions = AlertmanagerVersion.TryParse(standalone?.Version, out var standaloneVersion)
             ? [standaloneVersion]
-            : ConfigurationTool.ListVersions<AlertmanagerVersion>(
-                folder,
-                "amtool",
-                name => AlertmanagerVersion.TryParse(name, out var version) ? version : null
+            : ConfigurationTool.ListVersions<AlertmanagerVersion>(folder, "amtool", name =>
+                AlertmanagerVersion.TryParse(name, out var version) ? version : null
             );
     }
 

@@ -21,9 +21,8 @@ internal static class AdditionalArgsValidator
         ["web.route-prefix"] = ManagedFlag.SetAlways("routePrefix"),
         ["cluster.advertise-address"] = ManagedFlag.SetIfPresent("clusterAdvertiseAddress"),
         ["cluster.gossip-interval"] = ManagedFlag.SetIfPresent("clusterGossipInterval"),
-        ["cluster.label"] = new(
-            "clusterLabel",
-            spec => FindVersionIfKnown(spec) is not { } version || version >= FirstVersionWithClusterLabel
+        ["cluster.label"] = new("clusterLabel", spec =>
+            FindVersionIfKnown(spec) is not { } version || version >= FirstVersionWithClusterLabel
         ),
         ["cluster.peer-timeout"] = ManagedFlag.SetIfPresent("clusterPeerTimeout"),
         ["cluster.pushpull-interval"] = ManagedFlag.SetIfPresent("clusterPushpullInterval"),

@@ -26,8 +26,8 @@ internal static partial class FieldsWithoutEffect
             return null;
         }
 
-        var warning =
-            DeprecatedImageFields.FindWarning(path) ?? "this operator ignores this prometheus-operator field. Remove the field if possible";
+        var warning = DeprecatedImageFields.FindWarning(path)
+            ?? "this operator ignores this prometheus-operator field. Remove the field if possible";
         return new(AlertmanagerValidationRules.WithoutEffect, warning);
     }
 

@@ -25,23 +25,16 @@ internal sealed class RoutingValidator(FindingList findings)
         var notifyingReceivers = GetItems(configuration, "receivers", path).Where(receiver => HasIntegrations(receiver.Mapping));
         foreach (var (definitionPath, receiver) in notifyingReceivers)
         {
-            WarnIfUnused(
-                receiver,
-                definitionPath,
-                _usedReceivers,
-                name => $"no route uses receiver {name}, so it gets no alerts. Add a route with receiver: {name}, or remove the receiver"
+            WarnIfUnused(receiver, definitionPath, _usedReceivers, name =>
+                $"no route uses receiver {name}, so it gets no alerts. Add a route with receiver: {name}, or remove the receiver"
             );
         }
 
         foreach (var (definitionPath, interval) in IntervalLists.SelectMany(list => GetItems(configuration, list, path)))
         {
-            WarnIfUnused(
-                interval,
-                definitionPath,
-                _usedIntervals,
-                name =>
-                    $"no route uses time interval {name}, so it mutes nothing. Add it to the mute or active time intervals of a route, "
-                    + "or remove the time interval"
+            WarnIfUnused(interval, definitionPath, _usedIntervals, name =>
+                $"no route uses time interval {name}, so it mutes nothing. Add it to the mute or active time intervals of a route, "
+                + "or remove the time interval"
             );
         }
     }

@@ -8,15 +8,12 @@ public sealed class AlertmanagerModel(AlertmanagerDesired desired, AlertmanagerH
     public override AlertmanagerComparison Compare(ServersLive live) => new(desired, (AlertmanagerLive)live, hashes);
 
     public override ServersLive SimulatePublish(ServersLive live, ServerStep.Publish step) =>
-        WithShard(
-            live,
-            0,
-            shard =>
-                shard with
-                {
-                    ConfigurationDigest = step.Files.Digest,
-                    Replicas = [.. shard.Replicas.Select(replica => replica with { CreatedAfterFiles = false })],
-                }
+        WithShard(live, 0, shard =>
+            shard with
+            {
+                ConfigurationDigest = step.Files.Digest,
+                Replicas = [.. shard.Replicas.Select(replica => replica with { CreatedAfterFiles = false })],
+            }
         );
 
     protected override AlertmanagerProcess SimulateStatus(ServersLive live, ShardLive shard, ReplicaLive replica) =>

@@ -76,10 +76,8 @@ internal sealed class EtcdExpectedObjects(EtcdTarget acceptedTarget, EtcdLive li
         };
         if (VoterBudget.ComputeMinAvailable(acceptedTarget, live, hashes) is { } minAvailable)
         {
-            yield return new(
-                V1PodDisruptionBudget.KubeKind,
-                _names.DisruptionBudget,
-                _ => EtcdRendering.RenderDisruptionBudget(acceptedTarget, minAvailable)
+            yield return new(V1PodDisruptionBudget.KubeKind, _names.DisruptionBudget, _ =>
+                EtcdRendering.RenderDisruptionBudget(acceptedTarget, minAvailable)
             )
             {
                 CacheInputs = (inputs, minAvailable),
@@ -129,10 +127,8 @@ internal sealed class EtcdExpectedObjects(EtcdTarget acceptedTarget, EtcdLive li
 
     /// <summary>A joining member's ConfigMap lists the peers until the member has started. The operator then seals it.</summary>
     private ExpectedObject ExpectBootConfigMap(MemberLive member) =>
-        new(
-            V1ConfigMap.KubeKind,
-            _names.GetBootName(member.Index),
-            _ => EtcdRendering.RenderSealedBoot(acceptedTarget, member.Index, _record.Incarnation)
+        new(V1ConfigMap.KubeKind, _names.GetBootName(member.Index), _ =>
+            EtcdRendering.RenderSealedBoot(acceptedTarget, member.Index, _record.Incarnation)
         )
         {
             CacheInputs = (new TargetValues(acceptedTarget), _record.Incarnation),

@@ -121,10 +121,7 @@ internal sealed class FaultWalk(
         foreach (var (stateKey, hasQuorum) in visitedStates)
         {
             // The stack yields the last state first, so a loss of quorum also marks every state that precedes it.
-            outcome = outcome with
-            {
-                LosesQuorum = outcome.LosesQuorum || !hasQuorum,
-            };
+            outcome = outcome with { LosesQuorum = outcome.LosesQuorum || !hasQuorum };
             _outcomeByStateKey[stateKey] = outcome;
         }
 

@@ -27,9 +27,13 @@ internal static class MemberFaults
         if (member.StatefulSet is not null)
         {
             yield return ("loses its StatefulSet", targetMember => MakeUnresponsive(targetMember) with { StatefulSet = null, Pod = null });
-            yield return (
-                "loses its StatefulSet and its volume",
-                targetMember => MakeUnresponsive(targetMember) with { StatefulSet = null, Pod = null, Claim = null }
+            yield return ("loses its StatefulSet and its volume", targetMember =>
+                MakeUnresponsive(targetMember) with
+                {
+                    StatefulSet = null,
+                    Pod = null,
+                    Claim = null,
+                }
             );
             yield return ("loses its StatefulSet but keeps its pod", targetMember => targetMember with { StatefulSet = null });
         }

@@ -62,9 +62,8 @@ internal sealed class EtcdReplacements(EtcdDesired desired, EtcdLive live)
     private static NewPod CreateNewPod(EtcdTarget target, int memberIndex)
     {
         var names = new EtcdNames(target.Cluster);
-        return new(
-            EtcdRendering.RenderStatefulSet(target, memberIndex, isVoter: true),
-            IsGenerated: name => name == names.GetBootName(memberIndex) || name == names.GetMemberSecretName(memberIndex)
+        return new(EtcdRendering.RenderStatefulSet(target, memberIndex, isVoter: true), IsGenerated: name =>
+            name == names.GetBootName(memberIndex) || name == names.GetMemberSecretName(memberIndex)
         );
     }
 

@@ -51,10 +51,8 @@ public sealed class PromtoolCheck : IDisposable
         _standalonePath = standalone?.Path;
         _versions = standalone is not null
             ? [PrometheusVersion.Parse(standalone.Version)]
-            : ConfigurationTool.ListVersions<PrometheusVersion>(
-                folder,
-                "promtool",
-                name => PrometheusVersion.TryParse(name, out var version) ? version : null
+            : ConfigurationTool.ListVersions<PrometheusVersion>(folder, "promtool", name =>
+                PrometheusVersion.TryParse(name, out var version) ? version : null
             );
     }
 

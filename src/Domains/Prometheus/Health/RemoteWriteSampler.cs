@@ -61,10 +61,7 @@ internal static class RemoteWriteSampler
         var failureCount = queue[FailedSamples] + queue[RetriedSamples];
 
         // Prometheus drops a batch that the endpoint rejects, and advances the queue as if it had sent the batch.
-        var problem = queue.Problem with
-        {
-            IsDataDropped = queue[FailedSamples] > 0 && !queue.IsBehind(BacklogSeconds),
-        };
+        var problem = queue.Problem with { IsDataDropped = queue[FailedSamples] > 0 && !queue.IsBehind(BacklogSeconds) };
         return new($"{queue.Name} {queue.Url}", problem, halfOfAttempts, failureCount);
     }
 

@@ -79,9 +79,8 @@ internal sealed class PrometheusCodec(KubernetesView view, UpstreamSets upstream
     public override ShardLive ReadShard(OwnObjects objects, PrometheusLive live, ServersDesired desired, int index)
     {
         var configurationSecret = objects.Secrets.GetValueOrDefault(live.Names.GetSecretName(index));
-        var jobs = JobSecrets.ReadIfComplete(
-            configurationSecret,
-            secretIndex => objects.Secrets.GetValueOrDefault(live.Names.GetJobSecret(index, secretIndex))
+        var jobs = JobSecrets.ReadIfComplete(configurationSecret, secretIndex =>
+            objects.Secrets.GetValueOrDefault(live.Names.GetJobSecret(index, secretIndex))
         );
         var hasAllJobFiles = jobs is not null;
         return new(index)

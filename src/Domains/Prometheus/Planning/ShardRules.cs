@@ -105,10 +105,10 @@ internal static class ShardRules
         }
 
         return ReplicaRules.DecideWaitForUnresponsiveReplica(
-                context,
-                context.Pods.UpToDateReplicas,
-                $"before stopping the pods in {surplusWorkloadName}"
-            )
+            context,
+            context.Pods.UpToDateReplicas,
+            $"before stopping the pods in {surplusWorkloadName}"
+        )
             ?? new Progress(
                 WaitKind.CatchUp,
                 $"the remaining replicas to discover their targets before the pods in {surplusWorkloadName} are stopped"

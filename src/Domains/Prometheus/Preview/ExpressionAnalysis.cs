@@ -337,9 +337,8 @@ internal sealed class ExpressionAnalysis
         if (vectorArgument is { IsSelector: true, Range.Length: var length } && length > TimeSpan.Zero)
         {
             var maxInterval = TwoSampleFunctions.Contains(function) ? length / 2 : length;
-            _inputs.UpdateSelectors(
-                inputsStart,
-                selector => selector.Window == length ? selector with { MaxInterval = maxInterval } : selector
+            _inputs.UpdateSelectors(inputsStart, selector =>
+                selector.Window == length ? selector with { MaxInterval = maxInterval } : selector
             );
         }
 

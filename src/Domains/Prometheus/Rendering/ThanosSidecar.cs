@@ -39,8 +39,8 @@ internal static class ThanosSidecar
         return new()
         {
             Name = ContainerName,
-            Image =
-                thanos["image"].NonEmptyText ?? $"{MonitoringManifest.DefaultThanosRepository}:v{ThanosBlocks.GetVersion(desired.Spec)}",
+            Image = thanos["image"].NonEmptyText
+                ?? $"{MonitoringManifest.DefaultThanosRepository}:v{ThanosBlocks.GetVersion(desired.Spec)}",
             ImagePullPolicy = desired.Spec["imagePullPolicy"].NonEmptyText,
             Args = ["sidecar", .. RenderArguments(desired, thanos)],
             Env = ToNullIfEmpty([

@@ -34,10 +34,8 @@ public static class PrometheusReport
         };
         var resources = ResultCache
             .For(desired.Manifest)
-            .GetOrCompute(
-                nameof(SelectedResourceReports),
-                (desired.ResourceCommits, live.Confirmed?.Digest, live.Rendered),
-                () => SelectedResourceReports.CreateReports(desired, live).ToImmutableArray()
+            .GetOrCompute(nameof(SelectedResourceReports), (desired.ResourceCommits, live.Confirmed?.Digest, live.Rendered), () =>
+                SelectedResourceReports.CreateReports(desired, live).ToImmutableArray()
             );
         return report.Create(decision, note) with
         {

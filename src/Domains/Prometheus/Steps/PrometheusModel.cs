@@ -102,17 +102,14 @@ public sealed class PrometheusModel(PrometheusDesired desired, PrometheusHashes 
     }
 
     private static PrometheusLive WithShardFiles(PrometheusLive live, int shardIndex, PrometheusFiles files, ServerStep.Publish step) =>
-        WithShard(
-            live,
-            shardIndex,
-            shard =>
-                shard with
-                {
-                    ConfigurationDigest = files.Shards[shardIndex].Digest,
-                    ConfigurationGeneration = GetNextGeneration(live),
-                    AdditionalFiles = [.. SimulateJobFiles(shard, files.GetJobs(shardIndex), step, GetNextGeneration(live))],
-                    Replicas = [.. shard.Replicas.Select(replica => replica with { CreatedAfterFiles = false })],
-                }
+        WithShard(live, shardIndex, shard =>
+            shard with
+            {
+                ConfigurationDigest = files.Shards[shardIndex].Digest,
+                ConfigurationGeneration = GetNextGeneration(live),
+                AdditionalFiles = [.. SimulateJobFiles(shard, files.GetJobs(shardIndex), step, GetNextGeneration(live))],
+                Replicas = [.. shard.Replicas.Select(replica => replica with { CreatedAfterFiles = false })],
+            }
         );
 
     /// <summary>

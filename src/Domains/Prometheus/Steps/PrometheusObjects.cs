@@ -62,11 +62,8 @@ internal sealed class PrometheusObjects(PrometheusDesired desired, PrometheusLiv
     {
         foreach (var (index, jobFile) in shard.AdditionalFiles.Index())
         {
-            yield return new MountedFiles(
-                V1Secret.KubeKind,
-                desired.Names.GetJobSecret(shard.Index, index),
-                jobFile.Digest,
-                generation => WrittenFiles.RenderJobSecret(desired, live, shard, index, generation)
+            yield return new MountedFiles(V1Secret.KubeKind, desired.Names.GetJobSecret(shard.Index, index), jobFile.Digest, generation =>
+                WrittenFiles.RenderJobSecret(desired, live, shard, index, generation)
             )
             {
                 Inputs = WrittenFiles.FindJobInputs(live, shard, index),

@@ -19,37 +19,35 @@ internal static class ValkeyModel
                 Certificate = id.Type == ObjectType.Certificate ? null : live.Certificate,
                 AdditionalRouted = id == ObjectId.AdditionalService ? live.Routed : live.AdditionalRouted,
             },
-            Write.KeepPod(var index, var kept) => live.WithMember(
-                index,
-                member =>
-                    member with
-                    {
-                        Pod = member.Pod! with { Hash = kept.DesiredHash, TemplateMemoryLimit = live.Record!.Spec.FormatMemoryLimit() },
-                    }
+            Write.KeepPod(var index, var kept) => live.WithMember(index, member =>
+                member with
+                {
+                    Pod = member.Pod! with { Hash = kept.DesiredHash, TemplateMemoryLimit = live.Record!.Spec.FormatMemoryLimit() },
+                }
             ),
-            Write.RouteReads(var index, var isIncluded, _) => live.WithMember(
-                index,
-                member => member with { Pod = member.Pod! with { ServesReads = isIncluded } }
+            Write.RouteReads(var index, var isIncluded, _) => live.WithMember(index, member =>
+                member with
+                {
+                    Pod = member.Pod! with { ServesReads = isIncluded },
+                }
             ),
             Write.Revert(var target) => WithoutDrift(live, target),
             Write.Delete(var id) when IsStranded(live, id) => live with { Terminating = live.Terminating.Add(id) },
             Write.Delete(var id) => live with { Objects = live.Objects.Remove(id) },
             Write.Route => PredictRoutedServices(live with { Routed = live.Primary.Index }),
-            Write.DeletePod(var index) when live.Slots[index].Pod is { IsStranded: true } pod => live.WithMember(
-                index,
-                member => member with { Pod = pod with { IsTerminating = true } }
+            Write.DeletePod(var index) when live.Slots[index].Pod is { IsStranded: true } pod => live.WithMember(index, member =>
+                member with
+                {
+                    Pod = pod with { IsTerminating = true },
+                }
             ),
             Write.DeletePod(var index) => WithoutDrift(live, $"Pod/{live.Names.GetPod(index)}")
-                .WithMember(
-                    index,
-                    member =>
-                        new(index)
-                        {
-                            Claim = member.Claim,
-                            StoresTlsLink = member.Server is { HasTlsLink: true },
-                            StoresOtherUsers = member.StoresOtherUsers,
-                        }
-                ),
+                .WithMember(index, member => new(index)
+                    {
+                        Claim = member.Claim,
+                        StoresTlsLink = member.Server is { HasTlsLink: true },
+                        StoresOtherUsers = member.StoresOtherUsers,
+                    }),
             Write.DeleteClaim(var index) => live.WithMember(index, member => member with { Claim = null }),
             Write.ExpandClaim(var index, var size) => live.WithMember(index, member => PredictExpandedClaim(member, size)),
             // A new primary neither repairs nor breaks the link of a stalled replica.
@@ -57,9 +55,11 @@ internal static class ValkeyModel
                 index,
                 member => member with { Server = member.Server! with { Follows = follows } }
             ),
-            Write.ToServer command => (live with { IsSettled = false }).WithMember(
-                command.Index,
-                member => member with { Server = PredictAfterWrite(member.Server!, command, live) }
+            Write.ToServer command => (live with { IsSettled = false }).WithMember(command.Index, member =>
+                member with
+                {
+                    Server = PredictAfterWrite(member.Server!, command, live),
+                }
             ),
             _ => throw new ArgumentOutOfRangeException(nameof(write)),
         };

@@ -31,26 +31,20 @@ internal static class ValkeyPlanner
             new("resume", RoleRules.DecideInterruptedOperation),
             new("fail-over", context => FailoverRules.Decide(context) as Decision<ValkeyStep>.Act),
             // A failed label waits for "await-reads", so that it does not starve the rules in between.
-            new(
-                "reads",
-                context => context.Live.FailedStep == nameof(RouteReads) ? null : ReadRules.Decide(context) as Decision<ValkeyStep>.Act
+            new("reads", context =>
+                context.Live.FailedStep == nameof(RouteReads) ? null : ReadRules.Decide(context) as Decision<ValkeyStep>.Act
             ),
             new("roles", RoleRules.DecideRoleRepair),
             // Accept a new manifest before objects and pods are repaired, because it may be their fix. "refuse" reports a refusal.
-            new(
-                "accept",
-                context => AcceptanceRules.Decide(context) is Decision<ValkeyStep>.Act act && context.MayRun(act.Step) ? act : null
+            new("accept", context =>
+                AcceptanceRules.Decide(context) is Decision<ValkeyStep>.Act act && context.MayRun(act.Step) ? act : null
             ),
             new("relieve-primary", RoleRules.DecideHandoverFromUnreadyPrimary),
-            new(
-                "objects",
-                context =>
-                    ObjectRules.DecideObjectApply(context) is var apply && ObjectRules.MayRunBeforeRepairs(context, apply) ? apply : null
+            new("objects", context =>
+                ObjectRules.DecideObjectApply(context) is var apply && ObjectRules.MayRunBeforeRepairs(context, apply) ? apply : null
             ),
-            new(
-                "revert",
-                context =>
-                    ObjectRules.DecideDriftRevert(context) is var revert && ObjectRules.MayRunBeforeRepairs(context, revert) ? revert : null
+            new("revert", context =>
+                ObjectRules.DecideDriftRevert(context) is var revert && ObjectRules.MayRunBeforeRepairs(context, revert) ? revert : null
             ),
             new("repair-pod", context => RolloutRules.DecideFailedPodReplacement(context) as Decision<ValkeyStep>.Act),
             // Volumes, users and settings change without a restart, so they do not wait for a rollout. A failed expansion waits for
@@ -63,10 +57,8 @@ internal static class ValkeyPlanner
             new("restore", context => DecideWaitOrVolumeExpansion(context, RestoreRules.Decide(context))),
             new("await-repair", context => DecideWaitOrVolumeExpansion(context, DecideRepairUnlessFailoverAwaitsApproval(context))),
             new("bootstrap", context => BootstrapRules.Decide(context) as Decision<ValkeyStep>.Act),
-            new(
-                "await-primary",
-                context =>
-                    DecideWaitOrVolumeExpansion(context, TemplateGuard.AddStoppedRolloutAdvice(context, FailoverRules.Decide(context)))
+            new("await-primary", context =>
+                DecideWaitOrVolumeExpansion(context, TemplateGuard.AddStoppedRolloutAdvice(context, FailoverRules.Decide(context)))
             ),
             // Roll out the accepted spec. A pod that already matches it is kept before the rollout would restart it. The refusal comes
             // before the rollout, because the refused manifest may withdraw the change in progress.
@@ -76,10 +68,8 @@ internal static class ValkeyPlanner
             new("roll-out", context => RolloutRules.Decide(context) as Decision<ValkeyStep>.Act),
             // Report what the bootstrap or the rollout waits for. The manifest counts as applied only after these waits.
             new("await-bootstrap", context => DecideWaitOrVolumeExpansion(context, BootstrapRules.Decide(context))),
-            new(
-                "await-members",
-                context =>
-                    DecideWaitOrVolumeExpansion(context, TemplateGuard.AddStoppedRolloutAdvice(context, RolloutRules.Decide(context)))
+            new("await-members", context =>
+                DecideWaitOrVolumeExpansion(context, TemplateGuard.AddStoppedRolloutAdvice(context, RolloutRules.Decide(context)))
             ),
             new("retry-volumes", ObjectRules.DecideVolumeExpansion),
             new("await-reads", ReadRules.Decide),
@@ -173,8 +163,7 @@ internal static class ValkeyPlanner
     /// <summary>A failover can end an outage without the repair, so its approval comes first.</summary>
     private static Decision<ValkeyStep>? DecideRepairUnlessFailoverAwaitsApproval(PlanningContext context)
     {
-        var repair =
-            ObjectRules.DecideObjectApply(context)
+        var repair = ObjectRules.DecideObjectApply(context)
             ?? ObjectRules.DecideDriftRevert(context)
             ?? RolloutRules.DecideFailedPodReplacement(context);
         if (repair is null)

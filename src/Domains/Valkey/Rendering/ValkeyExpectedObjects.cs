@@ -64,10 +64,7 @@ internal sealed class ValkeyExpectedObjects(ValkeyDesired desired, ValkeyLive li
         if (isObjectMissing)
         {
             // A revert cannot produce the content of a Secret.
-            var missingObjectFact = fact with
-            {
-                Reverts = fact.Reverts && !isSecret,
-            };
+            var missingObjectFact = fact with { Reverts = fact.Reverts && !isSecret };
             return record is { IsApplied: true, IsDeleted: false }
                 ? missingObjectFact
                 : DriftFact.CreateNotChecked(fact.Target, "", "it is being created");

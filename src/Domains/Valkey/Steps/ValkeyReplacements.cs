@@ -37,9 +37,8 @@ internal static class ValkeyReplacements
     private static NewPod DescribePod(ValkeyDesired desired, ValkeyRecord record, int memberIndex)
     {
         var names = new ValkeyNames(desired.Cluster);
-        return new(
-            new ValkeyRendering(desired, record).RenderStatefulSet(memberIndex, existing: null),
-            IsGenerated: name => name == names.Settings || name == names.Secret || name == names.Certificate
+        return new(new ValkeyRendering(desired, record).RenderStatefulSet(memberIndex, existing: null), IsGenerated: name =>
+            name == names.Settings || name == names.Secret || name == names.Certificate
         );
     }
 

@@ -237,8 +237,7 @@ public sealed partial class Reflector<T>(
             continueToken = page.Continue;
         } while (continueToken is not null);
 
-        _resumeVersion =
-            version
+        _resumeVersion = version
             ?? throw new ApiResponseException(HttpStatusCode.OK, $"Cannot watch {collection}: the list response has no resourceVersion");
         missingKinds.ReportServed(collection.Resource);
         _isKindServed = true;

@@ -109,9 +109,8 @@ public abstract class PodComparison(ServersDesired desired, ServersLive live, Se
     /// restart request.
     /// </summary>
     public IEnumerable<(ShardLive Shard, ReplicaLive Replica)> UpToDateReplicas =>
-        FilterReplicas(
-            RetainedShards,
-            (shard, replica) => !replica.Terminating && !IsIgnoredAgent(replica) && replica.TemplateHash == shard.Set!.TemplateHash
+        FilterReplicas(RetainedShards, (shard, replica) =>
+            !replica.Terminating && !IsIgnoredAgent(replica) && replica.TemplateHash == shard.Set!.TemplateHash
         );
 
     /// <summary>
@@ -120,17 +119,14 @@ public abstract class PodComparison(ServersDesired desired, ServersLive live, Se
     /// replacement StatefulSet.
     /// </summary>
     public IEnumerable<(ShardLive Shard, ReplicaLive Replica)> ManagedReplicas =>
-        FilterReplicas(
-            live.Shards.Where(shard => !desired.IsBeingRemoved(shard) && shard.Set is not { IsUpstream: true }),
-            (_, replica) => replica is { Terminating: false, IsNodeUnresponsive: false, TemplateHash: not null }
+        FilterReplicas(live.Shards.Where(shard => !desired.IsBeingRemoved(shard) && shard.Set is not { IsUpstream: true }), (_, replica) =>
+            replica is { Terminating: false, IsNodeUnresponsive: false, TemplateHash: not null }
         );
 
     /// <summary>The replicas that are due for a restart.</summary>
     public IEnumerable<(ShardLive Shard, ReplicaLive Replica)> OutdatedReplicas =>
-        FilterReplicas(
-            RetainedShards,
-            (shard, replica) =>
-                !replica.Terminating && !IsIgnoredAgent(replica) && replica.Ordinal < shard.Set!.Replicas && IsOutdated(shard, replica)
+        FilterReplicas(RetainedShards, (shard, replica) =>
+            !replica.Terminating && !IsIgnoredAgent(replica) && replica.Ordinal < shard.Set!.Replicas && IsOutdated(shard, replica)
         );
 
     /// <summary>

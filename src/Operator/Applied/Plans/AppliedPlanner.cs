@@ -167,13 +167,7 @@ internal sealed class AppliedPlanner(
         else if (effect.DeleteWithUid is not null && draft.Simulation is { IsStopped: true, Stop: { } blocker })
         {
             // The blocker hides the UID from the plan, but does not keep the loop from deleting the cluster.
-            var simulation = draft.Simulation with
-            {
-                Steps = [],
-                Summary = default,
-                Verdict = PlanVerdict.NothingToDo,
-                Stop = null,
-            };
+            var simulation = draft.Simulation with { Steps = [], Summary = default, Verdict = PlanVerdict.NothingToDo, Stop = null };
             draft = new(simulation, [new() { NotChecked = [$"the steps that delete {manifest.Key}: {blocker.Reason}"] }]);
         }
 

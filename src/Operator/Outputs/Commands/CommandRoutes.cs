@@ -67,18 +67,14 @@ internal sealed class CommandRoutes(
         routes.MapGet(Settings, (HttpContext context) => Results.Text(RenderSettings(ViewerFilter.GetViewer(context)), "application/yaml"));
         routes.MapGet("/api/settings/{protocol?}", RejectOtherProtocol);
         routes.MapGet(Refresh, (HttpContext context, string? cluster, string? @namespace) => RefreshAsync(context, cluster, @namespace));
-        routes.MapGet(
-            $"{Cluster}/{Explanation}",
-            (HttpContext context, string domain, string @namespace, string name) => ServeExplanation(context, new(domain, @namespace, name))
+        routes.MapGet($"{Cluster}/{Explanation}", (HttpContext context, string domain, string @namespace, string name) =>
+            ServeExplanation(context, new(domain, @namespace, name))
         );
-        routes.MapGet(
-            $"{Cluster}/{Plan}",
-            (HttpContext context, string domain, string @namespace, string name, bool? verbose) =>
-                ServePlan(context, new(domain, @namespace, name), isVerbose: verbose ?? false)
+        routes.MapGet($"{Cluster}/{Plan}", (HttpContext context, string domain, string @namespace, string name, bool? verbose) =>
+            ServePlan(context, new(domain, @namespace, name), isVerbose: verbose ?? false)
         );
-        routes.MapGet(
-            $"{Cluster}/{Drift}",
-            (HttpContext context, string domain, string @namespace, string name) => ServeDrift(context, new(domain, @namespace, name))
+        routes.MapGet($"{Cluster}/{Drift}", (HttpContext context, string domain, string @namespace, string name) =>
+            ServeDrift(context, new(domain, @namespace, name))
         );
     }
 

@@ -24,8 +24,8 @@ internal sealed class AppliedConditions(bool hasApproveField)
     /// <summary>Returns all conditions of the object, including the report's own.</summary>
     public ImmutableArray<Condition> TrackAndCreate(ClusterReport report, CustomObject live, DateTimeOffset now)
     {
-        var available =
-            report.Conditions.FirstOrDefault(condition => condition.Type == "Ready") ?? new("Ready", null, "NotSeen", report.Summary);
+        var available = report.Conditions.FirstOrDefault(condition => condition.Type == "Ready")
+            ?? new("Ready", null, "NotSeen", report.Summary);
         Condition? completion = new(Completed, true, "Applied", $"Revision {report.Revision} has been fully applied");
         var previousCompletion = FindCompletion(live);
         var problem = FindProblem(report, available, wasCompleted: previousCompletion == completion);

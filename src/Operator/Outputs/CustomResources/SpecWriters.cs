@@ -95,8 +95,7 @@ internal static class SpecWriters
         entry.Operation == "Update" && FindFields(entry, "f:metadata", "f:annotations", $"f:{LastApplied}") is not null;
 
     private static JsonElement? FindFields(V1ManagedFieldsEntry entry, params string[] path) =>
-        path.Aggregate(
-            entry.FieldsV1 as JsonElement?,
-            (set, name) => set is { ValueKind: JsonValueKind.Object } parent && parent.TryGetProperty(name, out var child) ? child : null
+        path.Aggregate(entry.FieldsV1 as JsonElement?, (set, name) =>
+            set is { ValueKind: JsonValueKind.Object } parent && parent.TryGetProperty(name, out var child) ? child : null
         );
 }

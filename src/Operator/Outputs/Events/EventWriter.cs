@@ -92,8 +92,7 @@ internal sealed partial class EventWriter(
         return new()
         {
             Metadata = new() { GenerateName = $"{clusterEvent.Cluster.Name}.", NamespaceProperty = clusterEvent.Cluster.Namespace },
-            InvolvedObject =
-                reference
+            InvolvedObject = reference
                 ?? new()
                 {
                     ApiVersion = kind.ApiVersion,

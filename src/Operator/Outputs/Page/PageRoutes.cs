@@ -37,8 +37,10 @@ internal sealed class PageRoutes(
 
     private const string Html = "text/html; charset=utf-8";
 
-    internal static readonly string Version =
-        typeof(PageRoutes).Assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>()?.InformationalVersion.Split('+')[0] ?? "";
+    internal static readonly string Version = typeof(PageRoutes)
+        .Assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>()
+        ?.InformationalVersion.Split('+')[0]
+        ?? "";
 
     private static readonly Lazy<byte[]> Style = new(() => ReadResource("page.css"));
     private static readonly Lazy<byte[]> Script = new(() => ReadResource("page.js"));
@@ -69,18 +71,14 @@ internal sealed class PageRoutes(
         var viewerRoutes = pages.MapGroup("").AddEndpointFilter(viewers).AddEndpointFilter(ForwardToLeaderAsync);
         _reports.Map(viewerRoutes);
         _commands.Map(viewerRoutes);
-        viewerRoutes.MapGet(
-            PageLinks.Overview,
-            (HttpContext context, string? q, string? phase) => RenderOverviewAsync(context, OverviewFilter.Parse(q, phase))
+        viewerRoutes.MapGet(PageLinks.Overview, (HttpContext context, string? q, string? phase) =>
+            RenderOverviewAsync(context, OverviewFilter.Parse(q, phase))
         );
-        viewerRoutes.MapGet(
-            "/clusters/{domain}/{namespace}/{name}",
-            (HttpContext context, string domain, string @namespace, string name) =>
-                RenderClusterPageAsync(context, new(domain, @namespace, name))
+        viewerRoutes.MapGet("/clusters/{domain}/{namespace}/{name}", (HttpContext context, string domain, string @namespace, string name) =>
+            RenderClusterPageAsync(context, new(domain, @namespace, name))
         );
-        viewerRoutes.MapGet(
-            "/pulls/{repository}/{number}",
-            (HttpContext context, string repository, string number) => RenderPullPageAsync(context, repository, number)
+        viewerRoutes.MapGet("/pulls/{repository}/{number}", (HttpContext context, string repository, string number) =>
+            RenderPullPageAsync(context, repository, number)
         );
     }
 

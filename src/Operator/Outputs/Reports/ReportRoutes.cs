@@ -24,10 +24,8 @@ internal sealed class ReportRoutes(string operatorId, string version, string con
 
     public void Map(IEndpointRouteBuilder routes)
     {
-        routes.MapGet(
-            Status,
-            (HttpContext context, string? revision) =>
-                Results.Json(CreateStatus(ViewerFilter.GetViewer(context), revision), OperatorStatusDto.Json)
+        routes.MapGet(Status, (HttpContext context, string? revision) =>
+            Results.Json(CreateStatus(ViewerFilter.GetViewer(context), revision), OperatorStatusDto.Json)
         );
     }
 

@@ -8,9 +8,8 @@ namespace GitOpsOperator.Operator.PullRequests.Changes;
 internal sealed class ProposedTruncations(GitMirror mirror, ManifestReader reader, string targetRevision, string tree)
 {
     public TruncatedFiles AfterMerge { get; } =
-        new(
-            reader,
-            path => mirror.ReadFileOfTree(tree, path) is { } file ? mirror.ReadFileVersions(targetRevision, path).Prepend(file) : []
+        new(reader, path =>
+            mirror.ReadFileOfTree(tree, path) is { } file ? mirror.ReadFileVersions(targetRevision, path).Prepend(file) : []
         );
 
     /// <summary>

@@ -202,8 +202,7 @@ internal sealed class RolloutStatuses(
     {
         OptionalRequest CreateRequest(string action) =>
             new(settings.Repository, $"{action} of commit {PlanText.ShortenCommit(commit.Id)}", time, logger);
-        return _cachesByCommit[commit.Id] =
-            _cachesByCommit.GetValueOrDefault(commit.Id)
+        return _cachesByCommit[commit.Id] = _cachesByCommit.GetValueOrDefault(commit.Id)
             ?? new(CreateRequest("set the status"), CreateRequest("comment on the failure"), new(time.GetUtcNow()));
     }
 

@@ -69,9 +69,8 @@ public sealed class BackupCatalog(IEnumerable<StoredBackup> newestFirst)
 
     public BackupCatalog Add(StoredBackup newBackup, int keep, SnapshotRetention? retention)
     {
-        var remainingBackups = Backups.Zip(
-            ApplyRetention(keep, retention, newBackup.TakenAt, newBackup.Kind),
-            (backup, survivor) => ForgetPrunedLocations(backup, survivor, newBackup)
+        var remainingBackups = Backups.Zip(ApplyRetention(keep, retention, newBackup.TakenAt, newBackup.Kind), (backup, survivor) =>
+            ForgetPrunedLocations(backup, survivor, newBackup)
         );
         return new([newBackup, .. UpdateProtection([.. remainingBackups], newBackup)]);
     }

@@ -86,8 +86,7 @@ public sealed class RetentionChange(BackupCatalog catalog, RetentionPolicy previ
 
     /// <summary>Assumes that the next backup starts a new day, week and month.</summary>
     private IEnumerable<StoredBackup> Prune(RetentionPolicy policy, int keep) =>
-        catalog.Backups.Zip(
-            catalog.ApplyRetention(keep, policy.Retain, _existing[0].TakenAt.AddMonths(1)),
-            (backup, survivor) => policy.Prunes(backup.Store) ? survivor : survivor with { Object = backup.Object }
+        catalog.Backups.Zip(catalog.ApplyRetention(keep, policy.Retain, _existing[0].TakenAt.AddMonths(1)), (backup, survivor) =>
+            policy.Prunes(backup.Store) ? survivor : survivor with { Object = backup.Object }
         );
 }

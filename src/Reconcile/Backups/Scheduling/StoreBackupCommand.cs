@@ -27,8 +27,7 @@ public static class StoreBackupCommand
         command.SetAction(
             async (parseResult, cancellationToken) =>
             {
-                var file =
-                    JsonSerializer.Deserialize<BackupFile>(parseResult.GetRequiredValue(requestArgument))
+                var file = JsonSerializer.Deserialize<BackupFile>(parseResult.GetRequiredValue(requestArgument))
                     ?? throw new CommandException("missing request");
                 var objectStore = parseResult.GetValue(storeOption) is { } json ? StoreCommands.ParseStore(json) : null;
                 var storedBackup = await file.StoreAndPruneAsync(objectStore, cancellationToken);

@@ -7,8 +7,7 @@ public sealed record ManifestTemplate(string Domain, string Name, Func<string> T
 {
     public static string ReadResource(Type domainType, string name)
     {
-        using var stream =
-            domainType.Assembly.GetManifestResourceStream(name)
+        using var stream = domainType.Assembly.GetManifestResourceStream(name)
             ?? throw new ArgumentException($"Missing embedded resource {name}", nameof(name));
         using var reader = new StreamReader(stream);
         return reader.ReadToEnd();

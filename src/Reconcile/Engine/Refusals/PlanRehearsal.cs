@@ -104,8 +104,7 @@ internal sealed class PlanRehearsal
     /// <summary>Returns the reason why a trial pod could not be created. An approval skips the trial.</summary>
     public PodProblem? FindTrialProblem()
     {
-        var problem =
-            _writes.FailingPods.Find(failure => IsTrial(failure.Write))?.Problem
+        var problem = _writes.FailingPods.Find(failure => IsTrial(failure.Write))?.Problem
             ?? DescribeShortages(_peaksWithTrials.Where(peak => !_peaks.Exists(other => other.Demand == peak.Demand))).FirstOrDefault();
         return problem is null ? null : new(PodVerdict.MayFail, $"cannot create a trial pod: {problem.Reason}", problem.Fix);
     }

@@ -31,8 +31,7 @@ internal sealed class PodMatcher(SourceTemplates templates, ClaimDrift claims)
             return null;
         }
 
-        var source =
-            templates.GetAndCacheKnownTemplate(revision).Template
+        var source = templates.GetAndCacheKnownTemplate(revision).Template
             ?? (await templates.GetOrFetchTemplateAsync(revision, cancellationToken)).Template;
         return source is not null && TemplateMatch.AreSame(proposed, source) ? match : null;
     }

@@ -46,23 +46,16 @@ public sealed partial class OwnedObjects
         CancellationToken cancellationToken
     )
     {
-        var pods = await CallApiAsync(
-            $"list the pods for {workloadKind}/{workloadKey}",
-            () =>
-                client.CoreV1.ListNamespacedPodAsync(
-                    workloadKey.Namespace,
-                    labelSelector: podSelector,
-                    cancellationToken: cancellationToken
-                )
+        var pods = await CallApiAsync($"list the pods for {workloadKind}/{workloadKey}", () =>
+            client.CoreV1.ListNamespacedPodAsync(workloadKey.Namespace, labelSelector: podSelector, cancellationToken: cancellationToken)
         );
         bool LacksLabels(V1Pod candidate) => labels.Any(label => candidate.GetLabel(label.Key) != label.Value);
         foreach (var pod in pods.Items.Where(LacksLabels))
         {
             var podKey = ObjectKey.From(pod);
             var patch = new V1Patch(new { metadata = new { uid = pod.Metadata.Uid, labels } }, V1Patch.PatchType.MergePatch);
-            var labeledPod = await SendWriteAsync(
-                $"label Pod/{podKey}",
-                () => Kinds.Pods.PatchAsync(podKey, patch, force: null, cancellationToken)
+            var labeledPod = await SendWriteAsync($"label Pod/{podKey}", () =>
+                Kinds.Pods.PatchAsync(podKey, patch, force: null, cancellationToken)
             );
             await _watches.WaitForWriteAsync(Kinds.Pods.Cache, podKey, labeledPod, cancellationToken);
         }

@@ -35,16 +35,14 @@ public sealed partial class OwnedObjects
         var renamedCopy = ObjectCopy.Rename(ObjectMetadata.Current.AddTo(replacement), $"{key.Name}-next");
         try
         {
-            await SendWriteAsync(
-                $"replace StatefulSet/{key}",
-                () =>
-                    client.AppsV1.CreateNamespacedStatefulSetAsync(
-                        renamedCopy,
-                        key.Namespace,
-                        dryRun: "All",
-                        fieldManager: ObjectLabels.FieldManager,
-                        cancellationToken: cancellationToken
-                    )
+            await SendWriteAsync($"replace StatefulSet/{key}", () =>
+                client.AppsV1.CreateNamespacedStatefulSetAsync(
+                    renamedCopy,
+                    key.Namespace,
+                    dryRun: "All",
+                    fieldManager: ObjectLabels.FieldManager,
+                    cancellationToken: cancellationToken
+                )
             );
         }
         catch (KubernetesCallException exception) when (exception.Message.Contains("exceeded quota", StringComparison.Ordinal))

@@ -58,9 +58,8 @@ public sealed partial class OwnedObjects(IKubernetes client, KubernetesView view
         var liveObject = await ReadAndReclaimAsync(kind, desired, cancellationToken);
         desired.Metadata.ResourceVersion = liveObject?.Metadata.ResourceVersion;
         var payload = liveObject is null ? desired : AdmissionChanges.KeepImmutableFields(desired, liveObject);
-        return await SendWriteAsync(
-            $"apply {kind.Kind}/{key}",
-            () => kind.PatchAsync(key, ApplyPatch.Create(payload), force: liveObject is not null, cancellationToken)
+        return await SendWriteAsync($"apply {kind.Kind}/{key}", () =>
+            kind.PatchAsync(key, ApplyPatch.Create(payload), force: liveObject is not null, cancellationToken)
         );
     }
 
@@ -106,15 +105,13 @@ public sealed partial class OwnedObjects(IKubernetes client, KubernetesView view
         var key = ObjectKey.From(claim);
         try
         {
-            var createdClaim = await SendWriteAsync(
-                $"create {Kinds.Claims.Kind}/{key}",
-                () =>
-                    client.CoreV1.CreateNamespacedPersistentVolumeClaimAsync(
-                        ObjectMetadata.Current.AddTo(claim),
-                        key.Namespace,
-                        fieldManager: ObjectLabels.FieldManager,
-                        cancellationToken: cancellationToken
-                    )
+            var createdClaim = await SendWriteAsync($"create {Kinds.Claims.Kind}/{key}", () =>
+                client.CoreV1.CreateNamespacedPersistentVolumeClaimAsync(
+                    ObjectMetadata.Current.AddTo(claim),
+                    key.Namespace,
+                    fieldManager: ObjectLabels.FieldManager,
+                    cancellationToken: cancellationToken
+                )
             );
             await _watches.WaitForWriteAsync(Kinds.Claims.Cache, key, createdClaim, cancellationToken);
         }
@@ -189,9 +186,8 @@ public sealed partial class OwnedObjects(IKubernetes client, KubernetesView view
             Metadata = new V1ObjectMeta { Name = key.Name, NamespaceProperty = key.Namespace },
             DeleteOptions = new V1DeleteOptions { Preconditions = new V1Preconditions { Uid = uid } },
         };
-        await SendDeletionAsync(
-            $"evict Pod/{key}",
-            () => client.CoreV1.CreateNamespacedPodEvictionAsync(eviction, key.Name, key.Namespace, cancellationToken: cancellationToken)
+        await SendDeletionAsync($"evict Pod/{key}", () =>
+            client.CoreV1.CreateNamespacedPodEvictionAsync(eviction, key.Name, key.Namespace, cancellationToken: cancellationToken)
         );
         await _watches.WaitForDeletionAsync(Kinds.Pods.Cache, key, uid, cancellationToken);
     }
@@ -221,21 +217,17 @@ public sealed partial class OwnedObjects(IKubernetes client, KubernetesView view
     /// Reads an object directly from the API server, bypassing the watch cache. Returns null if the object does not exist.
     /// </summary>
     public static Task<T?> FindAsync<T>(WritableKind<T> kind, ObjectKey key, CancellationToken cancellationToken)
-        where T : class, IKubernetesObject<V1ObjectMeta> =>
-        CallApiAsync(
-            $"read {kind.Kind}/{key}",
-            async () =>
+        where T : class, IKubernetesObject<V1ObjectMeta> => CallApiAsync($"read {kind.Kind}/{key}", async () =>
+        {
+            try
             {
-                try
-                {
-                    return await kind.ReadAsync(key, cancellationToken);
-                }
-                catch (HttpOperationException exception) when (exception.Response.StatusCode == HttpStatusCode.NotFound)
-                {
-                    return null;
-                }
+                return await kind.ReadAsync(key, cancellationToken);
             }
-        );
+            catch (HttpOperationException exception) when (exception.Response.StatusCode == HttpStatusCode.NotFound)
+            {
+                return null;
+            }
+        });
 
     /// <summary>
     /// Runs a read and a write, and retries both after a conflict. Kubelets and controllers can update an object's status at any time.
@@ -267,23 +259,19 @@ public sealed partial class OwnedObjects(IKubernetes client, KubernetesView view
     }
 
     /// <summary>Sends a deletion or eviction. Succeeds if the object no longer exists.</summary>
-    private async Task SendDeletionAsync(string operation, Func<Task> call) =>
-        await SendWriteAsync<object?>(
-            operation,
-            async () =>
+    private async Task SendDeletionAsync(string operation, Func<Task> call) => await SendWriteAsync<object?>(operation, async () =>
+        {
+            try
             {
-                try
-                {
-                    await call();
-                }
-                catch (HttpOperationException exception) when (exception.Response.StatusCode == HttpStatusCode.NotFound)
-                {
-                    // The object is already deleted.
-                }
-
-                return null;
+                await call();
             }
-        );
+            catch (HttpOperationException exception) when (exception.Response.StatusCode == HttpStatusCode.NotFound)
+            {
+                // The object is already deleted.
+            }
+
+            return null;
+        });
 
     private static async Task<T> CallApiAsync<T>(string operation, Func<Task<T>> call)
     {

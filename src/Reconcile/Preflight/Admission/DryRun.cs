@@ -160,11 +160,8 @@ internal sealed partial class DryRun(Surroundings surroundings)
         where T : class
     {
         var quotas = await surroundings.ListAsync<V1ResourceQuota>(subject: null) ?? [];
-        var (admitted, error) = await surroundings.SendCachedAsync(
-            operation,
-            inputs,
-            requestAsync,
-            failure => ChooseLifetime(failure, quotas)
+        var (admitted, error) = await surroundings.SendCachedAsync(operation, inputs, requestAsync, failure =>
+            ChooseLifetime(failure, quotas)
         );
         if (error is null)
         {

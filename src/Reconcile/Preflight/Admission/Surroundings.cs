@@ -92,7 +92,7 @@ internal sealed class Surroundings(IKubernetes client, string namespaceName, Req
     {
         var liveRanges = await ListAsync<V1LimitRange>(subject: null) ?? [];
         return ListProposed<V1LimitRange>()
-                .FirstOrDefault(range => !liveRanges.Any(live => live.Name() == range.Name() && LimitRanges.AreEquivalent(live, range)))
+            .FirstOrDefault(range => !liveRanges.Any(live => live.Name() == range.Name() && LimitRanges.AreEquivalent(live, range)))
             ?? liveRanges.FirstOrDefault(IsRemoved);
     }
 

@@ -55,10 +55,8 @@ internal sealed record TrialResources(string CpuRequest, string MemoryRequest, s
     {
         foreach (var (resourceName, _) in ListAllContainers(newPodSpec).SelectMany(ListRequests))
         {
-            var requestIncrease = ComputeIncrease(
-                newPodSpec,
-                releasedPodSpec,
-                container => GetAmount(ListRequests(container), resourceName)
+            var requestIncrease = ComputeIncrease(newPodSpec, releasedPodSpec, container =>
+                GetAmount(ListRequests(container), resourceName)
             );
             var limitIncrease = ComputeIncrease(newPodSpec, releasedPodSpec, container => GetAmount(ListLimits(container), resourceName));
             RaiseToMinimum(serverResources.Requests, resourceName, requestIncrease);
@@ -70,9 +68,8 @@ internal sealed record TrialResources(string CpuRequest, string MemoryRequest, s
     {
         // A container that a webhook has injected into the current pod is also injected into its replacement.
         var newContainerNames = ListAllContainers(newPodSpec).Select(container => container.Name).ToHashSet();
-        var releasedAmount = ComputePodTotal(
-            releasedPodSpec,
-            container => newContainerNames.Contains(container.Name) ? getAmount(container) : 0
+        var releasedAmount = ComputePodTotal(releasedPodSpec, container =>
+            newContainerNames.Contains(container.Name) ? getAmount(container) : 0
         );
         return ComputePodTotal(newPodSpec, getAmount) - releasedAmount;
     }

@@ -32,8 +32,7 @@ public sealed partial class GitMirror
     public RevisionFiles ReadPullRequestFiles(string treeId, string displayName, Action<long>? chargeBytes = null) =>
         _repository.Read(repository =>
         {
-            var root =
-                repository.Lookup<Tree>(treeId)
+            var root = repository.Lookup<Tree>(treeId)
                 ?? throw new IOException($"Cannot find tree {treeId} in the mirror {repository.Info.Path}.");
             return ReadOrRenderManifests(repository, root, CreateRenderRequest(displayName) with { IsPullRequest = true }, chargeBytes);
         });

@@ -12,10 +12,8 @@ internal static class OpenPgpSelfSignatures
     public static DateTimeOffset? FindExpiry(PgpPublicKey primaryKey)
     {
         // A direct-key signature takes precedence over the certifications of user IDs.
-        var directSignature = FindNewestValidSignature(
-            primaryKey.GetSignaturesOfType(PgpSignature.DirectKey),
-            primaryKey,
-            signature => signature.VerifyCertification(primaryKey)
+        var directSignature = FindNewestValidSignature(primaryKey.GetSignaturesOfType(PgpSignature.DirectKey), primaryKey, signature =>
+            signature.VerifyCertification(primaryKey)
         );
         var certifications = primaryKey
             .GetUserIds()
@@ -33,10 +31,8 @@ internal static class OpenPgpSelfSignatures
 
     /// <returns>The newest binding signature, or null if the primary key has not signed the subkey.</returns>
     public static PgpSignature? FindBinding(PgpPublicKey subkey, PgpPublicKey primaryKey) =>
-        FindNewestValidSignature(
-            subkey.GetSignaturesOfType(PgpSignature.SubkeyBinding),
-            primaryKey,
-            signature => signature.VerifyCertification(primaryKey, subkey)
+        FindNewestValidSignature(subkey.GetSignaturesOfType(PgpSignature.SubkeyBinding), primaryKey, signature =>
+            signature.VerifyCertification(primaryKey, subkey)
         );
 
     /// <returns>The key expiration time that the signature specifies, or null if it specifies no expiration.</returns>

@@ -15,8 +15,7 @@ internal static class SshKeygen
     /// <exception cref="IOException">The program failed to start or timed out.</exception>
     public static async Task<SshKeygenResult> RunAsync(string[] arguments, string input, CancellationToken cancellationToken)
     {
-        var program =
-            ProgramFile.Find("ssh-keygen")
+        var program = ProgramFile.Find("ssh-keygen")
             ?? throw new IOException("cannot create or verify signatures: ssh-keygen was not found in PATH. Install the OpenSSH client");
         var command = new ChildCommand(program, ["-Y", .. arguments])
         {

@@ -85,8 +85,7 @@ internal sealed class SetGenerators(SourceTree tree, SourceMatcher matcher, SetP
 
     private string? FindGitObstacle(YamlNode git, IEnumerable<string> directoryPatterns)
     {
-        var obstacle =
-            inheritedParameters.SkipReason
+        var obstacle = inheritedParameters.SkipReason
             ?? matcher.ExplainOtherRepository(git.GetText("repoURL"))
             ?? matcher.ExplainOtherRevision(git.GetText("revision"));
         if (obstacle is null && directoryPatterns.Any(FolderClaims.IsTemplated))

@@ -174,16 +174,12 @@ internal sealed partial class ArgoRelease(ReleaseCatalog catalog, DeliveryManife
 
     private string ExpandVariables(string text) =>
         VariablePattern()
-            .Replace(
-                text,
-                match =>
-                    match.Groups["name"].Value switch
-                    {
-                        "ARGOCD_APP_NAME" => application.Name,
-                        "ARGOCD_APP_NAMESPACE" => release.Id.Namespace,
-                        _ => release.MarkUnknownValues(match.Value, application with { UnresolvedExpressions = [match.Value] }),
-                    }
-            );
+            .Replace(text, match => match.Groups["name"].Value switch
+                {
+                    "ARGOCD_APP_NAME" => application.Name,
+                    "ARGOCD_APP_NAMESPACE" => release.Id.Namespace,
+                    _ => release.MarkUnknownValues(match.Value, application with { UnresolvedExpressions = [match.Value] }),
+                });
 
     [GeneratedRegex(@"(?<!\\),", RegexOptions.CultureInvariant)]
     private static partial Regex UnescapedCommaPattern();

@@ -32,8 +32,8 @@ internal static partial class ChartRules
             )
             {
                 var chart = parts["chart"].Value;
-                var values = valuesByChart[chart] =
-                    valuesByChart.GetValueOrDefault(chart) ?? ChartArchive.ReadYaml(files, $"{chart}values.yaml");
+                var values = valuesByChart[chart] = valuesByChart.GetValueOrDefault(chart)
+                    ?? ChartArchive.ReadYaml(files, $"{chart}values.yaml");
                 var defaults = ValuePattern().Matches(text).Select(match => values.Find(match.Groups[1].Value.Split('.')));
                 textsByPath[path] = text + string.Concat(defaults.Select(ReleaseDefinition.JoinScalars));
             }

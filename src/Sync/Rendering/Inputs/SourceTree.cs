@@ -128,8 +128,8 @@ internal sealed class SourceTree(SourceEntry root, RepositoryLimits limits, Mani
         }
 
         var entry = Find(path)!;
-        var size =
-            entry.Size ?? throw new CorruptMirrorException($"The local Git mirror is missing the content of {Redaction.Sanitize(path)}.");
+        var size = entry.Size
+            ?? throw new CorruptMirrorException($"The local Git mirror is missing the content of {Redaction.Sanitize(path)}.");
         CountReadAgainstLimits(path, size);
         var (blobId, content) = entry.Read();
         _blobIdsByPath[path] = blobId;

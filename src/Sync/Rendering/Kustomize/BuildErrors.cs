@@ -29,8 +29,9 @@ internal static partial class BuildErrors
 
     public static BuildException CreateException(SourceTree tree, Kustomization root, string error)
     {
-        var location =
-            LocateSyntaxError(tree, root, error) ?? LocateMentionedPatch(tree, root, error) ?? LocateMentionedResource(tree, root, error);
+        var location = LocateSyntaxError(tree, root, error)
+            ?? LocateMentionedPatch(tree, root, error)
+            ?? LocateMentionedResource(tree, root, error);
         var hint =
             Mentions(error, "replace operation does not apply") && Mentions(error, "missing key")
                 ? ". Unlike the official releases, Debian's Kustomize cannot replace a missing key. Use op: add"

@@ -16,8 +16,7 @@ internal sealed class KustomizationLoader(SourceTree tree)
             return cachedKustomization;
         }
 
-        var name =
-            Kustomization.FindFileName(tree.Find(folder)!)
+        var name = Kustomization.FindFileName(tree.Find(folder)!)
             ?? throw new BuildException(
                 reference,
                 $"cannot build: the folder {DisplayText.Quote(tree.ToDisplay(folder))} has no kustomization.yaml. "

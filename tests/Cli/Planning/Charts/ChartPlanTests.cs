@@ -78,14 +78,11 @@ public sealed class ChartPlanTests : IAsyncLifetime
         _world.Commit("flux/source.yaml", _ => DefineSource(_server));
         _world.Commit("flux/stack.yaml", _ => Define("stack", ""));
         _world.Commit("flux/app.yaml", _ => Define("app", ""));
-        var host = await _world.StartOperatorAsync(
-            "operator",
-            configure: configuration =>
-            {
-                var options = configuration.Modules.Select(module => module.Options?.Values).OfType<PrometheusOptions>().Single();
-                (options.Enabled, options.ObjectsFromCluster) = (true, true);
-            }
-        );
+        var host = await _world.StartOperatorAsync("operator", configure: configuration =>
+        {
+            var options = configuration.Modules.Select(module => module.Options?.Values).OfType<PrometheusOptions>().Single();
+            (options.Enabled, options.ObjectsFromCluster) = (true, true);
+        });
         ClusterReport? FindReport() => OperatorWorld.State(host).Clusters.Find("platform", new("prometheus", "default", "main"));
         await OperatorWorld.UntilAsync(
             () => Task.FromResult(FindReport()?.Phase == ClusterPhase.Converged),

@@ -22,9 +22,8 @@ public sealed class UnreadFileTests
     public async Task Headline_names_a_change_that_the_plan_did_not_read(string path, string content, string headline)
     {
         await using var world = await OperatorWorld.StartAsync();
-        world.Commit(
-            "servers/main.yaml",
-            _ => "apiVersion: monitoring.coreos.com/v1\nkind: Prometheus\nmetadata: {name: main}\nspec: {}\n"
+        world.Commit("servers/main.yaml", _ =>
+            "apiVersion: monitoring.coreos.com/v1\nkind: Prometheus\nmetadata: {name: main}\nspec: {}\n"
         );
         var target = world.Head;
         world.Commit(path, _ => content);

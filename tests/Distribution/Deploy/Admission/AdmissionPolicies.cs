@@ -38,10 +38,8 @@ internal sealed class AdmissionPolicies(string privileges = "[]")
     private static CelEnvironment WithKubernetesFunctions()
     {
         var environment = new CelEnvironment([], "");
-        environment.RegisterFunction(
-            "join",
-            [typeof(object[]), typeof(string)],
-            arguments => string.Join((string)arguments[1]!, (object[])arguments[0]!)
+        environment.RegisterFunction("join", [typeof(object[]), typeof(string)], arguments =>
+            string.Join((string)arguments[1]!, (object[])arguments[0]!)
         );
         return environment;
     }

@@ -173,22 +173,20 @@ public sealed class AdmissionPoliciesTests
         ];
 
         Assert.All(requests, request => Assert.Contains(reason, Assert.Single(_policies.Refusals(request)), StringComparison.Ordinal));
-        Assert.All(
-            requests,
-            request =>
-                Assert.Equal(
-                    reason is "Secret" or "service account admin" ? 0 : 1,
-                    _policies
-                        .Refusals(
-                            request with
-                            {
-                                Annotations = request
-                                    .Annotations.Add("gitops-operator.dev/service-accounts", "prometheus,admin")
-                                    .Add("gitops-operator.dev/secrets", "passwords,others"),
-                            }
-                        )
-                        .Length
-                )
+        Assert.All(requests, request =>
+            Assert.Equal(
+                reason is "Secret" or "service account admin" ? 0 : 1,
+                _policies
+                    .Refusals(
+                        request with
+                        {
+                            Annotations = request
+                                .Annotations.Add("gitops-operator.dev/service-accounts", "prometheus,admin")
+                                .Add("gitops-operator.dev/secrets", "passwords,others"),
+                        }
+                    )
+                    .Length
+            )
         );
     }
 

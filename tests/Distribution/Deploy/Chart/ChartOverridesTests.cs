@@ -18,9 +18,8 @@ public sealed class ChartOverridesTests
         Assert.Equal(("1000650000", "1654", "true"), ($"{context["runAsUser"]}", $"{context["fsGroup"]}", $"{context["runAsNonRoot"]}"));
         var containers = pod["spec"]!["initContainers"]!.AsArray().Concat(pod["spec"]!["containers"]!.AsArray()).ToList();
         Assert.Equal(4, containers.Count);
-        Assert.All(
-            containers.Select(container => container!["securityContext"]!),
-            own => Assert.Equal(("false", "ALL"), ($"{own["readOnlyRootFilesystem"]}", $"{own["capabilities"]!["drop"]![0]}"))
+        Assert.All(containers.Select(container => container!["securityContext"]!), own =>
+            Assert.Equal(("false", "ALL"), ($"{own["readOnlyRootFilesystem"]}", $"{own["capabilities"]!["drop"]![0]}"))
         );
     }
 

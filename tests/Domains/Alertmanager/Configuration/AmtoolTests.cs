@@ -196,9 +196,8 @@ public sealed class AmtoolTests
         var rendered = await RenderAsync(after, amtool: Folder, live: live);
 
         Assert.Equal(live.Confirmed, rendered.Files);
-        Assert.Contains(
-            rendered.Notes,
-            note => note.Contains("AlertmanagerConfig monitoring/bad keeps its last known good version: ", StringComparison.Ordinal)
+        Assert.Contains(rendered.Notes, note =>
+            note.Contains("AlertmanagerConfig monitoring/bad keeps its last known good version: ", StringComparison.Ordinal)
         );
     }
 

@@ -345,11 +345,9 @@ public sealed class MergingTests
 
         Assert.Equal(active, rendered.Files);
         Assert.Equal([true, true, false], rendered.Selection.Select(config => config.IsIncluded));
-        Assert.Contains(
-            rendered.Notes,
-            note =>
-                note.Contains("a/hooks keeps its last known good version", StringComparison.Ordinal)
-                && note.Contains("size limit", StringComparison.Ordinal)
+        Assert.Contains(rendered.Notes, note =>
+            note.Contains("a/hooks keeps its last known good version", StringComparison.Ordinal)
+            && note.Contains("size limit", StringComparison.Ordinal)
         );
     }
 

@@ -61,9 +61,8 @@ public sealed class ObservationTests : IAsyncLifetime
         Assert.Equal(($"Secret/{Secret}", "edited", true), (fact.Target, fact.Live, fact.Reverts));
 
         await _cluster.RevertAsync(context, Objects(context), fact.Target);
-        Assert.DoesNotContain(
-            (await ObserveAsync(_desired)).Live.Drifts,
-            fact => fact.Class is not (DriftClass.Foreign or DriftClass.NotChecked)
+        Assert.DoesNotContain((await ObserveAsync(_desired)).Live.Drifts, fact =>
+            fact.Class is not (DriftClass.Foreign or DriftClass.NotChecked)
         );
     }
 
@@ -188,13 +187,9 @@ public sealed class ObservationTests : IAsyncLifetime
         return new(context.Desired, live with { Drifts = drifts }, AlertmanagerHashes.Rendered);
     }
 
-    private ServerDriftMatrix CreateMatrix() =>
-        new(
-            _cluster,
-            async () =>
-            {
-                var context = await ObserveAsync(_desired);
-                return (context, Objects(context));
-            }
-        );
+    private ServerDriftMatrix CreateMatrix() => new(_cluster, async () =>
+        {
+            var context = await ObserveAsync(_desired);
+            return (context, Objects(context));
+        });
 }

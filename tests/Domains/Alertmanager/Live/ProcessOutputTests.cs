@@ -19,14 +19,12 @@ public sealed class ProcessOutputTests
             Confirmed = Files("confirmed"),
             Rendered = live.Rendered with { Files = Files("desired"), ForRunningPods = Files("for-what-runs") },
         };
-        live = live.With(
-            0,
-            member =>
-                member with
-                {
-                    StartError = $"unsupported scheme in {GetUrl(source)}",
-                    NotReadyReason = $"the process exited with code 1: unsupported scheme in {GetUrl(source)}",
-                }
+        live = live.With(0, member =>
+            member with
+            {
+                StartError = $"unsupported scheme in {GetUrl(source)}",
+                NotReadyReason = $"the process exited with code 1: unsupported scheme in {GetUrl(source)}",
+            }
         );
 
         await using var cluster = await ObservedCluster.StartAsync(desired, TestContext.Current.CancellationToken);

@@ -104,18 +104,11 @@ public sealed class AlertResendTests
     private static string ExpectWait(Decision<ServerStep> decision) => Assert.IsType<Decision<ServerStep>.Progress>(decision).Expected;
 
     private static AlertmanagerLive Hold(AlertmanagerLive live, int ordinal, int? alerts, bool isNew) =>
-        live.With(
-            ordinal,
-            replica =>
-                replica with
-                {
-                    Server = replica.GetProcess()! with
-                    {
-                        AlertCount = alerts,
-                        HasCountFailed = alerts is null,
-                        HasStartedRecently = isNew,
-                    },
-                }
+        live.With(ordinal, replica =>
+            replica with
+            {
+                Server = replica.GetProcess()! with { AlertCount = alerts, HasCountFailed = alerts is null, HasStartedRecently = isNew },
+            }
         );
 
     private static async Task<(AlertmanagerDesired Desired, AlertmanagerLive Live)> RestartSecondReplicaAsync()

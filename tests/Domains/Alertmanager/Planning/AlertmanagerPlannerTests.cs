@@ -118,9 +118,15 @@ public sealed class AlertmanagerPlannerTests
                     Server = replica.GetProcess()! with { Peers = replica.GetProcess()!.Peers.Remove($"pod-0-{replicas}") },
                 }
             )
-            .With(
-                replicas,
-                replica => replica with { Running = false, Ready = false, Server = null, PodIp = address, NotReadyReason = "Unschedulable" }
+            .With(replicas, replica =>
+                replica with
+                {
+                    Running = false,
+                    Ready = false,
+                    Server = null,
+                    PodIp = address,
+                    NotReadyReason = "Unschedulable",
+                }
             );
         live = await (live with { ReachedHash = null }).SeenByAsync(desired);
 

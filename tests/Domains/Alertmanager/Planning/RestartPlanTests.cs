@@ -174,9 +174,13 @@ public sealed class RestartPlanTests
     public async Task Status_reports_the_replicas_that_are_down()
     {
         var desired = Desired("replicas: 2");
-        var live = (await ReachedAsync(desired)).With(
-            1,
-            replica => replica with { IsNodeUnresponsive = true, Ready = false, Server = null }
+        var live = (await ReachedAsync(desired)).With(1, replica =>
+            replica with
+            {
+                IsNodeUnresponsive = true,
+                Ready = false,
+                Server = null,
+            }
         );
 
         var report = Reporting.AlertmanagerReport.Create(desired, live, AlertmanagerPlanner.Decide(desired, live).Decision, null);

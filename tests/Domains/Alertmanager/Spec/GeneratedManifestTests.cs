@@ -27,36 +27,28 @@ public sealed class GeneratedManifestTests
     [InlineData(Few)]
     [InlineData(Many, Traits = [Tier.Trait, Tier.Long])]
     public void Generated_manifest_renders_a_StatefulSet_within_Kubernetes_limits(int count) =>
-        Property.Holds(
-            _generator,
-            count,
-            document =>
-                document.State.Findings.Any(finding => finding.Rule == ManifestRules.Name.Id)
-                    ? null
-                    : KubernetesLimits.FindError(RenderStatefulSet(document))
+        Property.Holds(_generator, count, document =>
+            document.State.Findings.Any(finding => finding.Rule == ManifestRules.Name.Id)
+                ? null
+                : KubernetesLimits.FindError(RenderStatefulSet(document))
         );
 
     [Theory]
     [InlineData(Few)]
     [InlineData(Many, Traits = [Tier.Trait, Tier.Long])]
-    public void Field_order_does_not_affect_rendering(int count) =>
-        Property.Holds(
-            _generator,
-            count,
-            document =>
+    public void Field_order_does_not_affect_rendering(int count) => Property.Holds(_generator, count, document =>
+        {
+            var turned = _generator.Accept(Turned(document.Root ?? ManifestText.Parse(document.Yaml)).AsObject());
+            var first = Text(document);
+            var second = Text(document);
+            var other = turned is null ? "a refused document" : Text(turned);
+            if (first != second)
             {
-                var turned = _generator.Accept(Turned(document.Root ?? ManifestText.Parse(document.Yaml)).AsObject());
-                var first = Text(document);
-                var second = Text(document);
-                var other = turned is null ? "a refused document" : Text(turned);
-                if (first != second)
-                {
-                    return "Rendered twice it differs";
-                }
-
-                return first != other ? $"{first}\nbecomes\n{other}" : null;
+                return "Rendered twice it differs";
             }
-        );
+
+            return first != other ? $"{first}\nbecomes\n{other}" : null;
+        });
 
     /// <summary>
     /// If Git is unavailable when the operator starts, the operator uses the copy of the manifest that is stored in Kubernetes.
@@ -65,20 +57,16 @@ public sealed class GeneratedManifestTests
     [InlineData(Few)]
     [InlineData(Many, Traits = [Tier.Trait, Tier.Long])]
     public void Manifest_stored_in_Kubernetes_renders_the_same_as_the_manifest_in_Git(int count) =>
-        Property.Holds(
-            _generator,
-            count,
-            document =>
-            {
-                var desired = Desired((AlertmanagerManifest)document.Cluster);
-                var secret = AlertmanagerRendering.RenderConfirmedSecret(desired, new() { Cluster = desired.Cluster });
-                var followed = StoredManifest.Read(secret, desired.Cluster, desired.Owner)!;
-                var read = Desired(AlertmanagerDomain.RestoreAlertmanagerManifest(desired.Cluster, followed));
-                var fromGit = Text(desired);
-                var fromKubernetes = Text(read);
-                return fromGit == fromKubernetes ? null : $"{fromGit}\nbecomes\n{fromKubernetes}";
-            }
-        );
+        Property.Holds(_generator, count, document =>
+        {
+            var desired = Desired((AlertmanagerManifest)document.Cluster);
+            var secret = AlertmanagerRendering.RenderConfirmedSecret(desired, new() { Cluster = desired.Cluster });
+            var followed = StoredManifest.Read(secret, desired.Cluster, desired.Owner)!;
+            var read = Desired(AlertmanagerDomain.RestoreAlertmanagerManifest(desired.Cluster, followed));
+            var fromGit = Text(desired);
+            var fromKubernetes = Text(read);
+            return fromGit == fromKubernetes ? null : $"{fromGit}\nbecomes\n{fromKubernetes}";
+        });
 
     /// <summary>
     /// Returns the hashes that identify an outdated StatefulSet and outdated pods. The hashes do not depend on the order of map keys.

@@ -61,13 +61,9 @@ public sealed class RealProcessStartupTests
         {
             Company = Config("monitoring", "team", Team),
         };
-        var document = await RunnableManifests.CreateAsync(
-            generator,
-            usual,
-            number,
-            async candidate =>
-                !candidate.State.Findings.Any(finding => finding.Rule == AlertmanagerValidationRules.RefusedByAlertmanager.Id)
-                && (await RenderAsync(CreateDesired(candidate))).Files is not null
+        var document = await RunnableManifests.CreateAsync(generator, usual, number, async candidate =>
+            !candidate.State.Findings.Any(finding => finding.Rule == AlertmanagerValidationRules.RefusedByAlertmanager.Id)
+            && (await RenderAsync(CreateDesired(candidate))).Files is not null
         );
 
         await StartAsync(CreateDesired(document), version);

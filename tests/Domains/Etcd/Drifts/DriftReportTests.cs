@@ -23,9 +23,8 @@ public sealed class DriftReportTests
         var scaled = Enumerable.Range(0, scaledCount).Select(day.Names.GetMemberName).ToArray();
         foreach (var member in scaled)
         {
-            day.Happen(
-                $"{member} is scaled to zero",
-                () => day.Edit(Kinds.StatefulSet, member, ScenarioScript.ParseFields("{spec: {replicas: 0}}"))
+            day.Happen($"{member} is scaled to zero", () =>
+                day.Edit(Kinds.StatefulSet, member, ScenarioScript.ParseFields("{spec: {replicas: 0}}"))
             );
             cluster.Pass(seconds: 40);
         }

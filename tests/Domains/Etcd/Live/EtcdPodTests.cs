@@ -48,9 +48,8 @@ public sealed class EtcdPodTests
 
     [Fact]
     public void Data_loss_is_detected_for_waiting_and_terminated_containers() =>
-        Assert.All(
-            [Crashing(LastWords), new() { State = new() { Terminated = Ended(LastWords) } }],
-            container => Assert.True(Read(container).IsDataLost)
+        Assert.All([Crashing(LastWords), new() { State = new() { Terminated = Ended(LastWords) } }], container =>
+            Assert.True(Read(container).IsDataLost)
         );
 
     /// <summary>

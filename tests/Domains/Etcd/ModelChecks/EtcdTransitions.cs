@@ -133,10 +133,11 @@ internal static class EtcdTransitions
 
         return pod.Problem is not null || truth.Members.First(m => m.Index == index).Pod!.Problem is not null
             ? truth
-            : EtcdModel.ChangeMember(
-                truth,
-                index,
-                m => m with { Pod = m.Pod! with { Problem = "etcd exited with 1", WaitingReason = null } }
+            : EtcdModel.ChangeMember(truth, index, m =>
+                m with
+                {
+                    Pod = m.Pod! with { Problem = "etcd exited with 1", WaitingReason = null },
+                }
             );
     }
 
@@ -380,13 +381,11 @@ internal static class EtcdTransitions
         {
             yield return (
                 $"{member.Index} has its node back",
-                world.With(
-                    member.Index,
-                    m =>
-                        m.AsUnresponsive() with
-                        {
-                            Pod = m.AsUnresponsive().Pod! with { Phase = PodPhase.Running, NodeNotReadyReason = null },
-                        }
+                world.With(member.Index, m =>
+                    m.AsUnresponsive() with
+                    {
+                        Pod = m.AsUnresponsive().Pod! with { Phase = PodPhase.Running, NodeNotReadyReason = null },
+                    }
                 )
             );
             if (

@@ -92,8 +92,7 @@ internal sealed class Explorer(Func<EtcdDesired, EtcdLive, Decision<EtcdStep>> n
             }
         }
 
-        var events =
-            scope.Refusal?.ListEvents(world, decision, scope)
+        var events = scope.Refusal?.ListEvents(world, decision, scope)
             ?? EtcdTransitions.Faults(world, scope).Concat(EtcdTransitions.Commits(world, scope));
         foreach (var (description, to) in events.Concat(EtcdTransitions.Nodes(world)))
         {

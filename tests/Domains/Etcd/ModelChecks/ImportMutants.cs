@@ -16,16 +16,10 @@ internal static class ImportMutants
 
     public static Decision<EtcdStep> CountsOwnVotersAlone(EtcdDesired desired, EtcdLive live) =>
         EtcdPlanner
-            .Decide(
-                desired,
-                live,
-                EtcdTestStates.Hashes,
-                (s, step) =>
-                    s.Voters.IsEmpty ? new GateResult([])
-                    : QuorumGateChecks.CheckStep(s with { Live = s.Live with { Import = null } }, step) is var result
-                        ? new([.. result.Checks.Where(check => check.Rule != EtcdBlockers.OneLeader)])
-                    : throw new InvalidOperationException()
-            )
+            .Decide(desired, live, EtcdTestStates.Hashes, (s, step) => s.Voters.IsEmpty ? new GateResult([])
+                : QuorumGateChecks.CheckStep(s with { Live = s.Live with { Import = null } }, step) is var result
+                    ? new([.. result.Checks.Where(check => check.Rule != EtcdBlockers.OneLeader)])
+                : throw new InvalidOperationException())
             .Decision;
 
     public static Decision<EtcdStep> RemovesTheLeader(EtcdDesired desired, EtcdLive live) =>

@@ -70,10 +70,8 @@ internal static class Mutants
 
     /// <summary>Treats a member as lost when only its node is unavailable.</summary>
     public static Decision<EtcdStep> ForgetsNodes(EtcdDesired desired, EtcdLive live) =>
-        Seeing(
-            desired,
-            live,
-            m => m.Pod is { } pod ? m with { Pod = pod with { NodeNotReadyReason = null }, Endpoint = BeyondGrace(m) } : m
+        Seeing(desired, live, m =>
+            m.Pod is { } pod ? m with { Pod = pod with { NodeNotReadyReason = null }, Endpoint = BeyondGrace(m) } : m
         );
 
     /// <summary>Treats a member as lost even though Kubernetes was not running it.</summary>
@@ -112,16 +110,13 @@ internal static class Mutants
 
     /// <summary>Treats an old termination message as evidence that the current container has lost its data.</summary>
     public static Decision<EtcdStep> BelievesLastWords(EtcdDesired desired, EtcdLive live) =>
-        Seeing(
-            desired,
-            live,
-            m =>
-                m is { Boot.IsSealed: true, Pod: { Ready: false, TerminationMessage: not null } pod }
-                    ? m with
-                    {
-                        Pod = pod with { IsDataLost = true },
-                    }
-                    : m
+        Seeing(desired, live, m =>
+            m is { Boot.IsSealed: true, Pod: { Ready: false, TerminationMessage: not null } pod }
+                ? m with
+                {
+                    Pod = pod with { IsDataLost = true },
+                }
+                : m
         );
 
     /// <summary>Runs the real planner on a modified observation of the members.</summary>
@@ -192,16 +187,13 @@ internal static class Mutants
 
     /// <summary>Counts a responsive member as available even though its pod is terminating.</summary>
     public static Decision<EtcdStep> CountsTheEnding(EtcdDesired desired, EtcdLive live) =>
-        Seeing(
-            desired,
-            live,
-            m =>
-                m is { Pod: { Terminating: true } pod, Endpoint: EndpointLive.Reachable }
-                    ? m with
-                    {
-                        Pod = pod with { Terminating = false },
-                    }
-                    : m
+        Seeing(desired, live, m =>
+            m is { Pod: { Terminating: true } pod, Endpoint: EndpointLive.Reachable }
+                ? m with
+                {
+                    Pod = pod with { Terminating = false },
+                }
+                : m
         );
 
     /// <summary>Removes a member that was recorded as lost, even if the member responds again.</summary>
@@ -332,37 +324,31 @@ internal static class Mutants
 
     /// <summary>Downgrades to an older minor version before etcd has migrated the data to that version.</summary>
     public static Decision<EtcdStep> TakesDataForReady(EtcdDesired desired, EtcdLive live) =>
-        Seeing(
-            desired,
-            live,
-            m =>
-                MemberHealth.GetStatus(m) is { StorageVersion: not null } status && live.Record?.DowngradedFrom is not null
-                    ? m with
-                    {
-                        Endpoint = new EndpointLive.Reachable(
-                            status with
-                            {
-                                StorageVersion = desired.GetEffectiveTarget(live).Spec.Version.FirstOfMinor,
-                                DowngradeTarget = desired.GetEffectiveTarget(live).Spec.Version.FirstOfMinor,
-                            }
-                        ),
-                    }
-                    : m
+        Seeing(desired, live, m =>
+            MemberHealth.GetStatus(m) is { StorageVersion: not null } status && live.Record?.DowngradedFrom is not null
+                ? m with
+                {
+                    Endpoint = new EndpointLive.Reachable(
+                        status with
+                        {
+                            StorageVersion = desired.GetEffectiveTarget(live).Spec.Version.FirstOfMinor,
+                            DowngradeTarget = desired.GetEffectiveTarget(live).Spec.Version.FirstOfMinor,
+                        }
+                    ),
+                }
+                : m
         );
 
     /// <summary>Does not cancel an enabled downgrade before a new member joins.</summary>
     public static Decision<EtcdStep> NeverCancels(EtcdDesired desired, EtcdLive live) =>
         live.Record?.Intent is EtcdIntent.Add
-            ? Seeing(
-                desired,
-                live,
-                m =>
-                    MemberHealth.GetStatus(m) is { } status
-                        ? m with
-                        {
-                            Endpoint = new EndpointLive.Reachable(status with { DowngradeTarget = null }),
-                        }
-                        : m
+            ? Seeing(desired, live, m =>
+                MemberHealth.GetStatus(m) is { } status
+                    ? m with
+                    {
+                        Endpoint = new EndpointLive.Reachable(status with { DowngradeTarget = null }),
+                    }
+                    : m
             )
             : EtcdTestStates.Next(desired, live);
 

@@ -33,10 +33,8 @@ public sealed class RecordedRunTests
         };
         var pass = Decided(EtcdTestStates.Desired(3), EtcdTestStates.Running(3) with { RefusedClientService = new("hash", blocker) });
 
-        var read = await RecordingFile.KeptAsync(
-            EtcdTestStates.Orders,
-            [pass],
-            file => RecordingFile.ReadAsync<EtcdFacts>(file, "etcd", Token)
+        var read = await RecordingFile.KeptAsync(EtcdTestStates.Orders, [pass], file =>
+            RecordingFile.ReadAsync<EtcdFacts>(file, "etcd", Token)
         );
 
         Assert.Equal(blocker, Assert.Single(read).Facts.Live.RefusedClientService?.Reason);
@@ -85,10 +83,11 @@ public sealed class RecordedRunTests
             case "another image":
                 passes[last] = Seen(
                     passes[last],
-                    EtcdModel.ChangeMember(
-                        passes[last].Facts.Live,
-                        1,
-                        m => m with { Pod = m.Pod! with { Image = "elsewhere/etcd:v3.5.16" } }
+                    EtcdModel.ChangeMember(passes[last].Facts.Live, 1, m =>
+                        m with
+                        {
+                            Pod = m.Pod! with { Image = "elsewhere/etcd:v3.5.16" },
+                        }
                     )
                 );
                 break;

@@ -131,9 +131,11 @@ public sealed class EtcdPlannerTests
         ),
         ["a member that was forced to be alone while another is restarted"] = new(
             3,
-            Recorded(
-                ModelChecks.EtcdTransitions.SeenBy(EtcdTestStates.Running(3), 2, m => m.AsUnresponsive(true)),
-                r => r with { Intent = new EtcdIntent.Update(1) }
+            Recorded(ModelChecks.EtcdTransitions.SeenBy(EtcdTestStates.Running(3), 2, m => m.AsUnresponsive(true)), r =>
+                r with
+                {
+                    Intent = new EtcdIntent.Update(1),
+                }
             ),
             "departure-unconfirmed",
             "Blocked departure-unconfirmed"
@@ -246,9 +248,8 @@ public sealed class EtcdPlannerTests
             3,
             EtcdTestStates
                 .Running(3)
-                .With(
-                    1,
-                    m => m.HeldUp(pod => pod with { Terminating = true, StuckOnNode = "node-2", WaitingReason = "its pod is ending" })
+                .With(1, m =>
+                    m.HeldUp(pod => pod with { Terminating = true, StuckOnNode = "node-2", WaitingReason = "its pod is ending" })
                 ),
             "voters-answer",
             "Blocked member-without-node"
@@ -272,9 +273,11 @@ public sealed class EtcdPlannerTests
             3,
             EtcdTestStates
                 .Running(3)
-                .With(
-                    1,
-                    m => m.AsUnresponsive(true) with { Pod = m.AsUnresponsive().Pod! with { NodeNotReadyReason = "its node is lost" } }
+                .With(1, m =>
+                    m.AsUnresponsive(true) with
+                    {
+                        Pod = m.AsUnresponsive().Pod! with { NodeNotReadyReason = "its node is lost" },
+                    }
                 ),
             "voters-answer",
             "Blocked member-without-node"
@@ -306,17 +309,11 @@ public sealed class EtcdPlannerTests
         ["a newcomer whose kubelet has not seen its boot ConfigMap yet"] = new(
             4,
             HeldUp(Joining(CannotStart))
-                .With(
-                    3,
-                    m =>
-                        m with
-                        {
-                            Pod = m.Pod! with
-                            {
-                                WaitingReason = "configmap \"orders-3-boot\" not found",
-                                MissingConfigMap = "orders-3-boot",
-                            },
-                        }
+                .With(3, m =>
+                    m with
+                    {
+                        Pod = m.Pod! with { WaitingReason = "configmap \"orders-3-boot\" not found", MissingConfigMap = "orders-3-boot" },
+                    }
                 ),
             "addition-in-flight",
             "Progress"
@@ -357,9 +354,11 @@ public sealed class EtcdPlannerTests
         ),
         ["a member to be replaced that answers and serves no reads"] = new(
             3,
-            Leaves(
-                RemovalReason.Lost,
-                m => m with { Endpoint = new EndpointLive.Reachable(MemberHealth.GetStatus(m)! with { ServesLinearizableReads = false }) }
+            Leaves(RemovalReason.Lost, m =>
+                m with
+                {
+                    Endpoint = new EndpointLive.Reachable(MemberHealth.GetStatus(m)! with { ServesLinearizableReads = false }),
+                }
             ),
             "removal-in-flight",
             "WriteRecord: keeping orders-1 because it is responding"
@@ -461,9 +460,11 @@ public sealed class EtcdPlannerTests
         ),
         ["a member forced to be alone, and one that was to leave is silent"] = new(
             3,
-            Recorded(
-                Alone(2, m => m.AsUnresponsive(true)),
-                r => r with { Intent = new EtcdIntent.Remove(1, 0x1001, RemovalReason.Shrink) }
+            Recorded(Alone(2, m => m.AsUnresponsive(true)), r =>
+                r with
+                {
+                    Intent = new EtcdIntent.Remove(1, 0x1001, RemovalReason.Shrink),
+                }
             ),
             "departure-unconfirmed",
             "Blocked departure-unconfirmed"
@@ -476,18 +477,22 @@ public sealed class EtcdPlannerTests
         ),
         ["a member forced to be alone, and one that was joining is silent"] = new(
             2,
-            Recorded(
-                ModelChecks.EtcdTransitions.SeenBy(EtcdTestStates.Running(2), 0, m => m.AsUnresponsive(true)),
-                r => r with { Intent = new EtcdIntent.Add(1) }
+            Recorded(ModelChecks.EtcdTransitions.SeenBy(EtcdTestStates.Running(2), 0, m => m.AsUnresponsive(true)), r =>
+                r with
+                {
+                    Intent = new EtcdIntent.Add(1),
+                }
             ),
             "departure-unconfirmed",
             "Blocked departure-unconfirmed"
         ),
         ["a member forced to be alone, and one that was being restarted is silent"] = new(
             2,
-            Recorded(
-                ModelChecks.EtcdTransitions.SeenBy(EtcdTestStates.Running(2), 0, m => m.AsUnresponsive()),
-                r => r with { Intent = new EtcdIntent.Update(0) }
+            Recorded(ModelChecks.EtcdTransitions.SeenBy(EtcdTestStates.Running(2), 0, m => m.AsUnresponsive()), r =>
+                r with
+                {
+                    Intent = new EtcdIntent.Update(0),
+                }
             ),
             "departure-unconfirmed",
             "Blocked departure-unconfirmed"
@@ -787,9 +792,11 @@ public sealed class EtcdPlannerTests
         ),
         ["a member came back with what git no longer reckoned with"] = new(
             3,
-            Recorded(
-                EtcdTestStates.Running(3, version: "3.4.23"),
-                r => r with { Accepted = EtcdTestStates.Desired(3, version: "3.6.12").Source }
+            Recorded(EtcdTestStates.Running(3, version: "3.4.23"), r =>
+                r with
+                {
+                    Accepted = EtcdTestStates.Desired(3, version: "3.6.12").Source,
+                }
             ),
             "version-out-of-reach",
             "Blocked version-jump",
@@ -909,10 +916,8 @@ public sealed class EtcdPlannerTests
         );
         Assert.True(accepted.Record.IsPartlyApplied);
 
-        var reached = EtcdTestStates.Until(
-            growing,
-            EtcdTestStates.Running(3),
-            live => live.Record is { IsPartlyApplied: false, Accepted.Spec.Size: 4 }
+        var reached = EtcdTestStates.Until(growing, EtcdTestStates.Running(3), live =>
+            live.Record is { IsPartlyApplied: false, Accepted.Spec.Size: 4 }
         );
         Assert.Equal(4, reached.Membership!.Entries.Length);
         var deleted = reached with { Shared = new(null, null, null) };
@@ -942,10 +947,8 @@ public sealed class EtcdPlannerTests
     [Fact]
     public void Learner_without_a_recorded_intent_is_adopted()
     {
-        var learner = EtcdTestStates.Until(
-            EtcdTestStates.Desired(4),
-            EtcdTestStates.Running(3),
-            l => l.Members.Any(m => m.Entry is { IsLearner: true })
+        var learner = EtcdTestStates.Until(EtcdTestStates.Desired(4), EtcdTestStates.Running(3), l =>
+            l.Members.Any(m => m.Entry is { IsLearner: true })
         );
 
         AssertDecision(
@@ -1152,15 +1155,13 @@ public sealed class EtcdPlannerTests
     private static EtcdLive WithoutFirstBoot(bool beyondGrace) =>
         EtcdModel.WithoutMembership(
             Recorded(EtcdTestStates.Running(2), r => r with { Intent = new EtcdIntent.Add(1) })
-                .With(
-                    1,
-                    m =>
-                        m.AsUnresponsive(beyondGrace) with
-                        {
-                            Boot = null,
-                            StatefulSet = m.StatefulSet! with { HasPeerCertificates = true },
-                            Pod = m.Pod! with { Phase = PodPhase.Pending, Ready = false },
-                        }
+                .With(1, m =>
+                    m.AsUnresponsive(beyondGrace) with
+                    {
+                        Boot = null,
+                        StatefulSet = m.StatefulSet! with { HasPeerCertificates = true },
+                        Pod = m.Pod! with { Phase = PodPhase.Pending, Ready = false },
+                    }
                 )
         );
 
@@ -1184,10 +1185,8 @@ public sealed class EtcdPlannerTests
 
     /// <summary>Returns the state in which the first member's restart is recorded but has not started.</summary>
     private static EtcdLive Announced(EtcdLive live) =>
-        EtcdTestStates.Until(
-            EtcdTestStates.Desired(3, version: "3.5.30"),
-            live,
-            l => l.Record!.Intent is EtcdIntent.Update { Index: 1 }
+        EtcdTestStates.Until(EtcdTestStates.Desired(3, version: "3.5.30"), live, l =>
+            l.Record!.Intent is EtcdIntent.Update { Index: 1 }
         ) with
         {
             IsSettled = true,
@@ -1218,24 +1217,20 @@ public sealed class EtcdPlannerTests
 
     private static EtcdLive FailedUpdate() =>
         EtcdTestStates
-            .Until(
-                EtcdTestStates.Desired(3, version: "3.5.30"),
-                EtcdTestStates.Running(3),
-                live => live.Members.Any(m => m.Pod is { Terminating: true })
+            .Until(EtcdTestStates.Desired(3, version: "3.5.30"), EtcdTestStates.Running(3), live =>
+                live.Members.Any(m => m.Pod is { Terminating: true })
             )
-            .With(
-                1,
-                m =>
-                    m.AsUnresponsive(beyondGrace: true) with
+            .With(1, m =>
+                m.AsUnresponsive(beyondGrace: true) with
+                {
+                    Pod = m.Pod! with
                     {
-                        Pod = m.Pod! with
-                        {
-                            Terminating = false,
-                            SpecHash = m.StatefulSet!.SpecHash,
-                            DesiredHash = m.StatefulSet.DesiredHash,
-                            Problem = "etcd exited with 1",
-                        },
-                    }
+                        Terminating = false,
+                        SpecHash = m.StatefulSet!.SpecHash,
+                        DesiredHash = m.StatefulSet.DesiredHash,
+                        Problem = "etcd exited with 1",
+                    },
+                }
             );
 
     private static EtcdLive Blind(EtcdLive live, bool beyondGrace) =>
@@ -1257,9 +1252,11 @@ public sealed class EtcdPlannerTests
     private static EtcdLive Leaving(Func<PodLive, PodLive> pod)
     {
         var id = EtcdTestStates.Running(3).Members[1].Entry!.Id;
-        return Recorded(
-                Removed(EtcdTestStates.Running(3), 1),
-                record => record with { Intent = new EtcdIntent.Remove(1, id, RemovalReason.Lost) }
+        return Recorded(Removed(EtcdTestStates.Running(3), 1), record =>
+                record with
+                {
+                    Intent = new EtcdIntent.Remove(1, id, RemovalReason.Lost),
+                }
             )
             .With(1, m => m with { StatefulSet = null, Boot = null, Pod = pod(m.Pod!) });
     }
@@ -1328,10 +1325,8 @@ public sealed class EtcdPlannerTests
     private static EtcdLive OnlyLearner()
     {
         var joining = EtcdModel.WithoutMembership(
-            EtcdTestStates.Until(
-                EtcdTestStates.Desired(3),
-                EtcdTestStates.Nothing,
-                live => live.Members.Any(m => m is { Index: 1, Boot.IsSealed: true, Entry.IsLearner: true })
+            EtcdTestStates.Until(EtcdTestStates.Desired(3), EtcdTestStates.Nothing, live =>
+                live.Members.Any(m => m is { Index: 1, Boot.IsSealed: true, Entry.IsLearner: true })
             )
         );
         return joining with { Members = [joining.Members[1]] };

@@ -96,9 +96,8 @@ public sealed class PlacementTests
         var desired = Manifests.Desired(RenderAntiAffinity("{}"));
         var live = ReleasedObjectsTests.RunReleased(desired);
 
-        var warning = Assert.Single(
-            Manifests.Findings(RenderAntiAffinity("{}")),
-            finding => finding.Rule == EtcdValidationRules.AntiAffinity.Id
+        var warning = Assert.Single(Manifests.Findings(RenderAntiAffinity("{}")), finding =>
+            finding.Rule == EtcdValidationRules.AntiAffinity.Id
         );
 
         Assert.Contains(
@@ -106,9 +105,8 @@ public sealed class PlacementTests
             warning.Message,
             StringComparison.Ordinal
         );
-        Assert.DoesNotContain(
-            Manifests.Findings(RenderAntiAffinity(Fixed)),
-            finding => finding.Rule == EtcdValidationRules.AntiAffinity.Id
+        Assert.DoesNotContain(Manifests.Findings(RenderAntiAffinity(Fixed)), finding =>
+            finding.Rule == EtcdValidationRules.AntiAffinity.Id
         );
         var corrected = Manifests.Desired(RenderAntiAffinity(Fixed));
         Assert.True(OutdatedMember.NeedsRestart(corrected.CreateTarget(corrected.Source, live), live.Members[0], EtcdHashes.Rendered));

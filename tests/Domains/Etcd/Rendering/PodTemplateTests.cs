@@ -142,9 +142,8 @@ public sealed class PodTemplateTests
     [InlineData("runtimeClassNam: gvisor", "podTemplate.spec.runtimeClassNam", "runtimeClassName")]
     public void Overriding_a_field_that_the_operator_requires_is_rejected(string template, string field, string reason)
     {
-        var finding = Assert.Single(
-            SpecManifests.Read(Document($"podTemplate: {{spec: {{{template}}}}}")).Findings,
-            finding => finding.Severity == FindingSeverity.Error
+        var finding = Assert.Single(SpecManifests.Read(Document($"podTemplate: {{spec: {{{template}}}}}")).Findings, finding =>
+            finding.Severity == FindingSeverity.Error
         );
 
         Assert.Equal($"spec.{field}", finding.Field);

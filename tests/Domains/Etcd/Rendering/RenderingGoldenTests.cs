@@ -14,40 +14,24 @@ public sealed class RenderingGoldenTests
     internal static readonly Dictionary<string, EtcdTarget> Cases = new()
     {
         ["etcd-with-claims"] = Desired(new MemberStorage.Persistent(Size("8Gi"), "fast")),
-        ["etcd-ephemeral"] = Desired(
-            new MemberStorage.Ephemeral(),
-            spec =>
-                spec with
-                {
-                    ImageRepository = "registry.example/etcd",
-                    Resources = new(
-                        ImmutableSortedDictionary<string, Quantity>.Empty.Add("memory", Size("512Mi")).Add("cpu", Size("500m")),
-                        ImmutableSortedDictionary<string, Quantity>.Empty.Add("memory", Size("1Gi"))
-                    ),
-                }
+        ["etcd-ephemeral"] = Desired(new MemberStorage.Ephemeral(), spec =>
+            spec with
+            {
+                ImageRepository = "registry.example/etcd",
+                Resources = new(
+                    ImmutableSortedDictionary<string, Quantity>.Empty.Add("memory", Size("512Mi")).Add("cpu", Size("500m")),
+                    ImmutableSortedDictionary<string, Quantity>.Empty.Add("memory", Size("1Gi"))
+                ),
+            }
         ),
-        ["etcd-with-options"] = Desired(
-            new MemberStorage.Persistent(Size("8Gi"), null),
-            spec =>
-                spec with
+        ["etcd-with-options"] = Desired(new MemberStorage.Persistent(Size("8Gi"), null), spec => spec with { Options = new()
                 {
-                    Options = new()
-                    {
-                        QuotaBackendBytes = 4L << 30,
-                        AutoCompaction = new("periodic", "1h"),
-                        SnapshotCount = 50000,
-                        ElectionTimeout = 2000,
-                        ExtraFlags = ImmutableSortedDictionary<string, string>.Empty.Add("metrics", "extensive"),
-                    },
-                    Pods = new(
-                        """{"nodeSelector":{"disk":"ssd"},"affinity":{"nodeAffinity":{}},"tolerations":["""
-                            + """{"key":"dedicated","operator":"Exists"}],"priorityClassName":"high","imagePullSecrets":["""
-                            + """{"name":"registry"}]}""",
-                        """{"team":"orders"}""",
-                        """{"example.com/scrape":"true"}"""
-                    ),
-                }
-        ),
+                    QuotaBackendBytes = 4L << 30,
+                    AutoCompaction = new("periodic", "1h"),
+                    SnapshotCount = 50000,
+                    ElectionTimeout = 2000,
+                    ExtraFlags = ImmutableSortedDictionary<string, string>.Empty.Add("metrics", "extensive"),
+                }, Pods = new("""{"nodeSelector":{"disk":"ssd"},"affinity":{"nodeAffinity":{}},"tolerations":[""" + """{"key":"dedicated","operator":"Exists"}],"priorityClassName":"high","imagePullSecrets":[""" + """{"name":"registry"}]}""", """{"team":"orders"}""", """{"example.com/scrape":"true"}""") }),
     };
 
     [Theory]
@@ -129,9 +113,8 @@ public sealed class RenderingGoldenTests
 
     [Fact]
     public void Rendered_objects_have_no_owner_references() =>
-        Assert.All(
-            Objects(Desired(new MemberStorage.Persistent(Size("1Gi"), null)), voter: true),
-            item => Assert.Null(item.Object.Metadata.OwnerReferences)
+        Assert.All(Objects(Desired(new MemberStorage.Persistent(Size("1Gi"), null)), voter: true), item =>
+            Assert.Null(item.Object.Metadata.OwnerReferences)
         );
 
     private static EtcdTarget Desired(MemberStorage storage, Func<EtcdSpec, EtcdSpec>? change = null)

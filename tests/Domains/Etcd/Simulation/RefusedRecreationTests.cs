@@ -35,9 +35,8 @@ public sealed class RefusedRecreationTests
 
         day.Happen("2 loses its data", () => day.Kubernetes.Wipe(2));
 
-        AdvanceUntil(
-            day,
-            () => day.Etcd.At(3) is not null && day.Etcd.Members.Count(member => !member.IsLearner) == 3 && IsBlockedWithAllMembers(day)
+        AdvanceUntil(day, () =>
+            day.Etcd.At(3) is not null && day.Etcd.Members.Count(member => !member.IsLearner) == 3 && IsBlockedWithAllMembers(day)
         );
 
         day.Happen("admission refuses nothing", () => day.Refused = null);

@@ -165,20 +165,17 @@ internal sealed record ScenarioScript(IReadOnlyList<string> Lines)
                 day.Happen($"{node} is gone", () => day.Kubernetes.NodeDown(node));
                 break;
             case "node":
-                day.Happen(
-                    $"node {rest}",
-                    () =>
+                day.Happen($"node {rest}", () =>
+                {
+                    if (words[1] == "down")
                     {
-                        if (words[1] == "down")
-                        {
-                            day.Kubernetes.NodeDown(words[0]);
-                        }
-                        else
-                        {
-                            day.Kubernetes.NodeUp(words[0]);
-                        }
+                        day.Kubernetes.NodeDown(words[0]);
                     }
-                );
+                    else
+                    {
+                        day.Kubernetes.NodeUp(words[0]);
+                    }
+                });
                 break;
             case "delete":
                 day.Happen($"somebody deletes {rest}", () => day.Kubernetes.Delete(ParseKind(words[0]), words[1]));

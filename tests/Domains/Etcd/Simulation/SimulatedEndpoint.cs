@@ -67,36 +67,27 @@ internal sealed class SimulatedEndpoint(SimulatedWorld run, int? index, EtcdIden
     public Task PromoteAsync(ulong memberId, CancellationToken cancellationToken) =>
         Change($"a promotion of {memberId:x}", reached => run.Etcd.Promote(Index, memberId, reached));
 
-    public Task RemoveAsync(ulong memberId, CancellationToken cancellationToken) =>
-        Change(
-            $"a removal of {memberId:x}",
-            reached =>
-            {
-                run.BeforeRemoval(memberId);
-                run.Etcd.Remove(Index, memberId, reached);
-            }
-        );
+    public Task RemoveAsync(ulong memberId, CancellationToken cancellationToken) => Change($"a removal of {memberId:x}", reached =>
+        {
+            run.BeforeRemoval(memberId);
+            run.Etcd.Remove(Index, memberId, reached);
+        });
 
     public Task MoveLeaderAsync(ulong toMemberId, CancellationToken cancellationToken) =>
         Change($"a move of the lead to {toMemberId:x}", reached => run.Etcd.MoveLeader(Index, toMemberId, reached));
 
-    public IEtcdUsers Users =>
-        new SimulatedUsers(
-            run.Etcd,
-            change =>
-                Respond(reached =>
+    public IEtcdUsers Users => new SimulatedUsers(run.Etcd, change => Respond(reached =>
+            {
+                run.Etcd.Read(Index, reached);
+                var changed = change(run.Etcd.Auth);
+                if (changed != run.Etcd.Auth)
                 {
-                    run.Etcd.Read(Index, reached);
-                    var changed = change(run.Etcd.Auth);
-                    if (changed != run.Etcd.Auth)
-                    {
-                        run.NoteChange("users and roles");
-                        run.Etcd.Auth = changed;
-                    }
+                    run.NoteChange("users and roles");
+                    run.Etcd.Auth = changed;
+                }
 
-                    return true;
-                })
-        );
+                return true;
+            }));
 
     public void Dispose() { }
 

@@ -388,8 +388,7 @@ internal sealed partial class SimulatedKubernetes
             .Where(candidate => NodeRules.Selects(pod, candidate))
             .Select(candidate => candidate.Metadata.Name)
             .ToHashSet();
-        var node =
-            bound
+        var node = bound
             ?? NodeNames
                 .Where(name => !Down.Contains(name) && fitting.Contains(name))
                 .OrderBy(name => SpreadsPods ? Pods.Count(other => other.Spec.NodeName == name) : 0)

@@ -123,9 +123,8 @@ internal sealed partial class SimulatedScenario : SimulatedWorld
     }
 
     public void RequestPodRestart() =>
-        Happen(
-            "a restart is requested",
-            () => _process.RestartAnnotation = RestartRequests.AddAndDropExpired(null, Report!.Cluster, Time.GetUtcNow().UtcDateTime)
+        Happen("a restart is requested", () =>
+            _process.RestartAnnotation = RestartRequests.AddAndDropExpired(null, Report!.Cluster, Time.GetUtcNow().UtcDateTime)
         );
 
     /// <summary>Runs an external event. The operator is allowed to make changes in response.</summary>

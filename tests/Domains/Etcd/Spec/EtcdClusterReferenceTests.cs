@@ -23,13 +23,11 @@ public sealed class EtcdClusterReferenceTests
     {
         var options = EtcdClusterReference.Definition["options"]!["properties"]!;
         var fields = EtcdFieldTable.Table.GetFields("EtcdOptions");
-        Assert.All(
-            EtcdOptions.NumericOptions,
-            option =>
-                Assert.Equal(
-                    fields.Single(field => field.Name == option.Name).Details.Range,
-                    ($"{options[option.Name]!["minimum"]}", $"{options[option.Name]!["maximum"]}")
-                )
+        Assert.All(EtcdOptions.NumericOptions, option =>
+            Assert.Equal(
+                fields.Single(field => field.Name == option.Name).Details.Range,
+                ($"{options[option.Name]!["minimum"]}", $"{options[option.Name]!["maximum"]}")
+            )
         );
 
         // etcd does not start if the election timeout is longer than 50 seconds or shorter than five heartbeat intervals.
@@ -46,26 +44,17 @@ public sealed class EtcdClusterReferenceTests
     public void Every_field_has_the_metadata_that_validation_messages_need()
     {
         var types = EtcdFieldTable.Table.Names.Where(name => !FieldTable.Kubernetes.HasType(name));
-        Assert.All(
-            types.SelectMany(type => EtcdFieldTable.Table.GetFields(type)).Where(field => !field.Details.IsKubernetes),
-            field =>
-            {
-                var details = field.Details;
-                Assert.True(
-                    details.RuleId is null || EtcdValidationRules.All.Any(rule => rule.Id == details.RuleId),
-                    "its rule is unknown"
-                );
-                Assert.True(
-                    field.Advice.Length > 0 || field.Type is FieldType.Simple { Type: SimpleType.Boolean or SimpleType.Bytes },
-                    "it has no advice"
-                );
-                Assert.True(
-                    details.ErrorText is not null || field.Type is not FieldType.Formatted { Format.Explain: null },
-                    "it has no fault"
-                );
-                Assert.Equal(field.Type is FieldType.Simple { Type: SimpleType.Integer or SimpleType.Duration }, details.Range is not null);
-                Assert.Equal(field.Type is FieldType.ListType, details.MaxItems != int.MaxValue);
-            }
-        );
+        Assert.All(types.SelectMany(type => EtcdFieldTable.Table.GetFields(type)).Where(field => !field.Details.IsKubernetes), field =>
+        {
+            var details = field.Details;
+            Assert.True(details.RuleId is null || EtcdValidationRules.All.Any(rule => rule.Id == details.RuleId), "its rule is unknown");
+            Assert.True(
+                field.Advice.Length > 0 || field.Type is FieldType.Simple { Type: SimpleType.Boolean or SimpleType.Bytes },
+                "it has no advice"
+            );
+            Assert.True(details.ErrorText is not null || field.Type is not FieldType.Formatted { Format.Explain: null }, "it has no fault");
+            Assert.Equal(field.Type is FieldType.Simple { Type: SimpleType.Integer or SimpleType.Duration }, details.Range is not null);
+            Assert.Equal(field.Type is FieldType.ListType, details.MaxItems != int.MaxValue);
+        });
     }
 }

@@ -44,9 +44,8 @@ public sealed class EtcdVersionTests
     public void Tests_use_the_longest_upgrade_path_among_the_releases(string available, string run)
     {
         Assert.Equal(run, string.Join(' ', EtcdRoles.FindUpgradePath(available.Split(' '))));
-        Assert.All(
-            EtcdRoles.Floors,
-            floor => Assert.Equal($"{floor.Value}", $"{EtcdReleases.Known.Single(release => release.Minor == floor.Key).Floor}")
+        Assert.All(EtcdRoles.Floors, floor =>
+            Assert.Equal($"{floor.Value}", $"{EtcdReleases.Known.Single(release => release.Minor == floor.Key).Floor}")
         );
     }
 }

@@ -22,10 +22,8 @@ public sealed class ManifestGeneratorTests
     public void Failing_manifest_is_shrunk_to_a_minimal_example()
     {
         var failure = Assert.ThrowsAny<XunitException>(() =>
-            Property.Holds(
-                EtcdManifests.Generator(),
-                1_000,
-                document => document.Yaml.Contains("hibernate: true", StringComparison.Ordinal) ? "it sleeps" : null
+            Property.Holds(EtcdManifests.Generator(), 1_000, document =>
+                document.Yaml.Contains("hibernate: true", StringComparison.Ordinal) ? "it sleeps" : null
             )
         );
 

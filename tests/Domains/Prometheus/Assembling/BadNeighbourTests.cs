@@ -25,11 +25,9 @@ public sealed class BadNeighbourTests
             var text = rendered.Files!.Shards[0].Text;
             Assert.Contains("job_name: serviceMonitor/monitoring/good/0", text, StringComparison.Ordinal);
             Assert.DoesNotContain("serviceMonitor/monitoring/bad/0", text, StringComparison.Ordinal);
-            Assert.Contains(
-                rendered.Notes,
-                note =>
-                    note.StartsWith("clusters/objects.yaml:1: ServiceMonitor monitoring/bad is skipped: ", StringComparison.Ordinal)
-                    && note.Contains(reason, StringComparison.Ordinal)
+            Assert.Contains(rendered.Notes, note =>
+                note.StartsWith("clusters/objects.yaml:1: ServiceMonitor monitoring/bad is skipped: ", StringComparison.Ordinal)
+                && note.Contains(reason, StringComparison.Ordinal)
             );
         }
     }
@@ -174,13 +172,11 @@ public sealed class BadNeighbourTests
 
         Assert.Equal(good.Files, after.Files);
         Assert.Equal([(false, true), (true, true)], after.Selection.Select(item => (item.IsIncluded, item.Error is not null)));
-        Assert.Contains(
-            after.Notes,
-            note =>
-                note.StartsWith(
-                    "clusters/objects.yaml:1: PrometheusRule monitoring/pay keeps its last known good version: promtool validation failed",
-                    StringComparison.Ordinal
-                )
+        Assert.Contains(after.Notes, note =>
+            note.StartsWith(
+                "clusters/objects.yaml:1: PrometheusRule monitoring/pay keeps its last known good version: promtool validation failed",
+                StringComparison.Ordinal
+            )
         );
 
         // The last known good version is validated again, because a different Prometheus release may reject it.
@@ -266,11 +262,9 @@ public sealed class BadNeighbourTests
         );
         Assert.Equal([true, true], grown.Selection.Select(item => item.IsIncluded));
         Assert.Equal(2, grown.Files!.Shards[0].Assets.Count);
-        Assert.Contains(
-            grown.Notes,
-            note =>
-                note.Contains("monitoring/old keeps its last known good version", StringComparison.Ordinal)
-                && note.Contains("size limit", StringComparison.Ordinal)
+        Assert.Contains(grown.Notes, note =>
+            note.Contains("monitoring/old keeps its last known good version", StringComparison.Ordinal)
+            && note.Contains("size limit", StringComparison.Ordinal)
         );
     }
 

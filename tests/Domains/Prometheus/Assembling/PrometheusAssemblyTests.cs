@@ -106,9 +106,8 @@ public sealed class PrometheusAssemblyTests
             (string[])["client_id: client-id", "client_secret: client-secret", "access_key: access-key", "secret_key: aws-secret"],
             line => Assert.Contains(line, files.Shards[0].Text, StringComparison.Ordinal)
         );
-        Assert.All(
-            (string[])["client-secret", "access-key", "aws-secret"],
-            secret => Assert.DoesNotContain(secret, files.RedactedText, StringComparison.Ordinal)
+        Assert.All((string[])["client-secret", "access-key", "aws-secret"], secret =>
+            Assert.DoesNotContain(secret, files.RedactedText, StringComparison.Ordinal)
         );
     }
 

@@ -24,10 +24,8 @@ public sealed class ClusterObjectsTests
         var time = new FakeTimeProvider();
         using var connection = api.Open(MaxAge, time);
         var cache = new KubernetesCache(connection, new("default"), new() { MaxAge = MaxAge }, time, NullLoggerFactory.Instance);
-        var objects = new ClusterObjects(
-            cache,
-            [.. MonitoringKind.InCluster.Select(kind => ((ManifestKind)kind, kind.Resource))],
-            () => Interlocked.Increment(ref changes)
+        var objects = new ClusterObjects(cache, [.. MonitoringKind.InCluster.Select(kind => ((ManifestKind)kind, kind.Resource))], () =>
+            Interlocked.Increment(ref changes)
         );
         using var stop = new CancellationTokenSource();
         var running = cache.RunAsync(stop.Token);

@@ -11,15 +11,11 @@ public sealed class DigestsTests
 
     /// <summary>Places a surrogate pair at each position near the end of the read buffer.</summary>
     [Fact]
-    public void Digest_handles_surrogate_pairs_at_buffer_boundaries() =>
-        Assert.All(
-            Enumerable.Range(4090, 10),
-            before =>
-            {
-                var text = $"{new string('a', before)}😀{new string('é', 5000)}";
-                Assert.Equal(ComputeDigest($"{text.Length}:{text}\n"), Digests.HashParts([text]));
-            }
-        );
+    public void Digest_handles_surrogate_pairs_at_buffer_boundaries() => Assert.All(Enumerable.Range(4090, 10), before =>
+        {
+            var text = $"{new string('a', before)}😀{new string('é', 5000)}";
+            Assert.Equal(ComputeDigest($"{text.Length}:{text}\n"), Digests.HashParts([text]));
+        });
 
     private static string ComputeDigest(string text) =>
         Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)))[..Digests.Length];

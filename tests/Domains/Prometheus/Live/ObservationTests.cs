@@ -159,13 +159,9 @@ public sealed class ObservationTests : IAsyncLifetime
         };
     }
 
-    private ServerDriftMatrix CreateMatrix() =>
-        new(
-            _cluster,
-            async () =>
-            {
-                var live = await ObserveAsync(_desired);
-                return (new PrometheusComparison(_desired.AdjustTo(live), live, Hashes), Objects(_desired.AdjustTo(live), live));
-            }
-        );
+    private ServerDriftMatrix CreateMatrix() => new(_cluster, async () =>
+        {
+            var live = await ObserveAsync(_desired);
+            return (new PrometheusComparison(_desired.AdjustTo(live), live, Hashes), Objects(_desired.AdjustTo(live), live));
+        });
 }

@@ -46,10 +46,9 @@ internal sealed class PrometheusTransitions(ImmutableArray<PrometheusDesiredMode
             ConfigurationGeneration = shard.ConfigurationGeneration,
             JobMarks = [.. shard.ListJobMarks()],
             Retention = desired.Retention,
-            ScrapingShards =
-                wishes
-                    .Select(wish => wish.FindShardCount(shard.Index, shard.ConfigurationDigest!))
-                    .FirstOrDefault(count => count is not null)
+            ScrapingShards = wishes
+                .Select(wish => wish.FindShardCount(shard.Index, shard.ConfigurationDigest!))
+                .FirstOrDefault(count => count is not null)
                 ?? 0,
         };
     }

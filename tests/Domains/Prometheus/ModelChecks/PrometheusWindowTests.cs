@@ -110,9 +110,12 @@ public sealed class PrometheusWindowTests
     public async Task Replica_with_a_configuration_error_restarts_while_another_replica_serves()
     {
         var run = await Windows.StartAsync("{replicas: 2}");
-        run.Change(
-            (0, 1),
-            replica => SimulatedShards.Fail(replica) with { StartError = "invalid configuration", CreatedAfterFiles = false }
+        run.Change((0, 1), replica =>
+            SimulatedShards.Fail(replica) with
+            {
+                StartError = "invalid configuration",
+                CreatedAfterFiles = false,
+            }
         );
 
         await run.PassAsync();

@@ -42,10 +42,11 @@ public sealed class EditedFilesTests
         Assert.IsType<Decision<ServerStep>.Converged>(PrometheusPlanner.DecideNext(desired, end));
 
         // A different Prometheus release reports the same files in a different format.
-        var other = known.With(
-            0,
-            1,
-            replica => replica with { Server = replica.GetProcess()! with { Version = "3.99.0", ReportedDigest = "other words" } }
+        var other = known.With(0, 1, replica =>
+            replica with
+            {
+                Server = replica.GetProcess()! with { Version = "3.99.0", ReportedDigest = "other words" },
+            }
         );
         Assert.DoesNotContain(Walk(desired, other).Steps, step => step is ServerStep.Publish);
     }

@@ -25,9 +25,8 @@ public sealed class FilesFirstTests
 
         var (end, _) = FollowFiles(desired, live);
 
-        Assert.All(
-            end.Shards[0].Replicas,
-            replica => Assert.Equal(end.Shards[0].ConfigurationDigest, replica.GetProcess()!.ConfigurationDigest)
+        Assert.All(end.Shards[0].Replicas, replica =>
+            Assert.Equal(end.Shards[0].ConfigurationDigest, replica.GetProcess()!.ConfigurationDigest)
         );
         Assert.Contains("serviceMonitor/monitoring/api/0", end.Confirmed!.Shards[0].Text, StringComparison.Ordinal);
     }
@@ -88,9 +87,8 @@ public sealed class FilesFirstTests
 
         Assert.IsType<ServerStep.Begin>(Assert.IsType<Decision<ServerStep>.Act>(PrometheusPlanner.DecideNext(desired, end)).Step);
         Assert.Contains("serviceMonitor/monitoring/api/0", end.Confirmed!.Shards[0].Text, StringComparison.Ordinal);
-        Assert.All(
-            end.Shards[0].Replicas,
-            replica => Assert.Equal(end.Shards[0].ConfigurationDigest, replica.GetProcess()!.ConfigurationDigest)
+        Assert.All(end.Shards[0].Replicas, replica =>
+            Assert.Equal(end.Shards[0].ConfigurationDigest, replica.GetProcess()!.ConfigurationDigest)
         );
     }
 
@@ -226,9 +224,8 @@ public sealed class FilesFirstTests
         var live = await RunningAsync(Desired($"version: v3.11.0\nretention: 90d\nshards: {shards}"));
         var older = Desired($"retention: 90d\nshards: {shards}");
         live = await live.SeenByAsync(older);
-        Assert.Contains(
-            PrometheusForecast.ComputeForecast(older, live).Warnings,
-            line => line.Contains("15 days", StringComparison.Ordinal)
+        Assert.Contains(PrometheusForecast.ComputeForecast(older, live).Warnings, line =>
+            line.Contains("15 days", StringComparison.Ordinal)
         );
         older = Desired($"retention: 90d\nshards: {shards}", PrometheusPlanner.DecideNext(older, live).Blocker!.Approval!);
         var model = new PrometheusModel(older, Hashes);
@@ -369,9 +366,8 @@ public sealed class FilesFirstTests
     {
         var changed = Desired("externalUrl: https://prometheus.example");
         var live = await Settled(await RunningAsync(Desired())).SeenByAsync(changed);
-        live = unresponsive.Aggregate(
-            live,
-            (world, ordinal) => world.With(0, ordinal, replica => replica with { Server = null, IsUnreachable = true })
+        live = unresponsive.Aggregate(live, (world, ordinal) =>
+            world.With(0, ordinal, replica => replica with { Server = null, IsUnreachable = true })
         );
         var steps = new List<ServerStep>();
         while (PrometheusPlanner.DecideNext(changed, live) is Decision<ServerStep>.Act { Step: var step })
@@ -409,43 +405,36 @@ public sealed class FilesFirstTests
     private static PrometheusLive Settled(PrometheusLive live) =>
         Enumerable
             .Range(0, 2)
-            .Aggregate(
-                live,
-                (world, ordinal) => world.With(0, ordinal, replica => replica with { Server = replica.Server! with { HasSettled = true } })
+            .Aggregate(live, (world, ordinal) =>
+                world.With(0, ordinal, replica => replica with { Server = replica.Server! with { HasSettled = true } })
             );
 
     private static ServerStep Step(PrometheusDesired desired, PrometheusLive live) =>
         Assert.IsType<Decision<ServerStep>.Act>(PrometheusPlanner.DecideNext(desired, live)).Step;
 
     private static PrometheusLive WithUnpulled(PrometheusLive live) =>
-        PrometheusModel.WithShard(
-            live,
-            0,
-            shard =>
-                shard with
-                {
-                    Replicas = shard.Replicas.Add(
-                        new(1, "new", shard.Set!.TemplateHash, Running: false, Ready: false, Terminating: false, null)
-                        {
-                            NotReadyReason = "ErrImagePull",
-                        }
-                    ),
-                }
+        PrometheusModel.WithShard(live, 0, shard =>
+            shard with
+            {
+                Replicas = shard.Replicas.Add(
+                    new(1, "new", shard.Set!.TemplateHash, Running: false, Ready: false, Terminating: false, null)
+                    {
+                        NotReadyReason = "ErrImagePull",
+                    }
+                ),
+            }
         );
 
     private static PrometheusLive WithUnresponsive(PrometheusLive live, int ordinal) =>
-        PrometheusModel.WithShard(
-            live,
-            0,
-            shard =>
-                shard with
-                {
-                    Replicas = shard.Replicas.Add(
-                        new(ordinal, "new", shard.Set!.TemplateHash, Running: true, Ready: true, Terminating: false, null)
-                        {
-                            IsUnreachable = true,
-                        }
-                    ),
-                }
+        PrometheusModel.WithShard(live, 0, shard =>
+            shard with
+            {
+                Replicas = shard.Replicas.Add(
+                    new(ordinal, "new", shard.Set!.TemplateHash, Running: true, Ready: true, Terminating: false, null)
+                    {
+                        IsUnreachable = true,
+                    }
+                ),
+            }
         );
 }

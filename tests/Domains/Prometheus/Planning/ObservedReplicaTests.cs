@@ -99,10 +99,12 @@ public sealed class ObservedReplicaTests
     {
         var live = await RunningAsync(Desired());
         live = isRefused
-            ? ServerModel.WithShard(
-                live,
-                0,
-                shard => shard with { Set = shard.Set! with { PodRefusal = warning }, Replicas = [shard.Replicas[0]] }
+            ? ServerModel.WithShard(live, 0, shard =>
+                shard with
+                {
+                    Set = shard.Set! with { PodRefusal = warning },
+                    Replicas = [shard.Replicas[0]],
+                }
             )
             : live.With(0, 1, replica => replica.AsUnresponsive() with { IsNodeUnresponsive = true });
 

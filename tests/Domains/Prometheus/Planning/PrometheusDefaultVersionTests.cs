@@ -30,10 +30,7 @@ public sealed class PrometheusDefaultVersionTests
         Assert.DoesNotContain(steps, step => step is PrometheusStep.RestartReplica);
 
         // The version is also kept while neither pods nor a StatefulSet exist.
-        var deleted = live with
-        {
-            Shards = [.. live.Shards.Select(shard => shard with { Set = null, Replicas = [] })],
-        };
+        var deleted = live with { Shards = [.. live.Shards.Select(shard => shard with { Set = null, Replicas = [] })] };
         Assert.Equal(version, $"v{PrometheusRendering.GetVersion(Desired(NoVersion).AdjustTo(deleted))}");
     }
 

@@ -103,10 +103,13 @@ public sealed class PrometheusRolloutTests
     public async Task Rejected_initial_configuration_is_retried_with_a_new_version_image_or_argument(string mended)
     {
         var first = Desired("replicas: 1");
-        var refused = (await RunningAsync(first) with { Confirmed = null, ReachedHash = null }).With(
-            0,
-            0,
-            replica => replica.AsUnresponsive() with { Running = false, StartError = "error loading config: no", CreatedAfterFiles = true }
+        var refused = (await RunningAsync(first) with { Confirmed = null, ReachedHash = null }).With(0, 0, replica =>
+            replica.AsUnresponsive() with
+            {
+                Running = false,
+                StartError = "error loading config: no",
+                CreatedAfterFiles = true,
+            }
         );
         Assert.Equal(
             "refused-by-prometheus",

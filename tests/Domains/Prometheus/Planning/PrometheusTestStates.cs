@@ -160,14 +160,11 @@ internal static class PrometheusTestStates
 
     /// <summary>Returns the state that an operator leaves behind if it mounts no spare Secrets for jobs.</summary>
     public static PrometheusLive WithoutJobMounts(this PrometheusLive live, bool hasVolumes = true) =>
-        ServerModel.WithShard(
-            live,
-            0,
-            shard =>
-                shard with
-                {
-                    Set = shard.Set! with { Layout = PrometheusLayout.Smallest, TemplateHash = "older" },
-                    Replicas = [.. shard.Replicas.Select(replica => replica with { TemplateHash = "older", DataInPod = !hasVolumes })],
-                }
+        ServerModel.WithShard(live, 0, shard =>
+            shard with
+            {
+                Set = shard.Set! with { Layout = PrometheusLayout.Smallest, TemplateHash = "older" },
+                Replicas = [.. shard.Replicas.Select(replica => replica with { TemplateHash = "older", DataInPod = !hasVolumes })],
+            }
         );
 }

@@ -19,13 +19,11 @@ public sealed class PrometheusWebTests
         var (_, steps) = Walk(after, await live.SeenByAsync(after));
 
         Assert.Equal([1, 0], steps.OfType<PrometheusStep.RestartReplica>().Select(step => step.Ordinal));
-        Assert.Contains(
-            PrometheusForecast.ComputeForecast(after, live).ListTexts(EffectKind.Outage),
-            line => line.Contains("scheme: https", StringComparison.Ordinal)
+        Assert.Contains(PrometheusForecast.ComputeForecast(after, live).ListTexts(EffectKind.Outage), line =>
+            line.Contains("scheme: https", StringComparison.Ordinal)
         );
-        Assert.DoesNotContain(
-            PrometheusForecast.ComputeForecast(before, live).ListTexts(EffectKind.Outage),
-            line => line.Contains("scheme:", StringComparison.Ordinal)
+        Assert.DoesNotContain(PrometheusForecast.ComputeForecast(before, live).ListTexts(EffectKind.Outage), line =>
+            line.Contains("scheme:", StringComparison.Ordinal)
         );
     }
 
@@ -56,10 +54,8 @@ public sealed class PrometheusWebTests
     private static PrometheusLive WithResponses(PrometheusLive live, PrometheusDesired desired) =>
         Enumerable
             .Range(0, 2)
-            .Aggregate(
-                live,
-                (world, ordinal) =>
-                    world.With(0, ordinal, replica => replica with { Address = PrometheusServer.Container.FindAddress(GetPod(desired)) })
+            .Aggregate(live, (world, ordinal) =>
+                world.With(0, ordinal, replica => replica with { Address = PrometheusServer.Container.FindAddress(GetPod(desired)) })
             );
 
     private static V1Pod GetPod(PrometheusDesired desired)

@@ -29,9 +29,8 @@ public sealed class RejectedConfigurationTests
 
         AssertActive(end, bad, changed);
         Assert.All(end.Rendered.Selection, item => Assert.Equal(bad.Split(' ').Contains(item.Name.Split('/')[^1]), item.Error is not null));
-        Assert.All(
-            end.Rendered.Selection.Select(item => item.Error).OfType<string>(),
-            error => Assert.Contains("rejected this resource: prometheus-main-", error, StringComparison.Ordinal)
+        Assert.All(end.Rendered.Selection.Select(item => item.Error).OfType<string>(), error =>
+            Assert.Contains("rejected this resource: prometheus-main-", error, StringComparison.Ordinal)
         );
 
         // A rejected resource becomes active after its owner corrects it.
@@ -70,9 +69,8 @@ public sealed class RejectedConfigurationTests
         live = await FollowAsync(Team(own, bad, later), live, Rejected);
         AssertActive(live, bad, later);
         Assert.False(IsRefused(live.Confirmed!));
-        Assert.All(
-            SelectedResourceReports.CreateReports(Team(own, bad, later), live),
-            part => Assert.Equal(!bad.Split(' ').Contains(part.Name.Split('/')[^1]), part.State == "active")
+        Assert.All(SelectedResourceReports.CreateReports(Team(own, bad, later), live), part =>
+            Assert.Equal(!bad.Split(' ').Contains(part.Name.Split('/')[^1]), part.State == "active")
         );
 
         live = await FollowAsync(Team("scrapeInterval: 40s", "", later), live);
@@ -238,10 +236,11 @@ public sealed class RejectedConfigurationTests
                 published = step is ServerStep.Publish publish ? (PrometheusFiles)publish.Files : published;
                 live =
                     step is ServerStep.Reload reload && isRefused(published!)
-                        ? live.With(
-                            reload.Shard,
-                            reload.Ordinal,
-                            replica => replica with { Refusal = new(reload.Digest, "one or more errors occurred") }
+                        ? live.With(reload.Shard, reload.Ordinal, replica =>
+                            replica with
+                            {
+                                Refusal = new(reload.Digest, "one or more errors occurred"),
+                            }
                         )
                         : model.Apply(live, step);
             }

@@ -80,10 +80,13 @@ public sealed class RestartPlanTests
         var live = await RunningAsync(WithAlert("replicas: 3, image: missing", "1m"));
         for (var ordinal = 0; ordinal < 3; ordinal++)
         {
-            live = live.With(
-                0,
-                ordinal,
-                replica => replica.AsUnresponsive() with { Running = false, HasNeverStarted = true, IsFailing = isFailing }
+            live = live.With(0, ordinal, replica =>
+                replica.AsUnresponsive() with
+                {
+                    Running = false,
+                    HasNeverStarted = true,
+                    IsFailing = isFailing,
+                }
             );
         }
 

@@ -141,20 +141,17 @@ public sealed class TakeoverLossTests
     [InlineData("failing", null)]
     public async Task Replicas_that_cannot_be_queried_are_not_assumed_to_be_empty(string state, string? rule)
     {
-        var live = WithAll(
-            await RunningWithAsync(Git),
-            replica =>
-                state switch
-                {
-                    "localhost" => replica with { Server = replica.Server! with { IsAssumed = true } },
-                    "unreachable" => replica with { Server = null },
-                    _ => replica.AsUnresponsive() with { IsFailing = state == "failing" },
-                }
-        );
-        live = ServerModel.WithShard(
-            live,
-            0,
-            shard => shard with { Set = shard.Set! with { Arguments = ["--storage.tsdb.retention.time=1h"] } }
+        var live = WithAll(await RunningWithAsync(Git), replica => state switch
+            {
+                "localhost" => replica with { Server = replica.Server! with { IsAssumed = true } },
+                "unreachable" => replica with { Server = null },
+                _ => replica.AsUnresponsive() with { IsFailing = state == "failing" },
+            });
+        live = ServerModel.WithShard(live, 0, shard =>
+            shard with
+            {
+                Set = shard.Set! with { Arguments = ["--storage.tsdb.retention.time=1h"] },
+            }
         );
 
         var plan = PrometheusForecast.ComputeForecast(Git, live);

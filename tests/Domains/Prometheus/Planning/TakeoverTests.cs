@@ -102,10 +102,13 @@ public sealed class TakeoverTests
 
         live = model
             .Advance(live)
-            .With(
-                0,
-                1,
-                replica => replica.AsUnresponsive() with { Running = false, CreatedAfterFiles = true, StartError = "no such file" }
+            .With(0, 1, replica =>
+                replica.AsUnresponsive() with
+                {
+                    Running = false,
+                    CreatedAfterFiles = true,
+                    StartError = "no such file",
+                }
             );
 
         Assert.Equal("refused-by-prometheus", PrometheusPlanner.DecideNext(desired, live).Blocker?.Rule);
@@ -154,10 +157,11 @@ public sealed class TakeoverTests
     public async Task Takeover_keeps_the_reported_retention_or_waits(string reported, string spec, bool waits)
     {
         var desired = Desired($"version: v3.11.0\nreplicas: 1\nretention: null\n{spec}");
-        var live = (await CreateForeignAsync(desired, OtherOperatorState.Released) with { KeptHistory = null }).With(
-            0,
-            0,
-            replica => replica with { Server = replica.GetProcess()! with { Retention = Retention.FromRuntimeInfo(reported) } }
+        var live = (await CreateForeignAsync(desired, OtherOperatorState.Released) with { KeptHistory = null }).With(0, 0, replica =>
+            replica with
+            {
+                Server = replica.GetProcess()! with { Retention = Retention.FromRuntimeInfo(reported) },
+            }
         );
 
         var (end, _) = Walk(desired, await live.SeenByAsync(desired));

@@ -32,19 +32,22 @@ public sealed class UnreachableReplicaTests
     [InlineData(true)]
     public async Task Status_names_the_HTTP_status_of_a_denial(bool isReady)
     {
-        var live = (await RunningAsync(Desired())).With(
-            0,
-            1,
-            replica => replica with { Server = null, Ready = isReady, IsUnreachable = isReady, DenialStatus = HttpStatusCode.Unauthorized }
+        var live = (await RunningAsync(Desired())).With(0, 1, replica =>
+            replica with
+            {
+                Server = null,
+                Ready = isReady,
+                IsUnreachable = isReady,
+                DenialStatus = HttpStatusCode.Unauthorized,
+            }
         );
 
         var report = Report(live);
 
         var decision = PrometheusPlanner.DecideNext(Desired(), live);
         var waiting = isReady ? decision.Blocker!.Reason : Assert.IsType<Decision<ServerStep>.Progress>(decision).Expected;
-        Assert.All(
-            [report.Members[1].Detail, Find(report, "Degraded").Message, waiting],
-            text => Assert.Contains("HTTP 401", text, StringComparison.Ordinal)
+        Assert.All([report.Members[1].Detail, Find(report, "Degraded").Message, waiting], text =>
+            Assert.Contains("HTTP 401", text, StringComparison.Ordinal)
         );
     }
 

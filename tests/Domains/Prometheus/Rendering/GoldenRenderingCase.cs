@@ -21,9 +21,8 @@ internal static class GoldenRenderingCase
         var state = new ManifestReader(MonitoringKind.All).Read([new("input.yaml", name, content)]);
 
         // One case checks how each release expands an environment variable in an external label.
-        Assert.All(
-            state.Findings,
-            finding => Assert.Equal(("unresolved-variable", "spec.externalLabels.cluster"), (finding.Rule, finding.Field))
+        Assert.All(state.Findings, finding =>
+            Assert.Equal(("unresolved-variable", "spec.externalLabels.cluster"), (finding.Rule, finding.Field))
         );
         var manifest = Assert.IsType<PrometheusManifest>(Assert.Single(state.Manifests));
         var prometheus = manifest.Prometheus;

@@ -31,9 +31,8 @@ public sealed partial class JobFilesTests(ITestOutputHelper output)
         );
         Assert.All(files.Jobs.Zip(more.Jobs), pair => Assert.Subset(ListJobs(pair.Second).ToHashSet(), ListJobs(pair.First).ToHashSet()));
         Assert.DoesNotContain("scrape_configs:", files.Shards[0].Text, StringComparison.Ordinal);
-        Assert.All(
-            files.Jobs,
-            jobs => Assert.DoesNotContain("$(SHARD)", JobFiles.RenderForShard(jobs, 0, 1, Desired(1).Spec, null), StringComparison.Ordinal)
+        Assert.All(files.Jobs, jobs =>
+            Assert.DoesNotContain("$(SHARD)", JobFiles.RenderForShard(jobs, 0, 1, Desired(1).Spec, null), StringComparison.Ordinal)
         );
 
         // If the number of monitors drops again, the mounted Secrets remain in use, so that no pod is restarted.

@@ -211,9 +211,8 @@ public sealed class PodFieldsTests
         );
 
         var liveService = PrometheusHashes.Rendered.Service(renamed, withSidecars);
-        Assert.All(
-            [plain, renamed, uploading],
-            desired => Assert.Equal(liveService, PrometheusHashes.Rendered.Service(desired, liveService))
+        Assert.All([plain, renamed, uploading], desired =>
+            Assert.Equal(liveService, PrometheusHashes.Rendered.Service(desired, liveService))
         );
         Assert.True(PrometheusRendering.IsGoverningServiceHash(plain, liveService));
     }

@@ -43,13 +43,11 @@ public sealed class UpstreamRenderingTests(ITestOutputHelper output)
 
     [Fact]
     public void Rendering_is_deterministic() =>
-        Assert.All(
-            Cases(UpstreamCase.Folder, "*.input.json"),
-            file =>
-                Assert.Equal(
-                    PrometheusConfiguration.Render(UpstreamCase.Read(file)).Text,
-                    PrometheusConfiguration.Render(UpstreamCase.Read(file)).Text
-                )
+        Assert.All(Cases(UpstreamCase.Folder, "*.input.json"), file =>
+            Assert.Equal(
+                PrometheusConfiguration.Render(UpstreamCase.Read(file)).Text,
+                PrometheusConfiguration.Render(UpstreamCase.Read(file)).Text
+            )
         );
 
     private static string[] Cases(string? folder, string pattern)

@@ -8,10 +8,7 @@ public sealed class ClaimTemplateTests
     [InlineData("monitoring.coreos.com/v1", "Prometheus")]
     [InlineData("monitoring.coreos.com/v1alpha1", "PrometheusAgent")]
     public void Template_that_Kubernetes_would_reject_is_reported_at_its_field(string apiVersion, string kind) =>
-        ClaimTemplateCases.AssertFindings(
-            apiVersion,
-            kind,
-            text =>
-                new ManifestReader(MonitoringKind.All).Read([new SourceFile("main.yaml", "blob", Encoding.UTF8.GetBytes(text))]).Findings
+        ClaimTemplateCases.AssertFindings(apiVersion, kind, text =>
+            new ManifestReader(MonitoringKind.All).Read([new SourceFile("main.yaml", "blob", Encoding.UTF8.GetBytes(text))]).Findings
         );
 }

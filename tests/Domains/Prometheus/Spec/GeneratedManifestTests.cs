@@ -47,23 +47,19 @@ public sealed class GeneratedManifestTests
     public void Field_order_does_not_affect_rendering(string kind, int count)
     {
         var generator = Generator(kind);
-        Property.Holds(
-            generator,
-            count,
-            document =>
+        Property.Holds(generator, count, document =>
+        {
+            var turned = generator.Accept(Turned(document.Root ?? ManifestText.Parse(document.Yaml)).AsObject());
+            var first = Text(Desired(document));
+            var second = Text(Desired(document));
+            var other = turned is null ? "a refused document" : Text(Desired(turned));
+            if (first != second)
             {
-                var turned = generator.Accept(Turned(document.Root ?? ManifestText.Parse(document.Yaml)).AsObject());
-                var first = Text(Desired(document));
-                var second = Text(Desired(document));
-                var other = turned is null ? "a refused document" : Text(Desired(turned));
-                if (first != second)
-                {
-                    return "Rendered twice it differs";
-                }
-
-                return first != other ? $"{first}\nbecomes\n{other}" : null;
+                return "Rendered twice it differs";
             }
-        );
+
+            return first != other ? $"{first}\nbecomes\n{other}" : null;
+        });
     }
 
     /// <summary>
@@ -72,20 +68,16 @@ public sealed class GeneratedManifestTests
     [Theory]
     [MemberData(nameof(KindsAndCounts))]
     public void Manifest_stored_in_Kubernetes_renders_the_same_as_the_manifest_in_Git(string kind, int count) =>
-        Property.Holds(
-            Generator(kind),
-            count / 3,
-            document =>
-            {
-                var desired = Desired(document);
-                var secret = PrometheusRendering.RenderConfirmedFilesSecret(desired, new() { Cluster = desired.Cluster });
-                var followed = StoredManifest.Read(secret, desired.Cluster, desired.Owner)!;
-                var read = Desired(PrometheusDomain.RestorePrometheusManifest(desired.Cluster, followed));
-                var fromGit = Text(desired);
-                var fromKubernetes = Text(read);
-                return FindError(secret) ?? (fromGit == fromKubernetes ? null : $"{fromGit}\nbecomes\n{fromKubernetes}");
-            }
-        );
+        Property.Holds(Generator(kind), count / 3, document =>
+        {
+            var desired = Desired(document);
+            var secret = PrometheusRendering.RenderConfirmedFilesSecret(desired, new() { Cluster = desired.Cluster });
+            var followed = StoredManifest.Read(secret, desired.Cluster, desired.Owner)!;
+            var read = Desired(PrometheusDomain.RestorePrometheusManifest(desired.Cluster, followed));
+            var fromGit = Text(desired);
+            var fromKubernetes = Text(read);
+            return FindError(secret) ?? (fromGit == fromKubernetes ? null : $"{fromGit}\nbecomes\n{fromKubernetes}");
+        });
 
     private static ManifestGenerator Generator(string kind) =>
         new(

@@ -326,10 +326,8 @@ public sealed class MonitoringManifestTests
     public void Unknown_API_version_of_a_known_kind_is_an_error()
     {
         var state = Read("apiVersion: monitoring.coreos.com/v1\nkind: ScrapeConfig\nmetadata: {name: a}\nspec: {}");
-        Assert.Contains(
-            state.Findings,
-            finding =>
-                finding.Rule == "unknown-version" && finding.Message.Contains("monitoring.coreos.com/v1alpha1", StringComparison.Ordinal)
+        Assert.Contains(state.Findings, finding =>
+            finding.Rule == "unknown-version" && finding.Message.Contains("monitoring.coreos.com/v1alpha1", StringComparison.Ordinal)
         );
     }
 
@@ -384,23 +382,17 @@ public sealed class MonitoringManifestTests
         // A typo in the list would silently suppress the warning for that field.
         foreach (var kind in MonitoringKind.All.Cast<MonitoringKind>())
         {
-            Assert.All(
-                kind.Unsupported,
-                path =>
+            Assert.All(kind.Unsupported, path =>
+            {
+                var type = new FieldType.Structure($"{kind.Name}Spec") as FieldType;
+                foreach (var step in path.Split('.')[1..])
                 {
-                    var type = new FieldType.Structure($"{kind.Name}Spec") as FieldType;
-                    foreach (var step in path.Split('.')[1..])
-                    {
-                        var field = Assert.Single(
-                            MonitoringFieldTable.Table.GetFields(Assert.IsType<FieldType.Structure>(type).Name),
-                            field => field.Name == step.Replace("[]", "", StringComparison.Ordinal)
-                        );
-                        type = step.EndsWith("[]", StringComparison.Ordinal)
-                            ? Assert.IsType<FieldType.ListType>(field.Type).Item
-                            : field.Type;
-                    }
+                    var field = Assert.Single(MonitoringFieldTable.Table.GetFields(Assert.IsType<FieldType.Structure>(type).Name), field =>
+                        field.Name == step.Replace("[]", "", StringComparison.Ordinal)
+                    );
+                    type = step.EndsWith("[]", StringComparison.Ordinal) ? Assert.IsType<FieldType.ListType>(field.Type).Item : field.Type;
                 }
-            );
+            });
         }
     }
 
@@ -408,9 +400,8 @@ public sealed class MonitoringManifestTests
     public void Migration_guide_lists_every_unsupported_field()
     {
         var page = File.ReadAllText(GoldenFolder.At("../docs/monitoring/migration.md"));
-        Assert.All(
-            MonitoringKind.Prometheus.Unsupported,
-            path => Assert.Contains($"`{path["spec.".Length..]}`", page, StringComparison.Ordinal)
+        Assert.All(MonitoringKind.Prometheus.Unsupported, path =>
+            Assert.Contains($"`{path["spec.".Length..]}`", page, StringComparison.Ordinal)
         );
     }
 

@@ -22,9 +22,8 @@ public sealed class PodNameTests
         var findings = Findings(new string('a', length), $"shards: {shards}");
 
         Assert.Equal(fits ? [] : ["spec.shards"], findings.Select(finding => finding.Field));
-        Assert.All(
-            findings,
-            finding => Assert.Contains($"at most {(shards > 10 ? 32 : 33)} characters", finding.Message, StringComparison.Ordinal)
+        Assert.All(findings, finding =>
+            Assert.Contains($"at most {(shards > 10 ? 32 : 33)} characters", finding.Message, StringComparison.Ordinal)
         );
     }
 

@@ -107,20 +107,16 @@ public sealed class RealProcessStartupTests
             usual
         );
         using var promtool = new PromtoolCheck(Path.Combine(Binaries.Folder, "prometheus"));
-        var document = await RunnableManifests.CreateAsync(
-            generator,
-            usual,
-            number,
-            async candidate =>
-                !candidate.State.Findings.Any(finding => finding.Rule == PrometheusValidationRules.RefusedByPrometheus.Id)
-                // Prometheus needs three samples to evaluate the test's rule.
-                && $"{candidate.Root!["spec"]!["query"]?["maxSamples"]}" is not ("1" or "2")
-                // With such a short timeout, the test's rule cannot be evaluated on a busy machine.
-                && $"{candidate.Root!["spec"]!["query"]?["timeout"]}" is not ("0" or "0s" or "1ms")
-                // At startup, Prometheus allocates a kilobyte for each concurrent query, so the generator's largest values take too long.
-                && $"{candidate.Root!["spec"]!["query"]?["maxConcurrency"]}".Length <= 5
-                && (await RenderAsync((PrometheusManifest)candidate.Cluster, promtool)).Files is not null
-        );
+        var document = await RunnableManifests.CreateAsync(generator, usual, number, async candidate => !candidate.State.Findings.Any(
+                finding => finding.Rule == PrometheusValidationRules.RefusedByPrometheus.Id
+            )
+            // Prometheus needs three samples to evaluate the test's rule.
+            && $"{candidate.Root!["spec"]!["query"]?["maxSamples"]}" is not ("1" or "2")
+            // With such a short timeout, the test's rule cannot be evaluated on a busy machine.
+            && $"{candidate.Root!["spec"]!["query"]?["timeout"]}" is not ("0" or "0s" or "1ms")
+            // At startup, Prometheus allocates a kilobyte for each concurrent query, so the generator's largest values take too long.
+            && $"{candidate.Root!["spec"]!["query"]?["maxConcurrency"]}".Length <= 5
+            && (await RenderAsync((PrometheusManifest)candidate.Cluster, promtool)).Files is not null);
 
         await StartAsync(Of(("clusters/main.yaml", document.Yaml), ("clusters/rule.yaml", Rule)), version, promtool);
     }
@@ -160,9 +156,8 @@ public sealed class RealProcessStartupTests
         var cancellationToken = TestContext.Current.CancellationToken;
         var rendered = await RenderAsync(desired.Manifest, promtool);
         Assert.True(rendered.Files is not null, rendered.Refusal);
-        Assert.All(
-            rendered.Selection,
-            selected => Assert.True(selected.IsIncluded, $"{selected.Name}: {selected.Error ?? selected.Reason}")
+        Assert.All(rendered.Selection, selected =>
+            Assert.True(selected.IsIncluded, $"{selected.Name}: {selected.Error ?? selected.Reason}")
         );
         await using var prometheus = new RenderedContainer(
             PrometheusRendering.RenderStatefulSet(desired, 0, 1),

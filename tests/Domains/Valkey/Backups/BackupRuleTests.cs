@@ -122,17 +122,15 @@ public sealed class BackupRuleTests
         var pod = new BackupRendering(desired, live.Record!).RenderPod(live.Slots[2], member, new(Now, "digest"), "operator");
 
         var policy = Render<V1NetworkPolicy>(ObjectType.NetworkPolicy);
-        Assert.Contains(
-            policy.Spec.Ingress[0].FromProperty,
-            peer => peer.NamespaceSelector is null && Selects(peer.PodSelector.MatchLabels)
+        Assert.Contains(policy.Spec.Ingress[0].FromProperty, peer =>
+            peer.NamespaceSelector is null && Selects(peer.PodSelector.MatchLabels)
         );
         Assert.False(Selects(Render<V1Service>(ObjectType.PeerService).Spec.Selector));
         Assert.False(Selects(Render<V1PodDisruptionBudget>(ObjectType.DisruptionBudget).Spec.Selector.MatchLabels));
         Assert.Equal(("shop", null), (pod.GetLabel("team"), pod.GetLabel("tier")));
         Assert.True(pod.Spec.SecurityContext is { RunAsNonRoot: true, SeccompProfile.Type: "RuntimeDefault" });
-        Assert.All(
-            pod.Spec.InitContainers.Concat(pod.Spec.Containers),
-            container => Assert.True(container.SecurityContext is { AllowPrivilegeEscalation: false, Capabilities.Drop: ["ALL"] })
+        Assert.All(pod.Spec.InitContainers.Concat(pod.Spec.Containers), container =>
+            Assert.True(container.SecurityContext is { AllowPrivilegeEscalation: false, Capabilities.Drop: ["ALL"] })
         );
 
         T Render<T>(ObjectType type) => (T)new ValkeyRendering(desired, live.Record!).Render(new(type), routedIndex: 0, existing: null);

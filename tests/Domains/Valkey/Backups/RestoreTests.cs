@@ -24,9 +24,8 @@ public sealed class RestoreTests
 
         Assert.Null(forecast.Stop);
         Assert.Single(forecast.Actions.OfType<FinishRestore>());
-        Assert.DoesNotContain(
-            forecast.Actions.TakeWhile(step => step is not FinishRestore),
-            step => step is RestartMember || (step is DeleteClaim deletion && deletion.Index < newSize)
+        Assert.DoesNotContain(forecast.Actions.TakeWhile(step => step is not FinishRestore), step =>
+            step is RestartMember || (step is DeleteClaim deletion && deletion.Index < newSize)
         );
         Assert.Equal(newSize, forecast.End.Slots.Count(member => member.Claim is not null));
         Assert.True(forecast.End.Record is { IsRestoring: false, IsApplied: true, Spec.Restore.Claim: "valkey-carts-backups" });

@@ -16,9 +16,11 @@ public sealed class RoleDriftTests
         Assert.Empty(new ValkeyStateDrift(desired, live, live.Record!, memory).Detect());
 
         var server = live.Slots[1].Server!;
-        live = live.WithMember(
-            1,
-            member => member with { Server = server with { Follows = null, RunId = hasRestarted ? "new" : server.RunId } }
+        live = live.WithMember(1, member =>
+            member with
+            {
+                Server = server with { Follows = null, RunId = hasRestarted ? "new" : server.RunId },
+            }
         );
 
         Assert.Equal(expected, Assert.Single(new ValkeyStateDrift(desired, live, live.Record!, memory).Detect()).Class);

@@ -69,9 +69,8 @@ public sealed class ExternalChangeTests
         var edited = RunUntil<RestartMember>(larger, Healthy)
             .WithServer(0, server => server with { Settings = server.Settings!.WithMaxMemory($"{mebibytes << 20}") });
 
-        Assert.All(
-            RunUntil<RestartMember>(larger, edited).Members,
-            member => Assert.Equal(Desire().Spec.Settings, member.Server!.Settings)
+        Assert.All(RunUntil<RestartMember>(larger, edited).Members, member =>
+            Assert.Equal(Desire().Spec.Settings, member.Server!.Settings)
         );
     }
 
@@ -136,9 +135,8 @@ public sealed class ExternalChangeTests
     [Fact]
     public void Plan_expects_the_links_to_end_with_the_pod_of_the_primary()
     {
-        var live = Healthy.Members.Aggregate(
-            Healthy,
-            (next, member) => next.WithServer(member.Index, server => server with { History = "old" })
+        var live = Healthy.Members.Aggregate(Healthy, (next, member) =>
+            next.WithServer(member.Index, server => server with { History = "old" })
         );
         live = live.WithMember(0, member => member with { Pod = member.Pod! with { IsTerminating = true } });
 

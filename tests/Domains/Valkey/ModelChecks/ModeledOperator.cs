@@ -120,8 +120,8 @@ internal sealed class ModeledOperator(Safeguard removed, ValkeyRefusal? refusal)
         var decision = DecideFor(Desired);
         var violation = world.RefusesWrites ? refusal!.FindViolation(Desired, live, reference, decision) : null;
         var digest = decision.Blocker.FindChoice();
-        var writes =
-            ((digest is null ? decision : DecideFor(Desired.Approve(digest))) as Decision<ValkeyStep>.Act)?.Step.ListWrites(live) ?? [];
+        var writes = ((digest is null ? decision : DecideFor(Desired.Approve(digest))) as Decision<ValkeyStep>.Act)?.Step.ListWrites(live)
+            ?? [];
         var sent = writes.Where(write =>
             removed != Safeguard.RecordChangesFirst || write is not Write.Store { Record.Operation: not null }
         );

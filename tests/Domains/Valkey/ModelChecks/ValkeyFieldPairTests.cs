@@ -92,14 +92,12 @@ public sealed class ValkeyFieldPairTests
             }
 
             var live = ValkeyTestStates.Converge(variant.Resumed, run.States[^1]);
-            live = live.WithServer(
-                live.Primary.Index,
-                server =>
-                    server with
-                    {
-                        UsedMemory = Math.Min(server.UsedMemory, server.Settings!.GetMaxMemory()),
-                        ClientCounts = (string?)variant.Spec["tls"]?["client"]?["mode"] == "Allowed" ? (1, 1) : null,
-                    }
+            live = live.WithServer(live.Primary.Index, server =>
+                server with
+                {
+                    UsedMemory = Math.Min(server.UsedMemory, server.Settings!.GetMaxMemory()),
+                    ClientCounts = (string?)variant.Spec["tls"]?["client"]?["mode"] == "Allowed" ? (1, 1) : null,
+                }
             );
             return live with { Record = live.Record! with { Catalog = [.. CreateBackups(variant.Spec)] } };
         }

@@ -78,9 +78,8 @@ internal sealed record World(Node First, Node Second, Node Third, int Record, in
     public World Interrupt(int index, Node node) =>
         Indexes
             .Where(other => other != index && this[other] is { IsLinked: true } && this[other].Follows == index)
-            .Aggregate(
-                With(index, node with { IsLinked = false }),
-                (world, other) => world.With(other, world[other] with { IsLinked = false })
+            .Aggregate(With(index, node with { IsLinked = false }), (world, other) =>
+                world.With(other, world[other] with { IsLinked = false })
             );
 
     public World SetRole(int index, int? follows) =>

@@ -145,9 +145,8 @@ public sealed class CombinedFaultTests
         var revert = Simulate(Desire(), live);
 
         Assert.Null(revert.Stop);
-        Assert.DoesNotContain(
-            revert.Trace,
-            traced => ValkeyReplacements.Find(Desire(), (ValkeyLive)traced.Before, (ValkeyStep)traced.Step) is { IsRepair: false }
+        Assert.DoesNotContain(revert.Trace, traced =>
+            ValkeyReplacements.Find(Desire(), (ValkeyLive)traced.Before, (ValkeyStep)traced.Step) is { IsRepair: false }
         );
     }
 
@@ -197,9 +196,12 @@ public sealed class CombinedFaultTests
     public void Failed_node_and_a_pending_upgrade_do_not_hold_back_maxmemory()
     {
         var relieved = Desire("version: 9.1.1", "config: {maxmemory: 700Mi}");
-        var live = Healthy.WithMember(
-            2,
-            member => member with { Server = null, Pod = member.Pod! with { IsTerminating = true, IsStranded = true } }
+        var live = Healthy.WithMember(2, member =>
+            member with
+            {
+                Server = null,
+                Pod = member.Pod! with { IsTerminating = true, IsStranded = true },
+            }
         );
 
         Assert.Equal(relieved.Spec.Settings, Simulate(relieved, live).End.Primary.Server!.Settings);
@@ -361,9 +363,8 @@ public sealed class CombinedFaultTests
         var desired = Desire($"size: {nodes.Length}");
         var live = nodes
             .Index()
-            .Aggregate(
-                Converge(desired),
-                (next, node) => next.WithMember(node.Index, member => member with { Pod = member.Pod! with { Node = $"{node.Item}" } })
+            .Aggregate(Converge(desired), (next, node) =>
+                next.WithMember(node.Index, member => member with { Pod = member.Pod! with { Node = $"{node.Item}" } })
             );
 
         var report = ValkeyReport.Create(desired, live, desired.Decide(live), note: null);

@@ -96,9 +96,12 @@ public sealed class DegradedClusterTests
     [InlineData("mode: report")]
     public void Manually_raised_maxmemory_is_lowered_below_the_data_only_with_an_approval(string change)
     {
-        var live = Healthy.WithServer(
-            0,
-            server => server with { Settings = Desire("config: {maxmemory: 900Mi}").Spec.Settings, UsedMemory = 800 << 20 }
+        var live = Healthy.WithServer(0, server =>
+            server with
+            {
+                Settings = Desire("config: {maxmemory: 900Mi}").Spec.Settings,
+                UsedMemory = 800 << 20,
+            }
         );
         var digest = Simulate(Desire(change), live).Stop?.Approval;
 
@@ -188,9 +191,12 @@ public sealed class DegradedClusterTests
     [Fact]
     public void Pod_on_a_failed_node_is_reported_but_does_not_stop_a_shrink()
     {
-        var live = Healthy.WithMember(
-            2,
-            member => member with { Server = null, Pod = member.Pod! with { IsReady = false, IsStranded = true } }
+        var live = Healthy.WithMember(2, member =>
+            member with
+            {
+                Server = null,
+                Pod = member.Pod! with { IsReady = false, IsStranded = true },
+            }
         );
         var forecast = Simulate(Desire("size: 1", "storage: {size: 3Gi}"), live);
 
@@ -312,18 +318,14 @@ public sealed class DegradedClusterTests
     [Fact]
     public void Last_replica_does_not_restart_while_the_other_one_terminates()
     {
-        var live = Healthy.Replicas.Aggregate(
-            Healthy,
-            (next, member) =>
-                next.WithMember(
-                    member.Index,
-                    _ =>
-                        member with
-                        {
-                            IsOverdue = true,
-                            Pod = member.Pod! with { IsReady = false, IsRestartDue = true, IsTerminating = member.Index == 1 },
-                        }
-                )
+        var live = Healthy.Replicas.Aggregate(Healthy, (next, member) =>
+            next.WithMember(member.Index, _ =>
+                member with
+                {
+                    IsOverdue = true,
+                    Pod = member.Pod! with { IsReady = false, IsRestartDue = true, IsTerminating = member.Index == 1 },
+                }
+            )
         );
 
         Assert.IsNotType<Decision<ValkeyStep>.Act>(Desire().Decide(live));
@@ -332,18 +334,16 @@ public sealed class DegradedClusterTests
     [Fact]
     public void Replicas_that_skipped_commands_are_reported_but_not_restarted()
     {
-        var live = Healthy.Replicas.Aggregate(
-            Healthy,
-            (next, member) => next.WithServer(member.Index, server => server with { HasSkippedCommands = true })
+        var live = Healthy.Replicas.Aggregate(Healthy, (next, member) =>
+            next.WithServer(member.Index, server => server with { HasSkippedCommands = true })
         );
 
         var forecast = Simulate(Desire(), live);
 
         Assert.Null(forecast.Stop);
         Assert.Empty(forecast.Actions);
-        Assert.Contains(
-            ValkeyReport.Create(Desired, live, Desired.Decide(live), note: null).Conditions,
-            condition => condition.Reason == "SkippedCommands"
+        Assert.Contains(ValkeyReport.Create(Desired, live, Desired.Decide(live), note: null).Conditions, condition =>
+            condition.Reason == "SkippedCommands"
         );
     }
 

@@ -166,9 +166,8 @@ public sealed class DisputeTests
         Assert.Empty(stopped.Actions);
         Assert.Equal((ReconcileBlockers.NeedsApproval, null), (stopped.Stop?.Kind, stopped.Stop?.Approval));
         Assert.True(StoreEvidence(Desire(), live).AwaitsApproval);
-        Assert.All(
-            [0, 1],
-            index => Assert.Contains(new FailOver(index), Simulate(Desire().Approve(stopped.Stop.FindChoice(index)!), live).Actions)
+        Assert.All([0, 1], index =>
+            Assert.Contains(new FailOver(index), Simulate(Desire().Approve(stopped.Stop.FindChoice(index)!), live).Actions)
         );
     }
 

@@ -69,15 +69,13 @@ public sealed class LonePrimaryTests
             "loading" => Unlinked.WithServer(1, server => server with { IsLoading = true }),
             "unfenced" => Unlinked.WithServer(0, server => server with { IsFenced = false }),
             "replicas down" => Crash(Crash(Alone, 1), 2),
-            "foreign replica" => Unlinked.WithServer(
-                0,
-                server =>
-                    server with
-                    {
-                        HasForeignReplica = new ServerInfo("run_id:a\r\nrole:master\r\nslave0:ip=10.0.0.9,port=6379,state=online,offset=9")
-                            .ToState(Healthy.Names, 0, import: null)
-                            .HasForeignReplica,
-                    }
+            "foreign replica" => Unlinked.WithServer(0, server =>
+                server with
+                {
+                    HasForeignReplica = new ServerInfo("run_id:a\r\nrole:master\r\nslave0:ip=10.0.0.9,port=6379,state=online,offset=9")
+                        .ToState(Healthy.Names, 0, import: null)
+                        .HasForeignReplica,
+                }
             ),
             "restarted" => Alone.WithServer(0, server => server with { History = "new" }),
             _ => Unlinked,

@@ -43,8 +43,7 @@ public sealed class MigrationPlanTests
 
     [Fact]
     public void Removing_the_additional_name_is_an_outage() =>
-        Assert.Contains(
-            ComputePlan(Desire(), Converge(Desire("clientService: {additionalName: redis}"))).Steps,
-            step => step.Risk == RiskClass.Outage
+        Assert.Contains(ComputePlan(Desire(), Converge(Desire("clientService: {additionalName: redis}"))).Steps, step =>
+            step.Risk == RiskClass.Outage
         );
 }

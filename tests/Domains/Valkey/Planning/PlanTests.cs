@@ -89,9 +89,8 @@ public sealed class PlanTests
             var plan = ValkeyForecast.ComputePlan(ValkeyTestStates.Desire($"size: {after}", "version: 9.2.0"), live);
 
             Assert.Equal(PlanVerdict.Changes, plan.Verdict);
-            Assert.DoesNotContain(
-                plan.Steps,
-                step => after > 1 && step.Kind == nameof(RestartMember) && step.Subject == live.Names.GetMember(step.Figures[0].Before)
+            Assert.DoesNotContain(plan.Steps, step =>
+                after > 1 && step.Kind == nameof(RestartMember) && step.Subject == live.Names.GetMember(step.Figures[0].Before)
             );
         }
     }
@@ -174,9 +173,8 @@ public sealed class PlanTests
     public void Recorded_primary_does_not_return_unapproved_if_the_manual_one_fails(bool hasReturnedEmpty)
     {
         var live = Healthy
-            .WithServer(
-                1,
-                server => hasReturnedEmpty ? server with { Follows = 1, History = "new", IsLinked = false, Keys = 0, Offset = null } : null
+            .WithServer(1, server =>
+                hasReturnedEmpty ? server with { Follows = 1, History = "new", IsLinked = false, Keys = 0, Offset = null } : null
             )
             .WithServer(2, server => server with { Follows = 1, History = "manual", IsLinked = false, Silence = TimeSpan.MaxValue }) with
         {
@@ -216,14 +214,11 @@ public sealed class PlanTests
             single.WithServer(0, server => server with { LacksCurrentFiles = true, HasRewriteError = true }),
         ];
 
-        Assert.All(
-            states,
-            live =>
-            {
-                var forecast = ValkeyForecast.Simulate(upgrade.Approve(ValkeyForecast.Simulate(upgrade, live).Stop!.Approval!), live);
-                Assert.Equal(nameof(RestartMember), Assert.Single(forecast.Steps, step => !step.Reversible).Kind);
-            }
-        );
+        Assert.All(states, live =>
+        {
+            var forecast = ValkeyForecast.Simulate(upgrade.Approve(ValkeyForecast.Simulate(upgrade, live).Stop!.Approval!), live);
+            Assert.Equal(nameof(RestartMember), Assert.Single(forecast.Steps, step => !step.Reversible).Kind);
+        });
     }
 
     [Fact]
@@ -266,13 +261,8 @@ public sealed class PlanTests
     {
         var desired = ValkeyTestStates.Desire($"size: {size}");
         var live = ValkeyTestStates.Converge(desired);
-        live = live.Members.Aggregate(
-            live,
-            (next, member) =>
-                next.WithMember(
-                    member.Index,
-                    _ => member with { IsOverdue = true, Pod = member.Pod! with { IsReady = false, Hash = "old" } }
-                )
+        live = live.Members.Aggregate(live, (next, member) =>
+            next.WithMember(member.Index, _ => member with { IsOverdue = true, Pod = member.Pod! with { IsReady = false, Hash = "old" } })
         );
 
         Assert.IsType<RestartMember>(Assert.IsType<Decision<ValkeyStep>.Act>(desired.Decide(live)).Step);
@@ -429,26 +419,21 @@ public sealed class PlanTests
     {
         var live = ValkeyForecast
             .Simulate(ValkeyTestStates.Desire("importFrom: {endpoint: 'old:6379'}"), new(Desired.Cluster))
-            .End.WithServer(
-                0,
-                server =>
-                    server with
-                    {
-                        RunId = "observed",
-                        Follows = ServerState.ImportedServer,
-                        IsLinked = true,
-                        Offset = 9,
-                        HasSkippedCommands = hasSkippedCommands,
-                        Keys = 9,
-                        UsedMemory = 600 << 20,
-                    }
+            .End.WithServer(0, server =>
+                server with
+                {
+                    RunId = "observed",
+                    Follows = ServerState.ImportedServer,
+                    IsLinked = true,
+                    Offset = 9,
+                    HasSkippedCommands = hasSkippedCommands,
+                    Keys = 9,
+                    UsedMemory = 600 << 20,
+                }
             );
 
         // The approval for a full copy precedes the request to stop the writers.
-        live = live with
-        {
-            Source = isSourceGone ? (null, "gone") : (live.Primary.Server! with { Follows = null }, null),
-        };
+        live = live with { Source = isSourceGone ? (null, "gone") : (live.Primary.Server! with { Follows = null }, null) };
         var stop = ValkeyForecast
             .Simulate(isSourceGone || hasSkippedCommands ? Desired : ValkeyTestStates.Desire("importFrom: {endpoint: 'old:6379'}"), live)
             .Stop;

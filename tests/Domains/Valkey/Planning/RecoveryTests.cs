@@ -16,14 +16,11 @@ public sealed class RecoveryTests
         var failed = RunUntil<FailOver>(Desired, LosePrimary(Healthy));
         var required = new FailOver(2).ListWrites(failed).TakeWhile(write => write is not Write.ToServer { IsOptional: true }).ToList();
 
-        Assert.All(
-            Enumerable.Range(3, required.Count - 3),
-            count =>
-            {
-                var live = required.Take(count).Aggregate(failed, ValkeyModel.PredictAfterWrite);
-                Assert.Equal("FailedOver", Simulate(Desired, live).Actions[0].Describe(live).Warning?.Reason);
-            }
-        );
+        Assert.All(Enumerable.Range(3, required.Count - 3), count =>
+        {
+            var live = required.Take(count).Aggregate(failed, ValkeyModel.PredictAfterWrite);
+            Assert.Equal("FailedOver", Simulate(Desired, live).Actions[0].Describe(live).Warning?.Reason);
+        });
     }
 
     [Fact]
@@ -79,17 +76,13 @@ public sealed class RecoveryTests
     public void Expansion_that_the_driver_rejects_can_be_lowered_or_withdrawn(string size, int requests)
     {
         var typo = Desire("storage: {size: 8Ti}");
-        var live = Healthy.Members.Aggregate(
-            Converge(typo, Healthy),
-            (next, before) =>
-                next.WithMember(
-                    before.Index,
-                    member =>
-                        member with
-                        {
-                            Claim = member.Claim! with { SizeBeforeExpansion = before.Claim!.Size, ExpansionError = "quota" },
-                        }
-                )
+        var live = Healthy.Members.Aggregate(Converge(typo, Healthy), (next, before) =>
+            next.WithMember(before.Index, member =>
+                member with
+                {
+                    Claim = member.Claim! with { SizeBeforeExpansion = before.Claim!.Size, ExpansionError = "quota" },
+                }
+            )
         );
 
         var forecast = Simulate(Desire($"storage: {{size: {size}}}"), live);
@@ -204,9 +197,12 @@ public sealed class RecoveryTests
     {
         string[] fields = ["storage: {ephemeral: true}", "importFrom: {endpoint: 'old:6379'}"];
         var live = Simulate(Desire(fields), new(Desired.Cluster))
-            .End.WithMember(
-                0,
-                member => member with { Pod = member.Pod! with { Uid = "observed" }, Server = member.Server! with { Keys = 9 } }
+            .End.WithMember(0, member =>
+                member with
+                {
+                    Pod = member.Pod! with { Uid = "observed" },
+                    Server = member.Server! with { Keys = 9 },
+                }
             );
 
         var larger = Desire([.. fields, "resources: {limits: {memory: 2Gi}}"]);
@@ -246,14 +242,12 @@ public sealed class RecoveryTests
         var time = new ManualClock();
         var timers = new ValkeyTimers(time, TimeSpan.Zero, gracePeriod: TimeSpan.FromMinutes(10));
         var crashed = Crash(Healthy, 1);
-        var loading = crashed.WithMember(
-            1,
-            member =>
-                member with
-                {
-                    Pod = member.Pod! with { IsRunning = true },
-                    Server = Healthy.Slots[1].Server! with { IsLoading = true },
-                }
+        var loading = crashed.WithMember(1, member =>
+            member with
+            {
+                Pod = member.Pod! with { IsRunning = true },
+                Server = Healthy.Slots[1].Server! with { IsLoading = true },
+            }
         );
 
         Assert.False(timers.AddTimedFacts(crashed).Slots[1].IsOverdue);
@@ -267,9 +261,8 @@ public sealed class RecoveryTests
     {
         const string Ephemeral = "storage: {ephemeral: true}";
         var crashed = Enumerable.Range(0, 3).Aggregate(Converge(Desire(Ephemeral)), Crash);
-        var pending = crashed.Members.Aggregate(
-            crashed,
-            (live, member) => live.WithMember(member.Index, _ => member with { Pod = member.Pod! with { HasNeverStarted = true } })
+        var pending = crashed.Members.Aggregate(crashed, (live, member) =>
+            live.WithMember(member.Index, _ => member with { Pod = member.Pod! with { HasNeverStarted = true } })
         );
 
         Assert.NotNull(Simulate(Desire(Ephemeral, "version: 9.1.1"), crashed).Stop?.Approval);
@@ -294,18 +287,14 @@ public sealed class RecoveryTests
     [InlineData(true)]
     public void Fix_for_replicas_without_a_link_waits_for_a_window_only_during_a_copy(bool isCopying)
     {
-        var live = Healthy.Replicas.Aggregate(
-            Healthy,
-            (next, member) =>
-                next.WithMember(
-                    member.Index,
-                    _ =>
-                        member with
-                        {
-                            Pod = member.Pod! with { IsReady = false },
-                            Server = member.Server! with { IsLinked = false, IsCopying = isCopying && member.Index == 2 },
-                        }
-                )
+        var live = Healthy.Replicas.Aggregate(Healthy, (next, member) =>
+            next.WithMember(member.Index, _ =>
+                member with
+                {
+                    Pod = member.Pod! with { IsReady = false },
+                    Server = member.Server! with { IsLinked = false, IsCopying = isCopying && member.Index == 2 },
+                }
+            )
         );
         live = new ValkeyTimers(TimeProvider.System, TimeSpan.Zero, gracePeriod: TimeSpan.Zero).AddTimedFacts(live);
 
@@ -439,9 +428,12 @@ public sealed class RecoveryTests
         Assert.NotNull(Simulate(approved, Raise(Converge(approved, Raise(Healthy)))).Stop?.Approval);
 
         static ValkeyLive Raise(ValkeyLive live) =>
-            live.WithServer(
-                0,
-                server => server with { Settings = Desire("config: {maxmemory: 900Mi}").Spec.Settings, UsedMemory = 800 << 20 }
+            live.WithServer(0, server =>
+                server with
+                {
+                    Settings = Desire("config: {maxmemory: 900Mi}").Spec.Settings,
+                    UsedMemory = 800 << 20,
+                }
             );
     }
 

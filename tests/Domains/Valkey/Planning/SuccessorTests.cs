@@ -92,18 +92,15 @@ public sealed class SuccessorTests
             },
         ];
 
-        Assert.All(
-            worse.Select(member => Healthy.WithMember(1, _ => member)),
-            live =>
-            {
-                var unready = live.WithMember(0, member => member with { IsOverdue = true, Pod = member.Pod! with { IsReady = false } });
-                Assert.Equal(new Decision<ValkeyStep>.Act(new SwitchOver(2)), Desired.Decide(unready));
-                Assert.Contains(
-                    new FailOver(2),
-                    Simulate(Desired, LosePrimary(live).WithServer(2, server => server with { Offset = 100 })).Actions
-                );
-            }
-        );
+        Assert.All(worse.Select(member => Healthy.WithMember(1, _ => member)), live =>
+        {
+            var unready = live.WithMember(0, member => member with { IsOverdue = true, Pod = member.Pod! with { IsReady = false } });
+            Assert.Equal(new Decision<ValkeyStep>.Act(new SwitchOver(2)), Desired.Decide(unready));
+            Assert.Contains(
+                new FailOver(2),
+                Simulate(Desired, LosePrimary(live).WithServer(2, server => server with { Offset = 100 })).Actions
+            );
+        });
     }
 
     [Fact]
@@ -123,9 +120,8 @@ public sealed class SuccessorTests
     {
         var live = Healthy.WithServer(0, server => server with { HasSkippedCommands = true });
 
-        Assert.Contains(
-            ValkeyReport.Create(Desired, live, Desired.Decide(live), note: null).Conditions,
-            condition => condition.Reason == "SkippedCommands"
+        Assert.Contains(ValkeyReport.Create(Desired, live, Desired.Decide(live), note: null).Conditions, condition =>
+            condition.Reason == "SkippedCommands"
         );
         Assert.Null(Desired.Decide(live).Blocker);
     }

@@ -36,9 +36,8 @@ public sealed class TemplateGuardTests
         var unlinked = live.Slots[1] with { Server = Healthy.Slots[1].Server! with { IsLinked = false, Version = broken.Spec.Version } };
         var terminating = live.Slots[1] with { Pod = Healthy.Slots[1].Pod! with { IsTerminating = true } };
 
-        Assert.All(
-            [live.Slots[1], unlinked, terminating],
-            first => Assert.IsNotType<Decision<ValkeyStep>.Act>(broken.Decide(live.WithMember(1, _ => first)))
+        Assert.All([live.Slots[1], unlinked, terminating], first =>
+            Assert.IsNotType<Decision<ValkeyStep>.Act>(broken.Decide(live.WithMember(1, _ => first)))
         );
     }
 
@@ -67,17 +66,14 @@ public sealed class TemplateGuardTests
             Crash(RunUntil<WriteRecord>(Changed, RunUntil<AddReplica>(Changed, Converge(Desire("size: 1")))), 1),
         ];
 
-        Assert.All(
-            states,
-            live =>
-            {
-                var forecast = Simulate(single, live);
-                Assert.False(forecast.End.Primary.Server!.IsFenced);
-                Assert.Empty(forecast.Actions.OfType<RestartMember>());
-                AssertStopped(single, forecast.End);
-                Assert.Null(Simulate(Desire("size: 1"), live).Stop);
-            }
-        );
+        Assert.All(states, live =>
+        {
+            var forecast = Simulate(single, live);
+            Assert.False(forecast.End.Primary.Server!.IsFenced);
+            Assert.Empty(forecast.Actions.OfType<RestartMember>());
+            AssertStopped(single, forecast.End);
+            Assert.Null(Simulate(Desire("size: 1"), live).Stop);
+        });
     }
 
     [Theory]
@@ -175,18 +171,14 @@ public sealed class TemplateGuardTests
         var desired = Desire($"size: {size}", "version: 9.1.1");
         var live = Converge(Desire($"size: {size}"));
         live = live
-            .Members.Aggregate(
-                live,
-                (next, member) =>
-                    next.WithMember(
-                        member.Index,
-                        _ =>
-                            member with
-                            {
-                                IsOverdue = true,
-                                Pod = member.Pod! with { IsReady = false, IsStranded = member.Index == size - 1 },
-                            }
-                    )
+            .Members.Aggregate(live, (next, member) =>
+                next.WithMember(member.Index, _ =>
+                    member with
+                    {
+                        IsOverdue = true,
+                        Pod = member.Pod! with { IsReady = false, IsStranded = member.Index == size - 1 },
+                    }
+                )
             )
             .WithServer(size - 1, _ => null);
         var stopped = Simulate(desired, live);

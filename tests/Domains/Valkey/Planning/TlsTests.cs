@@ -70,9 +70,8 @@ public sealed class TlsTests
     [InlineData("storage: {size: 9Gi, persistence: false}", "needs no PVC")]
     [InlineData("config: {appendonly: no}", "persistence: false")]
     public void Contradiction_is_refused_with_its_fix(string field, string fix) =>
-        Assert.Contains(
-            Read(field).Findings,
-            finding => finding.Severity == FindingSeverity.Error && finding.Message.Contains(fix, StringComparison.Ordinal)
+        Assert.Contains(Read(field).Findings, finding =>
+            finding.Severity == FindingSeverity.Error && finding.Message.Contains(fix, StringComparison.Ordinal)
         );
 
     [Fact]

@@ -101,9 +101,8 @@ public sealed class UserTests
     public void First_user_restarts_only_pods_that_would_forget_it(bool forgetsUsers, int restarts)
     {
         var live = Converge(Desire());
-        live = live.Members.Aggregate(
-            live,
-            (next, member) => next.WithMember(member.Index, _ => member with { Pod = member.Pod! with { ForgetsUsers = forgetsUsers } })
+        live = live.Members.Aggregate(live, (next, member) =>
+            next.WithMember(member.Index, _ => member with { Pod = member.Pod! with { ForgetsUsers = forgetsUsers } })
         );
 
         var forecast = ValkeyForecast.Simulate(Desire(WriteUser("reports", "~* +@read")), live);
@@ -175,9 +174,8 @@ public sealed class UserTests
     public void Default_user_restarts_only_pods_that_would_reset_it(bool resetsUser, int restarts)
     {
         var live = Converge(Desire());
-        live = live.Members.Aggregate(
-            live,
-            (next, member) => next.WithMember(member.Index, _ => member with { Pod = member.Pod! with { ResetsDefaultUser = resetsUser } })
+        live = live.Members.Aggregate(live, (next, member) =>
+            next.WithMember(member.Index, _ => member with { Pod = member.Pod! with { ResetsDefaultUser = resetsUser } })
         );
 
         var forecast = ValkeyForecast.Simulate(Desire("auth: {defaultUser: {mode: NoPassword}}"), live);

@@ -11,21 +11,11 @@ internal sealed record ChangeInProgress(int From, int To, bool Upgrades, string?
     public static readonly IReadOnlyDictionary<string, ChangeInProgress> All = new Dictionary<string, ChangeInProgress>
     {
         ["idle"] = new(3, 3, false, null, [], _ => true),
-        ["grow"] = new(
-            3,
-            5,
-            false,
-            "statefulsets/orders-3",
-            ["statefulsets", "-o", "name"],
-            names => !names.Contains("orders-3", StringComparison.Ordinal)
+        ["grow"] = new(3, 5, false, "statefulsets/orders-3", ["statefulsets", "-o", "name"], names =>
+            !names.Contains("orders-3", StringComparison.Ordinal)
         ),
-        ["shrink"] = new(
-            3,
-            1,
-            false,
-            "statefulsets/orders-2",
-            ["pod", "orders-2-0", "-o", "jsonpath={.metadata.labels}"],
-            labels => labels.Contains("\"gitops-operator.dev/role\":\"voter\"", StringComparison.Ordinal)
+        ["shrink"] = new(3, 1, false, "statefulsets/orders-2", ["pod", "orders-2-0", "-o", "jsonpath={.metadata.labels}"], labels =>
+            labels.Contains("\"gitops-operator.dev/role\":\"voter\"", StringComparison.Ordinal)
         ),
         ["upgrade"] = new(
             3,
@@ -75,9 +65,8 @@ internal sealed record ChangeInProgress(int From, int To, bool Upgrades, string?
         Assert.Equal(To, (await run.MembersAsync(cancellationToken)).Count(member => member is { Started: true, IsLearner: false }));
         if (Upgrades)
         {
-            Assert.All(
-                await run.VersionsAsync(after.Members.Select(member => member.Name), cancellationToken),
-                version => Assert.Equal(Binaries.Etcd(Binaries.Newest), version)
+            Assert.All(await run.VersionsAsync(after.Members.Select(member => member.Name), cancellationToken), version =>
+                Assert.Equal(Binaries.Etcd(Binaries.Newest), version)
             );
         }
     }

@@ -39,9 +39,8 @@ public sealed class MajorityLostTests
         await run.ConvergedAsync(commit, 5, cancellationToken);
 
         var after = await run.EtcdctlAsync(["member", "list"], cancellationToken);
-        Assert.All(
-            members.Split('\n', StringSplitOptions.RemoveEmptyEntries),
-            member => Assert.Contains(member.Trim(), after, StringComparison.Ordinal)
+        Assert.All(members.Split('\n', StringSplitOptions.RemoveEmptyEntries), member =>
+            Assert.Contains(member.Trim(), after, StringComparison.Ordinal)
         );
         var account = await run.AccountAsync(cancellationToken);
         Assert.Empty(account.History.Lost(account.Stored));

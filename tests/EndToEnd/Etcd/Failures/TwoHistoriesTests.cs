@@ -52,9 +52,8 @@ public sealed partial class TwoHistoriesTests
             Token
         );
         Assert.DoesNotContain($"data-{alone}-0", await run.VolumesAsync(Token), StringComparison.Ordinal);
-        Assert.All(
-            before.Members.Where(member => member.Name != alone),
-            member => Assert.Contains(after.Members, left => left.Name == member.Name)
+        Assert.All(before.Members.Where(member => member.Name != alone), member =>
+            Assert.Contains(after.Members, left => left.Name == member.Name)
         );
         Assert.Contains("by the majority", await run.EtcdctlAsync(["get", "kept"], Token), StringComparison.Ordinal);
         await run.KeptItsPlansAsync(Token);

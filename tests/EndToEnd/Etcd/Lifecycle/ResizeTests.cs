@@ -33,9 +33,8 @@ public sealed class ResizeTests
         await run.WritesAsync(200, cancellationToken);
         var account = await run.AccountAsync(cancellationToken);
         Assert.Empty(account.History.Lost(account.Stored));
-        Assert.All(
-            run.FindLogTimes("move leadership"),
-            at => Assert.True(account.History.InFlightBetween(at - MoveMilliseconds, at), "no write was in flight while leadership moved")
+        Assert.All(run.FindLogTimes("move leadership"), at =>
+            Assert.True(account.History.InFlightBetween(at - MoveMilliseconds, at), "no write was in flight while leadership moved")
         );
         TestContext.Current.TestOutputHelper?.WriteLine(
             $"acknowledged {account.History.Acknowledged}, unknown {account.History.Unknown}, longest pause "

@@ -26,9 +26,8 @@ public sealed class RollingChangeTests
 
         var names = status.Members.Select(member => member.Name).ToArray();
         Assert.All(await run.VersionsAsync(names, cancellationToken), version => Assert.Equal(@new, version));
-        Assert.All(
-            (await run.MetricsAsync(names, cancellationToken)).Values,
-            metrics => Assert.Contains("etcd_server_quota_backend_bytes 6.7108864e+07", metrics, StringComparison.Ordinal)
+        Assert.All((await run.MetricsAsync(names, cancellationToken)).Values, metrics =>
+            Assert.Contains("etcd_server_quota_backend_bytes 6.7108864e+07", metrics, StringComparison.Ordinal)
         );
         Assert.Equal(
             4,

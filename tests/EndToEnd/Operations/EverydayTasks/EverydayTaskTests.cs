@@ -138,9 +138,8 @@ public sealed partial class EverydayTaskTests(ITestOutputHelper output)
 
         await RequestRestartAndWaitForNewPodAsync(run);
 
-        await run.WaitAsync(
-            "the remaining drift",
-            status => status.Blocked?.Rule == "report-only" && status.Members.All(member => member.Healthy)
+        await run.WaitAsync("the remaining drift", status =>
+            status.Blocked?.Rule == "report-only" && status.Members.All(member => member.Healthy)
         );
         Assert.Equal(["77"], await run.ListAsync("statefulsets", "spec.template.spec.terminationGracePeriodSeconds"));
         await run.SetModeAsync("correct");
@@ -211,12 +210,10 @@ public sealed partial class EverydayTaskTests(ITestOutputHelper output)
     {
         var oldPod = Assert.Single(await run.ListPodUidsAsync());
         await run.RunAsync("restart", run.Cluster);
-        await run.WaitUntilAsync(
-            "a new pod that is ready",
-            async () =>
-                await run.ListPodUidsAsync() is [var pod]
-                && pod != oldPod
-                && await run.ListAsync("pods", "status.containerStatuses[0].ready") is ["true"]
+        await run.WaitUntilAsync("a new pod that is ready", async () =>
+            await run.ListPodUidsAsync() is [var pod]
+            && pod != oldPod
+            && await run.ListAsync("pods", "status.containerStatuses[0].ready") is ["true"]
         );
     }
 

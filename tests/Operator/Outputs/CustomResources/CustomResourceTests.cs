@@ -40,16 +40,13 @@ public sealed class CustomResourceTests
             .ToDictionary(condition => condition["type"]!.GetValue<string>());
         Assert.Superset(new HashSet<string> { "Ready", "Progressing", "Degraded", "Drifted" }, conditions.Keys.ToHashSet());
         Assert.Equal(("False", "True", "Unknown"), (Status("Ready"), Status("Progressing"), Status("Drifted")));
-        Assert.All(
-            conditions.Values,
-            condition =>
-            {
-                // The reason and the timestamp must use the formats that Kubernetes requires for conditions.
-                Assert.Matches("^[A-Za-z]([A-Za-z0-9_,:]*[A-Za-z0-9_])?$", condition["reason"]!.GetValue<string>());
-                Assert.Equal(1, condition["observedGeneration"]!.GetValue<int>());
-                Assert.Matches(@"^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ$", condition["lastTransitionTime"]!.GetValue<string>());
-            }
-        );
+        Assert.All(conditions.Values, condition =>
+        {
+            // The reason and the timestamp must use the formats that Kubernetes requires for conditions.
+            Assert.Matches("^[A-Za-z]([A-Za-z0-9_,:]*[A-Za-z0-9_])?$", condition["reason"]!.GetValue<string>());
+            Assert.Equal(1, condition["observedGeneration"]!.GetValue<int>());
+            Assert.Matches(@"^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ$", condition["lastTransitionTime"]!.GetValue<string>());
+        });
 
         var table = (await KubectlAsync(world, "get", "etcdclusters"))
             .Split('\n')
@@ -151,12 +148,10 @@ public sealed class CustomResourceTests
         await world.StartOperatorAsync("moved");
         await WaitForResourceAsync(world, resource => resource["status"] is not null);
         world.Commit("orders.yaml", text => text.Replace("size: 3", "size: 5", StringComparison.Ordinal));
-        await WaitForResourceAsync(
-            world,
-            resource =>
-                resource["spec"]!["size"]!.GetValue<int>() == 5
-                && resource["status"]!["revision"]!.GetValue<string>() == world.Head
-                && resource["status"]!["observedGeneration"]!.GetValue<int>() == 2
+        await WaitForResourceAsync(world, resource =>
+            resource["spec"]!["size"]!.GetValue<int>() == 5
+            && resource["status"]!["revision"]!.GetValue<string>() == world.Head
+            && resource["status"]!["observedGeneration"]!.GetValue<int>() == 2
         );
         Assert.DoesNotContain(
             "reverted",

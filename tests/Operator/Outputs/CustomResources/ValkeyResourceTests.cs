@@ -59,9 +59,8 @@ public sealed class ValkeyResourceTests
     {
         var deploy = await DeployCopy.WithAsync(world.Folder, ["valkey"], Token);
         await Kubectl.RunAsync(Token, "--kubeconfig", world.Kubeconfig, "apply", "-k", deploy);
-        world.Commit(
-            "carts.yaml",
-            _ => $"apiVersion: gitops-operator.dev/v1alpha1\nkind: Valkey\nmetadata:\n  name: carts\nspec: {Spec}\n"
+        world.Commit("carts.yaml", _ =>
+            $"apiVersion: gitops-operator.dev/v1alpha1\nkind: Valkey\nmetadata:\n  name: carts\nspec: {Spec}\n"
         );
     }
 

@@ -89,10 +89,8 @@ public sealed partial class HttpEndpointTests
     {
         await using var world = await OperatorWorld.StartAsync();
         world.Commit("orders.yaml", text => $"{text}\n  tls: {{}}");
-        var host = await world.StartOperatorAsync(
-            "operator",
-            configure: configuration =>
-                configuration.Modules.Select(module => module.Options?.Values).OfType<EtcdManagement>().Single().Tls = true
+        var host = await world.StartOperatorAsync("operator", configure: configuration =>
+            configuration.Modules.Select(module => module.Options?.Values).OfType<EtcdManagement>().Single().Tls = true
         );
 
         // The test environment has no etcd members, so make one etcd call here to create the call metrics.
@@ -156,9 +154,8 @@ public sealed partial class HttpEndpointTests
     public async Task Sharded_operator_labels_its_metrics_with_the_operator_ID_and_shard()
     {
         await using var world = await OperatorWorld.StartAsync();
-        var host = await world.StartOperatorAsync(
-            "operator",
-            configure: configuration => (configuration.OperatorId, configuration.Shard) = ("team-a", new() { Index = 1, Of = 3 })
+        var host = await world.StartOperatorAsync("operator", configure: configuration =>
+            (configuration.OperatorId, configuration.Shard) = ("team-a", new() { Index = 1, Of = 3 })
         );
 
         var (_, metrics) = await OperatorWorld.QueryAsync(host, "/metrics");

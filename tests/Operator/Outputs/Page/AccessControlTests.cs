@@ -60,25 +60,22 @@ public sealed class AccessControlTests
             await applied.ApplyAsync("store", metadata: $", namespace: {tenant}");
         }
 
-        var host = await applied.Git.StartOperatorAsync(
-            "operator",
-            configure: configuration =>
+        var host = await applied.Git.StartOperatorAsync("operator", configure: configuration =>
+        {
+            configuration.AppliedObjects = new()
             {
-                configuration.AppliedObjects = new()
+                Enabled = true,
+                Allow = new() { Namespaces = tenants },
+            };
+            configuration.Http.Viewers =
+            [
+                .. tenants.Select(tenant => new ViewerConfiguration
                 {
-                    Enabled = true,
-                    Allow = new() { Namespaces = tenants },
-                };
-                configuration.Http.Viewers =
-                [
-                    .. tenants.Select(tenant => new ViewerConfiguration
-                    {
-                        TokenFile = applied.Git.Write(tenant, tenant),
-                        Namespaces = [tenant],
-                    }),
-                ];
-            }
-        );
+                    TokenFile = applied.Git.Write(tenant, tenant),
+                    Namespaces = [tenant],
+                }),
+            ];
+        });
         var state = OperatorWorld.State(host);
         await OperatorWorld.UntilAsync(
             () => Task.FromResult(state.Clusters.All.Length == 3 && state.Repositories.All.All(source => source.IsPolled)),

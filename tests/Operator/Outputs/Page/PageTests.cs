@@ -56,11 +56,9 @@ public sealed class PageTests
     public async Task Manifest_text_is_escaped_and_responses_have_security_headers()
     {
         await using var world = await OperatorWorld.StartAsync();
-        world.Commit(
-            "bad.yaml",
-            _ =>
-                "apiVersion: gitops-operator.dev/v1alpha1\nkind: EtcdCluster\nmetadata: {name: evil}\nspec: {size: 1, version: "
-                + "'<script>alert(1)</script>', storage: {ephemeral: true}}\n"
+        world.Commit("bad.yaml", _ =>
+            "apiVersion: gitops-operator.dev/v1alpha1\nkind: EtcdCluster\nmetadata: {name: evil}\nspec: {size: 1, version: "
+            + "'<script>alert(1)</script>', storage: {ephemeral: true}}\n"
         );
         var host = await world.StartOperatorAsync("operator");
         var text = "";

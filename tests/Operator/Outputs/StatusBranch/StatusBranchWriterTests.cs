@@ -170,12 +170,8 @@ public sealed class StatusBranchWriterTests : IDisposable
         );
         using var mirror = GitMirror.Open(_git.Folder("mirror"), new() { Url = _git.FileUrl }, new(TimeProvider.System));
         var isReachable = false;
-        var follower = FollowedRepository.Of(
-            Repository,
-            mirror,
-            supervisor,
-            _state.Repositories,
-            readStatuses: () => isReachable ? RecordedClusterStatuses.None : throw new IOException("502")
+        var follower = FollowedRepository.Of(Repository, mirror, supervisor, _state.Repositories, readStatuses: () =>
+            isReachable ? RecordedClusterStatuses.None : throw new IOException("502")
         );
         _git.Commit("Another revision", ("clusters.yaml", "a: 2\n"));
 

@@ -62,9 +62,8 @@ public sealed class RealServerWaveTests
             )
         );
 
-        Assert.All(
-            Changes.Zip(reasons),
-            pair => Assert.Contains(pair.First.Reason ?? "(none)", pair.Second ?? "(none)", StringComparison.Ordinal)
+        Assert.All(Changes.Zip(reasons), pair =>
+            Assert.Contains(pair.First.Reason ?? "(none)", pair.Second ?? "(none)", StringComparison.Ordinal)
         );
 
         string Address(string files) => files.Replace("PEER", host, StringComparison.Ordinal);

@@ -42,24 +42,21 @@ internal static class ClaimTemplateCases
     /// <summary>Asserts that each value either gets the expected finding or renders no PVC template that Kubernetes rejects.</summary>
     /// <param name="read">Reads a manifest and returns its findings.</param>
     public static void AssertFindings(string apiVersion, string kind, Func<string, IEnumerable<Finding>> read) =>
-        Assert.All(
-            All,
-            testCase =>
+        Assert.All(All, testCase =>
+        {
+            var findings = read(
+                    $"apiVersion: {apiVersion}\nkind: {kind}\nmetadata: {{name: m}}\nspec:\n  storage: {{{testCase.Storage}}}"
+                        + "\n  securityContext: {fsGroup: 1}"
+                )
+                .Where(finding => finding.Location.Line == 5 && finding.Field != "spec.remoteWrite")
+                .ToList();
+            Assert.Equal(testCase.Finding, string.Join(", ", findings.Select(finding => $"{finding.Severity} {finding.Field}")));
+            if (findings.Count == 0 && Render(testCase.Storage) is { } claim)
             {
-                var findings = read(
-                        $"apiVersion: {apiVersion}\nkind: {kind}\nmetadata: {{name: m}}\nspec:\n  storage: {{{testCase.Storage}}}"
-                            + "\n  securityContext: {fsGroup: 1}"
-                    )
-                    .Where(finding => finding.Location.Line == 5 && finding.Field != "spec.remoteWrite")
-                    .ToList();
-                Assert.Equal(testCase.Finding, string.Join(", ", findings.Select(finding => $"{finding.Severity} {finding.Field}")));
-                if (findings.Count == 0 && Render(testCase.Storage) is { } claim)
-                {
-                    Assert.NotEmpty(claim.Spec.AccessModes);
-                    Assert.True(GitOpsOperator.Monitoring.Spec.Pods.ClaimTemplate.GetSize(claim).IsPositive);
-                }
+                Assert.NotEmpty(claim.Spec.AccessModes);
+                Assert.True(GitOpsOperator.Monitoring.Spec.Pods.ClaimTemplate.GetSize(claim).IsPositive);
             }
-        );
+        });
 
     private static k8s.Models.V1PersistentVolumeClaim? Render(string storage) =>
         GitOpsOperator.Monitoring.Spec.Pods.StorageFields.RenderClaim(

@@ -64,16 +64,14 @@ internal abstract class ServerTransitions(ImmutableArray<ServerDesiredModel> wis
             yield break;
         }
 
-        var live = Change(
-            world.Live,
-            replica =>
-                world.Unresponsive.TryGetValue(replica.PodUid, out var server)
-                    ? replica with
-                    {
-                        Server = server,
-                        IsUnreachable = false,
-                    }
-                    : replica
+        var live = Change(world.Live, replica =>
+            world.Unresponsive.TryGetValue(replica.PodUid, out var server)
+                ? replica with
+                {
+                    Server = server,
+                    IsUnreachable = false,
+                }
+                : replica
         );
         yield return ("all answer again", (world with { Unresponsive = world.Unresponsive.Clear() }).With(live));
     }
@@ -201,9 +199,8 @@ internal abstract class ServerTransitions(ImmutableArray<ServerDesiredModel> wis
     private static ServerWorld Silenced(ServerWorld world, params ReplicaLive[] replicas)
     {
         var uids = replicas.Select(replica => replica.PodUid).ToHashSet();
-        var live = Change(
-            world.Live,
-            replica => uids.Contains(replica.PodUid) ? replica with { Server = null, IsUnreachable = true } : replica
+        var live = Change(world.Live, replica =>
+            uids.Contains(replica.PodUid) ? replica with { Server = null, IsUnreachable = true } : replica
         );
         return (world with { Unresponsive = replicas.ToImmutableDictionary(replica => replica.PodUid, replica => replica.Server!) }).With(
             live
@@ -233,8 +230,7 @@ internal abstract class ServerTransitions(ImmutableArray<ServerDesiredModel> wis
             return null;
         }
 
-        var replica =
-            shard.Replicas.FirstOrDefault(existing => existing.Ordinal == ordinal)
+        var replica = shard.Replicas.FirstOrDefault(existing => existing.Ordinal == ordinal)
             ?? new(ordinal, $"{shard.Index}-{ordinal}", shard.Set!.TemplateHash, false, false, false, null)
             {
                 CreatedAfterFiles = true,
@@ -309,27 +305,27 @@ internal abstract class ServerTransitions(ImmutableArray<ServerDesiredModel> wis
 
     private static ServerWorld Put(ServerWorld world, ShardLive shard, ReplicaLive replica) =>
         Tidy(
-            world.With(
-                shard.Index,
-                liveShard =>
-                    liveShard with
-                    {
-                        Replicas =
-                        [
-                            .. liveShard
-                                .Replicas.Where(existing => existing.Ordinal != replica.Ordinal)
-                                .Append(replica)
-                                .OrderBy(existing => existing.Ordinal),
-                        ],
-                    }
+            world.With(shard.Index, liveShard =>
+                liveShard with
+                {
+                    Replicas =
+                    [
+                        .. liveShard
+                            .Replicas.Where(existing => existing.Ordinal != replica.Ordinal)
+                            .Append(replica)
+                            .OrderBy(existing => existing.Ordinal),
+                    ],
+                }
             )
         );
 
     private static ServerWorld Without(ServerWorld world, ShardLive shard, ReplicaLive replica) =>
         Tidy(
-            world.With(
-                shard.Index,
-                liveShard => liveShard with { Replicas = liveShard.Replicas.RemoveAll(existing => existing.Ordinal == replica.Ordinal) }
+            world.With(shard.Index, liveShard =>
+                liveShard with
+                {
+                    Replicas = liveShard.Replicas.RemoveAll(existing => existing.Ordinal == replica.Ordinal),
+                }
             )
         );
 

@@ -89,9 +89,11 @@ internal sealed class ServerVerdicts(ServerDomainAdapter subject, string newerVe
             "expanding" => await running.ReachAsync(LargerVolumes, live => live.Shards[0].Claims.All(claim => claim.Capacity < claim.Size)),
             "degraded" => running with
             {
-                Shards = running.Shards.Change(
-                    0,
-                    shard => shard with { Replicas = shard.Replicas.SetItem(0, SimulatedShards.Stop(shard.Replicas[0])) }
+                Shards = running.Shards.Change(0, shard =>
+                    shard with
+                    {
+                        Replicas = shard.Replicas.SetItem(0, SimulatedShards.Stop(shard.Replicas[0])),
+                    }
                 ),
             },
             "failing" => running with

@@ -68,9 +68,12 @@ internal sealed class ServerWindows(ServerDomainAdapter subject, string newerVer
     public async Task AssertRefusedPodsAreRepairedAsync(bool isRefused)
     {
         var start = (await StartAsync("{replicas: 1}")).Scenario;
-        var shards = start.Shards.Change(
-            0,
-            shard => shard with { Replicas = [], Set = shard.Set! with { PodRefusal = isRefused ? "exceeded quota" : null } }
+        var shards = start.Shards.Change(0, shard =>
+            shard with
+            {
+                Replicas = [],
+                Set = shard.Set! with { PodRefusal = isRefused ? "exceeded quota" : null },
+            }
         );
         var run = new WindowSimulation(start with { Shards = shards });
         run.Commit("{logLevel: debug}");

@@ -23,25 +23,23 @@ internal sealed record SimulatedShards(ServersLive Live, ImmutableDictionary<str
     public SimulatedShards Execute(ServerStep step, ServerModel model) =>
         step switch
         {
-            ServerStep.Restart restart => Change(
-                restart.Shard,
-                shard =>
-                    shard with
-                    {
-                        Replicas = [.. shard.Replicas.Select(replica => replica.PodUid == restart.PodUid ? Terminate(replica) : replica)],
-                    }
+            ServerStep.Restart restart => Change(restart.Shard, shard =>
+                shard with
+                {
+                    Replicas = [.. shard.Replicas.Select(replica => replica.PodUid == restart.PodUid ? Terminate(replica) : replica)],
+                }
             ),
-            ServerStep.OrphanStatefulSet orphan => Change(
-                orphan.Shard,
-                shard => shard with { Set = shard.Set! with { Terminating = true } }
+            ServerStep.OrphanStatefulSet orphan => Change(orphan.Shard, shard =>
+                shard with
+                {
+                    Set = shard.Set! with { Terminating = true },
+                }
             ),
-            ServerStep.GrowClaim grow => Change(
-                grow.Shard,
-                shard =>
-                    shard with
-                    {
-                        Claims = [.. shard.Claims.Select(claim => claim.Uid == grow.ClaimUid ? claim with { Size = grow.To } : claim)],
-                    }
+            ServerStep.GrowClaim grow => Change(grow.Shard, shard =>
+                shard with
+                {
+                    Claims = [.. shard.Claims.Select(claim => claim.Uid == grow.ClaimUid ? claim with { Size = grow.To } : claim)],
+                }
             ),
             _ => this with { Live = model.Apply(Live, step) },
         };

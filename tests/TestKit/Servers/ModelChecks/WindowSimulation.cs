@@ -89,13 +89,11 @@ internal sealed class WindowSimulation(ServerScenario scenario)
     public void Change((int Shard, int Ordinal) key, Func<ReplicaLive, ReplicaLive> change) =>
         Scenario = Scenario with
         {
-            Shards = Scenario.Shards.Change(
-                key.Shard,
-                shard =>
-                    shard with
-                    {
-                        Replicas = [.. shard.Replicas.Select(replica => replica.Ordinal == key.Ordinal ? change(replica) : replica)],
-                    }
+            Shards = Scenario.Shards.Change(key.Shard, shard =>
+                shard with
+                {
+                    Replicas = [.. shard.Replicas.Select(replica => replica.Ordinal == key.Ordinal ? change(replica) : replica)],
+                }
             ),
         };
 

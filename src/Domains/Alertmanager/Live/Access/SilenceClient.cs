@@ -15,12 +15,11 @@ internal sealed class SilenceClient(ServerClient client, TimeProvider time)
     /// <exception cref="ServerCallException">The server does not respond.</exception>
     public async Task<byte[]> ExportAsync(ServerAddress server, CancellationToken cancellationToken)
     {
-        var silences =
-            await client.TryQueryAsync<List<JsonElement>>(
-                server,
-                async (session, token) => await ListUnexpiredSilencesAsync(session, token),
-                cancellationToken
-            ) ?? throw new ServerCallException($"cannot read the silences from {server.Root}");
+        var silences = await client.TryQueryAsync<List<JsonElement>>(
+            server,
+            async (session, token) => await ListUnexpiredSilencesAsync(session, token),
+            cancellationToken
+        ) ?? throw new ServerCallException($"cannot read the silences from {server.Root}");
         return JsonSerializer.SerializeToUtf8Bytes(silences);
     }
 

@@ -121,8 +121,7 @@ public sealed record EtcdTransport
     {
         var names = new EtcdNames(live.Cluster);
         var tlsUrl = names.GetPeerUrl(member.Index, encrypted: true);
-        var memberEntry =
-            member.Entry
+        var memberEntry = member.Entry
             ?? live.LocalMembership?.Entries.FirstOrDefault(localEntry => names.ParsePeerIndex(localEntry.PeerUrl) == member.Index);
         if (memberEntry is not null)
         {

@@ -80,9 +80,8 @@ public sealed partial class EtcdObserver
             secrets.ReadAsync(live.Cluster.Namespace, secretName, cancellationToken, previousSecret);
 
         var acceptedAuth = live.Record?.Accepted?.Spec.Auth;
-        return await queries.QueryAuthOnVoterAsync(
-            live,
-            users => history.Passwords.VerifyAsync(liveAuth, acceptedAuth, users, ReadSecretAsync, time.GetUtcNow(), cancellationToken)
+        return await queries.QueryAuthOnVoterAsync(live, users =>
+            history.Passwords.VerifyAsync(liveAuth, acceptedAuth, users, ReadSecretAsync, time.GetUtcNow(), cancellationToken)
         );
     }
 }

@@ -35,9 +35,8 @@ public sealed partial class EtcdObserver(
     )
     {
         view.EnsureFresh();
-        var history = _histories.GetOrAdd(
-            cluster,
-            _ => new() { Writers = new(options.Writer), Defragmentations = new(options.DefragmentationRetry, time) }
+        var history = _histories.GetOrAdd(cluster, _ =>
+            new() { Writers = new(options.Writer), Defragmentations = new(options.DefragmentationRetry, time) }
         );
         return await history.RunExclusiveAsync(
             () => ObserveAsync(cluster, owner, history, grace ?? options.Grace, import, mayStartImport, cancellationToken),

@@ -119,11 +119,7 @@ internal static class AcceptanceRules
         if (context.Record.Import is not null)
         {
             // The original members of an imported cluster use plain text. TLS and authentication cannot change until those members leave.
-            spec = spec with
-            {
-                Tls = context.Accepted.Spec.Tls,
-                Auth = context.Accepted.Spec.Auth,
-            };
+            spec = spec with { Tls = context.Accepted.Spec.Tls, Auth = context.Accepted.Spec.Auth };
         }
 
         return context.Desired.Source.WithPartialSpec(spec);

@@ -20,10 +20,7 @@ public static class EtcdForecast
         if (start.Record is { } record)
         {
             // Recording the suspended flag does not change the cluster, so it must not appear as a step of the plan.
-            start = start with
-            {
-                Record = record with { Suspended = desired.Spec.Suspend },
-            };
+            start = start with { Record = record with { Suspended = desired.Spec.Suspend } };
         }
 
         start = EtcdModel.RestartGracePeriodsIfAllStopped(start);

@@ -165,11 +165,7 @@ internal static class DeletionRules
         }
 
         // If any field of the manifest is rejected, the whole manifest is ignored and the cluster remains deleted.
-        var record = context.Record with
-        {
-            Deleted = null,
-            IsPartlyApplied = context.Desired.Mode == DriftMode.Report,
-        };
+        var record = context.Record with { Deleted = null, IsPartlyApplied = context.Desired.Mode == DriftMode.Report };
         return VersionChangeRules.DecideManifestRefusal(context)
             ?? DecideRecordWrite(
                 context,

@@ -39,8 +39,8 @@ internal static class HibernationRules
     private static Decision<EtcdStep> DecideMemberShutdown(EtcdPlanningContext context)
     {
         var members = context.Live.Members.OrderByDescending(member => member.Index);
-        var deletion =
-            ToolPod.ForSnapshot(context).DecideDeletion() ?? ObjectRules.DecideObjectDeletion(context, members, shouldDeleteClaims: false);
+        var deletion = ToolPod.ForSnapshot(context).DecideDeletion()
+            ?? ObjectRules.DecideObjectDeletion(context, members, shouldDeleteClaims: false);
         if (deletion is not null)
         {
             return deletion;

@@ -91,8 +91,7 @@ internal static class MemberDiagnostics
 
         // For an unknown flag, etcd prints the error first and then the usage text.
         var flagError = lines.Contains("Usage:") ? lines[0] : null;
-        var line =
-            flagError
+        var line = flagError
             ?? lines.FirstOrDefault(candidate => candidate.StartsWith("panic: ", StringComparison.Ordinal))
             ?? lines.LastOrDefault(candidate => IsFatal(candidate) || candidate.Contains("panic", StringComparison.Ordinal))
             ?? lines.LastOrDefault();

@@ -174,12 +174,11 @@ internal static class RescueRules
 
         // A pod that cannot start needs no action from a user, because the rescue continues when the snapshot is overdue.
         const string Description = "the snapshot before the replacements";
-        var decision = KeptSnapshots.DecideSnapshotProgress(
-            context,
-            step,
-            Description,
-            alternativeFix: "",
-            record => record with { Rescue = endedRescue }
+        var decision = KeptSnapshots.DecideSnapshotProgress(context, step, Description, alternativeFix: "", record =>
+            record with
+            {
+                Rescue = endedRescue,
+            }
         );
         return decision is Blocked ? pod.DecideWaitFor(Description) : decision;
     }

@@ -128,8 +128,8 @@ internal static class ScalingRules
         }
 
         // The repair rules have already removed dead members. Remove an unresponsive member before a healthy member.
-        var departingMember =
-            context.UnhealthyVoters.LastOrDefault() ?? MemberPlacement.ChooseMemberToRemove(context, context.Voters.Reverse())!;
+        var departingMember = context.UnhealthyVoters.LastOrDefault()
+            ?? MemberPlacement.ChooseMemberToRemove(context, context.Voters.Reverse())!;
         return IsExpectedToComeUp(departingMember)
             ? new Progress(WaitKind.Response, $"{context.GetName(departingMember.Index)} to respond or for the grace period to expire")
             : DecideMemberRemoval(context, departingMember, isRepair: false);

@@ -188,8 +188,7 @@ internal static class LostRecordRules
             return new Act(new EtcdStep.ApplyShared(context.MinAvailable));
         }
 
-        var incarnation =
-            members.Select(member => member.Boot?.Token).FirstOrDefault(token => token is not null)
+        var incarnation = members.Select(member => member.Boot?.Token).FirstOrDefault(token => token is not null)
             ?? context.Live.DeletedRecord?.Incarnation
             ?? context.Desired.KnownUid
             ?? context.Desired.NewIncarnation;

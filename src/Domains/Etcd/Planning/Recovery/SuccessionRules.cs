@@ -155,8 +155,7 @@ internal static class SuccessionRules
 
     private static Decision<EtcdStep> DecideRestoreCompletion(EtcdPlanningContext context, SuccessorCluster successor, EtcdRestore restore)
     {
-        var blocker =
-            CertificateRules.DecideRestoredClusterBlocker(context, successor.Accepted.Spec)
+        var blocker = CertificateRules.DecideRestoredClusterBlocker(context, successor.Accepted.Spec)
             ?? AddedSettingRules.DecideStopBlocker(context, context.Live.Members);
         if (blocker is not null)
         {

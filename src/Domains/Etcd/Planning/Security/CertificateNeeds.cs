@@ -179,10 +179,8 @@ internal sealed class CertificateNeeds(EtcdPlanningContext context, Certificates
     private bool HasRequestedNames(CertificateHolder holder, CertificateLive certificate) =>
         ResultCache
             .For(context.Accepted.Spec.Tls!)
-            .GetOrCompute(
-                holder,
-                (context.Accepted.Cluster, certificate.Names),
-                () => holder.CreateRequest(context.Accepted).IsMetBy(certificate.Names)
+            .GetOrCompute(holder, (context.Accepted.Cluster, certificate.Names), () =>
+                holder.CreateRequest(context.Accepted).IsMetBy(certificate.Names)
             );
 
     private bool HasOutdatedTrustOrRotation(CertificateHolder holder)

@@ -133,8 +133,8 @@ public abstract partial record EtcdStep
         {
             var certificates = live.Certificates ?? new();
             var authority = certificates.Authority!;
-            var issuedCertificate =
-                FindReusedCertificate(certificates, GetNames(live)) ?? SimulateSigning(certificates, authority, model.GetAccepted(live));
+            var issuedCertificate = FindReusedCertificate(certificates, GetNames(live))
+                ?? SimulateSigning(certificates, authority, model.GetAccepted(live));
             var certificate = issuedCertificate with
             {
                 TrustedKeys = authority.TrustedKeys,

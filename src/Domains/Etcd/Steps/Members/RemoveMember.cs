@@ -70,10 +70,12 @@ public abstract partial record EtcdStep
             }
 
             var unreachable = new EndpointLive.Unreachable(IsBeyondGrace: false);
-            var afterRemoval = EtcdModel.ChangeMember(
-                live,
-                removedMember.Index,
-                member => member with { Entry = null, Endpoint = unreachable }
+            var afterRemoval = EtcdModel.ChangeMember(live, removedMember.Index, member =>
+                member with
+                {
+                    Entry = null,
+                    Endpoint = unreachable,
+                }
             );
             return afterRemoval with { Membership = live.Membership?.WithoutMember(MemberId), IsSettled = false };
         }

@@ -40,16 +40,13 @@ public abstract partial record EtcdStep
         }
 
         internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model) =>
-            EtcdModel.ChangeMember(
-                live,
-                Index,
-                member =>
-                    member with
-                    {
-                        Boot = model.CreateSealedBoot(live, Index) with { Token = Incarnation },
-                        StatefulSet = member.StatefulSet ?? model.CreateStatefulSet(live, Index, HasVoterRole),
-                        IsSetRefused = false,
-                    }
+            EtcdModel.ChangeMember(live, Index, member =>
+                member with
+                {
+                    Boot = model.CreateSealedBoot(live, Index) with { Token = Incarnation },
+                    StatefulSet = member.StatefulSet ?? model.CreateStatefulSet(live, Index, HasVoterRole),
+                    IsSetRefused = false,
+                }
             );
     }
 }

@@ -223,8 +223,8 @@ public sealed partial record EtcdModel
     private EtcdLive SimulateStartup(EtcdLive live, MemberLive member, PodLive pod)
     {
         var name = GetNames(live).GetMemberName(member.Index);
-        var memberEntry =
-            member.Entry ?? new MemberEntry(CreateMemberId(member.Index), name, GetPeerUrl(live, member.Index), IsLearner: false);
+        var memberEntry = member.Entry
+            ?? new MemberEntry(CreateMemberId(member.Index), name, GetPeerUrl(live, member.Index), IsLearner: false);
         var isNewLearner = memberEntry.IsLearner && !memberEntry.Started;
         var logIndex = isNewLearner ? 0 : GetCommitIndex(live);
         var isListedAsStarted = member.Entry is { Started: true };

@@ -61,22 +61,18 @@ public sealed partial record EtcdModel(EtcdDesired Desired, EtcdHashes Hashes)
     }
 
     internal EtcdLive StartMember(EtcdLive live, int memberIndex, string initialCluster) =>
-        ChangeMember(
-            live,
-            memberIndex,
-            member =>
-                member with
-                {
-                    Boot = new BootLive(IsSealed: false, initialCluster),
-                    StatefulSet = member.StatefulSet ?? CreateStatefulSet(live, memberIndex, isVoter: false),
-                }
+        ChangeMember(live, memberIndex, member =>
+            member with
+            {
+                Boot = new BootLive(IsSealed: false, initialCluster),
+                StatefulSet = member.StatefulSet ?? CreateStatefulSet(live, memberIndex, isVoter: false),
+            }
         );
 
     internal static EtcdLive WithMemberEntry(EtcdLive live, MemberEntry memberEntry)
     {
         var membership = live.Membership ?? new MembershipLive(NewClusterId, []);
-        var index =
-            GetNames(live).ParsePeerIndex(memberEntry.PeerUrl)
+        var index = GetNames(live).ParsePeerIndex(memberEntry.PeerUrl)
             ?? throw new InvalidOperationException($"{memberEntry.PeerUrl} is not a peer URL of {live.Cluster}");
         var entries = membership.Entries.RemoveAll(existing => GetNames(live).ParsePeerIndex(existing.PeerUrl) == index).Add(memberEntry);
         return ChangeMember(live, index, member => member with { Entry = memberEntry }) with
@@ -87,15 +83,12 @@ public sealed partial record EtcdModel(EtcdDesired Desired, EtcdHashes Hashes)
     }
 
     internal static EtcdLive WithVoterLabel(EtcdLive live, int memberIndex, bool isVoter) =>
-        ChangeMember(
-            live,
-            memberIndex,
-            member =>
-                member with
-                {
-                    StatefulSet = member.StatefulSet is { } set ? set with { HasVoterRole = isVoter } : null,
-                    Pod = member.Pod is { } pod ? pod with { HasVoterRole = isVoter } : null,
-                }
+        ChangeMember(live, memberIndex, member =>
+            member with
+            {
+                StatefulSet = member.StatefulSet is { } set ? set with { HasVoterRole = isVoter } : null,
+                Pod = member.Pod is { } pod ? pod with { HasVoterRole = isVoter } : null,
+            }
         );
 
     internal static EtcdLive ChangeAuth(EtcdLive live, Func<EtcdAuth, EtcdAuth> change) =>

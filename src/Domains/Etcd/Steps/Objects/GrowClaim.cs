@@ -23,10 +23,11 @@ public abstract partial record EtcdStep
         }
 
         internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model) =>
-            EtcdModel.ChangeMember(
-                live,
-                Index,
-                member => member with { Claim = member.Claim is { } claim ? claim with { Size = To, ExpansionError = null } : null }
+            EtcdModel.ChangeMember(live, Index, member =>
+                member with
+                {
+                    Claim = member.Claim is { } claim ? claim with { Size = To, ExpansionError = null } : null,
+                }
             );
     }
 }

@@ -54,10 +54,7 @@ public abstract partial record EtcdStep
             }
 
             // Create the pod first, and let it wait for the PVC. The planner interprets a PVC without a pod as an interrupted restore.
-            var podContext = ToolPodContext.Read(execution.Live, objects.Kinds.Pods.Cache) with
-            {
-                DatabaseBytes = estimatedBytes,
-            };
+            var podContext = ToolPodContext.Read(execution.Live, objects.Kinds.Pods.Cache) with { DatabaseBytes = estimatedBytes };
             await ToolPodWriter.ApplyOrRetryWithoutScratchSpaceAsync(
                 objects,
                 podContext,

@@ -25,9 +25,8 @@ public abstract partial record EtcdStep
             };
 
         internal override Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken) =>
-            CallVoterAsync(
-                execution,
-                voter => IsEnabled ? voter.Users.EnableAsync(cancellationToken) : voter.Users.DisableAsync(cancellationToken)
+            CallVoterAsync(execution, voter =>
+                IsEnabled ? voter.Users.EnableAsync(cancellationToken) : voter.Users.DisableAsync(cancellationToken)
             );
 
         internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model) =>

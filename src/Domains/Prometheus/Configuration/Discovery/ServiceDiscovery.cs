@@ -12,11 +12,8 @@ internal sealed record ServiceDiscovery(string Field, string Key, params Immutab
     /// <summary>All service discoveries, in the order in which a job lists them.</summary>
     public static readonly ImmutableArray<ServiceDiscovery> All =
     [
-        new(
-            "staticConfigs",
-            "static_configs",
-            CopyRequired("targets", "targets"),
-            entry => entry.Rendered.Add("labels", RenderLabels(entry))
+        new("staticConfigs", "static_configs", CopyRequired("targets", "targets"), entry =>
+            entry.Rendered.Add("labels", RenderLabels(entry))
         ),
         new("fileSDConfigs", "file_sd_configs", CopyRequired("files", "files"), RefreshInterval),
         new(

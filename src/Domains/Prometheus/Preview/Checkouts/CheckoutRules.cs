@@ -39,8 +39,7 @@ internal sealed class CheckoutRules(string imageFolder) : ICheckoutRuleReader
     {
         if (!checkout.IsOffline)
         {
-            _server =
-                _serverOptions.CreateServerIfConfigured(parsed)
+            _server = _serverOptions.CreateServerIfConfigured(parsed)
                 ?? throw new CommandException("missing --prometheus-url. Set it, or use --validate-only");
         }
 

@@ -91,9 +91,8 @@ internal sealed class ScrapeComparison(CheckoutComparison checkout, CheckoutRepo
         _after.RemoveAll(source =>
             source.HasSettings && !_before.Exists(predecessor => predecessor.HasSettings || predecessor.Name == source.Name)
         );
-        Skip(
-            _before.Where(source => source.HasSettings && !_after.Exists(item => item.HasSettings)),
-            _ => "the server's settings are removed"
+        Skip(_before.Where(source => source.HasSettings && !_after.Exists(item => item.HasSettings)), _ =>
+            "the server's settings are removed"
         );
         if (IsAmbiguous(_before) || IsAmbiguous(_after))
         {

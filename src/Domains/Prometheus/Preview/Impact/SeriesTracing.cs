@@ -161,12 +161,10 @@ internal sealed class SeriesTracing(
 
     private static AlertLabels AddRuleLabels(AlertRule rule, Series series, AlertRuleSet ruleSet) =>
         rule
-            .LabelTemplates.Aggregate(
-                series.Labels,
-                (labels, label) =>
-                    LabelTemplate.Expand(label.Value, series.Labels.KnownValues, ruleSet.ExternalLabels) is { } value
-                        ? labels.With(label.Key, value)
-                        : labels.WithUnknown(label.Key)
+            .LabelTemplates.Aggregate(series.Labels, (labels, label) =>
+                LabelTemplate.Expand(label.Value, series.Labels.KnownValues, ruleSet.ExternalLabels) is { } value
+                    ? labels.With(label.Key, value)
+                    : labels.WithUnknown(label.Key)
             )
             .With("alertname", rule.Name);
 }

@@ -43,11 +43,8 @@ internal static partial class PrometheusValidator
 
         if (!spec.Findings.HasErrors)
         {
-            var mountValidator = new MountValidator(
-                spec.Findings,
-                parsedSpec,
-                containerNames,
-                volumeName => IsReservedVolume(volumeName, parsedSpec, metadata?.Key)
+            var mountValidator = new MountValidator(spec.Findings, parsedSpec, containerNames, volumeName =>
+                IsReservedVolume(volumeName, parsedSpec, metadata?.Key)
             );
             mountValidator.Check(spec.Mapping);
         }

@@ -80,10 +80,8 @@ internal sealed class MemberCertificates(ClusterSecrets secrets, ValkeyNames nam
     private bool HasGeneratedCa() =>
         ResultCache
             .For(MountedSecret!)
-            .GetOrCompute(
-                nameof(HasGeneratedCa),
-                inputs: null,
-                () => CertificateAuthority.ContainsGeneratedCa(ReadTrustBundle(MountedSecret), ValkeyNames.Application, names.Cluster.Name)
+            .GetOrCompute(nameof(HasGeneratedCa), inputs: null, () =>
+                CertificateAuthority.ContainsGeneratedCa(ReadTrustBundle(MountedSecret), ValkeyNames.Application, names.Cluster.Name)
             );
 
     private bool NeedsRenewal(StoredCertificate? storedCertificate)

@@ -105,9 +105,8 @@ internal sealed class ValkeyObserver(DomainServices services, KubernetesView vie
 
     private PrimaryMonitor MonitorPrimary(ValkeyLive live, CancellationToken cancellationToken)
     {
-        var monitor = _monitors.GetOrAdd(
-            live.Cluster,
-            cluster => new(() => new(services, view, new(cluster)), view.GetChangeSignal(cluster.Namespace, cluster.Name), services.Time)
+        var monitor = _monitors.GetOrAdd(live.Cluster, cluster =>
+            new(() => new(services, view, new(cluster)), view.GetChangeSignal(cluster.Namespace, cluster.Name), services.Time)
         );
         var mayFailOver = live is { Obstacle: null, Record: { Size: > 1, IsDeleted: false }, Primary.Pod.IsRunning: true };
         monitor.Follow(mayFailOver ? live.Primary : null, live.Record?.Spec, cancellationToken);

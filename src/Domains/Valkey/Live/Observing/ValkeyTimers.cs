@@ -44,9 +44,11 @@ internal sealed class ValkeyTimers(TimeProvider time, TimeSpan settlePeriod, Tim
                 IsSettled = timeUnchanged >= settlePeriod && cachedLive.Members.SequenceEqual(live.Members),
                 Slots = [.. live.Slots.Select((member, index) => AddTimedMemberFacts(member, cachedLive.Slots[index], cachedLive))],
             };
-            return timedLive.WithMember(
-                live.Primary.Index,
-                member => member with { Server = member.Server is null ? null : primaryServer }
+            return timedLive.WithMember(live.Primary.Index, member =>
+                member with
+                {
+                    Server = member.Server is null ? null : primaryServer,
+                }
             );
         }
     }

@@ -56,10 +56,7 @@ internal sealed partial class StepExecution(DomainServices services, KubernetesV
             if (step is RestartMember or AddReplica)
             {
                 // The new pod could not start without its password.
-                var defaultUser = ValkeyUser.CreateDefault(_record!.Spec, live.Names) with
-                {
-                    Mode = LoginMode.Password,
-                };
+                var defaultUser = ValkeyUser.CreateDefault(_record!.Spec, live.Names) with { Mode = LoginMode.Password };
                 await EnsurePasswordExistsAsync(queries.Secrets, defaultUser, cancellationToken);
             }
 
@@ -219,9 +216,11 @@ internal sealed partial class StepExecution(DomainServices services, KubernetesV
     private async Task StoreRecordAsync(ValkeyRecord record, CancellationToken cancellationToken)
     {
         _record = record;
-        var writtenConfigMap =
-            await new RecordStore(services.Kubernetes).TryWriteAsync(Rendering.RenderRecord(), _recordVersion, cancellationToken)
-            ?? throw new IOException("another writer has changed the record");
+        var writtenConfigMap = await new RecordStore(services.Kubernetes).TryWriteAsync(
+            Rendering.RenderRecord(),
+            _recordVersion,
+            cancellationToken
+        ) ?? throw new IOException("another writer has changed the record");
         _recordVersion = writtenConfigMap.ResourceVersion();
         await _objects.WaitForCacheAsync(writtenConfigMap, cancellationToken);
     }
@@ -244,8 +243,7 @@ internal sealed partial class StepExecution(DomainServices services, KubernetesV
     private Dictionary<string, byte[]> AddMissingPasswords(IDictionary<string, byte[]>? existingPasswords)
     {
         static byte[] GeneratePassword() => Encoding.ASCII.GetBytes(RandomNumberGenerator.GetHexString(stringLength: 48, lowercase: true));
-        var passwordByKey =
-            existingPasswords?.ToDictionary()
+        var passwordByKey = existingPasswords?.ToDictionary()
             ?? new() { [ValkeyNames.PasswordKey] = GeneratePassword(), [ValkeyNames.InternalPasswordKey] = GeneratePassword() };
         if (_record!.Spec.Metrics is not null)
         {

@@ -81,10 +81,8 @@ public sealed class AcceptanceTests
         var former = EtcdTestStates.Desired(3).Spec with { ImageDetails = Image(1) };
         var newer = former with { Version = new(3, 5, 30), ImageDetails = Image(2) };
         var upgrade = Commit(_ => newer);
-        var accepted = EtcdTestStates.Until(
-            upgrade,
-            EtcdTestStates.AtRest(Commit(_ => former), EtcdTestStates.Nothing),
-            live => live.Record is { SnapshotDue: true, Waiting: not null }
+        var accepted = EtcdTestStates.Until(upgrade, EtcdTestStates.AtRest(Commit(_ => former), EtcdTestStates.Nothing), live =>
+            live.Record is { SnapshotDue: true, Waiting: not null }
         );
         var lost = EtcdModel.WithoutMembership(accepted.With(1, OnNoNode).With(2, OnNoNode));
         var pods = newer.Pods with { Spec = """{"nodeSelector":{"pool":"new"}}""" };

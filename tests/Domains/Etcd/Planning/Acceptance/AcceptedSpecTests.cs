@@ -7,10 +7,8 @@ public sealed class AcceptedSpecTests
 {
     private static readonly EtcdDesired Four = EtcdTestStates.Desired(4);
 
-    private static readonly EtcdLive Adding = EtcdTestStates.Until(
-        Four,
-        EtcdTestStates.Running(3),
-        live => live.Record!.Intent is EtcdIntent.Add
+    private static readonly EtcdLive Adding = EtcdTestStates.Until(Four, EtcdTestStates.Running(3), live =>
+        live.Record!.Intent is EtcdIntent.Add
     );
 
     [Fact]

@@ -32,10 +32,7 @@ public sealed class RequestedSnapshotTests
         );
 
         // A snapshot in progress does not block convergence, and the operator does not cancel it.
-        var inProgress = Requested with
-        {
-            Snapshot = new("pod", File, SnapshotState.InProgress, Terminating: false),
-        };
+        var inProgress = Requested with { Snapshot = new("pod", File, SnapshotState.InProgress, Terminating: false) };
         Assert.IsType<Decision<EtcdStep>.Converged>(EtcdTestStates.Next(EtcdTestStates.Desired(3), inProgress));
 
         var noted = Assert
@@ -172,13 +169,8 @@ public sealed class RequestedSnapshotTests
 
         Assert.Equal(["snapshot-1.db", "snapshot-2.db"], Files(live));
 
-        var taking = EtcdTestStates.Until(
-            Nightly,
-            live with
-            {
-                RequestedSnapshot = "scheduled-20261221-0304.db",
-            },
-            now => now.Snapshot?.File == "scheduled-20261221-0304.db"
+        var taking = EtcdTestStates.Until(Nightly, live with { RequestedSnapshot = "scheduled-20261221-0304.db" }, now =>
+            now.Snapshot?.File == "scheduled-20261221-0304.db"
         );
         Assert.Equal(("snapshot-2.db", "snapshot-1.db"), (taking.Snapshot!.Location, Assert.Single(Files(taking))));
 

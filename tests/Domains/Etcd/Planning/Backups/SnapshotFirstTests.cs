@@ -101,10 +101,8 @@ public sealed class SnapshotFirstTests
     [InlineData(3, true)]
     public void Version_committed_during_a_restart_still_waits_for_a_snapshot(int size, bool? isBeyondGrace)
     {
-        var restarting = EtcdTestStates.Until(
-            OfOtherImage(size, "3.5.16"),
-            EtcdTestStates.Running(size),
-            live => live.Record!.Intent is EtcdIntent.Update
+        var restarting = EtcdTestStates.Until(OfOtherImage(size, "3.5.16"), EtcdTestStates.Running(size), live =>
+            live.Record!.Intent is EtcdIntent.Update
         );
         var index = restarting.Record!.Intent!.Index;
         var live = isBeyondGrace is { } isLong ? restarting.With(index, member => member.AsUnresponsive(isLong)) : restarting;
@@ -119,11 +117,8 @@ public sealed class SnapshotFirstTests
     [Fact]
     public void Rollback_from_a_version_that_fails_to_start_needs_no_snapshot()
     {
-        var restarting = EtcdTestStates.Until(
-            Newer,
-            EtcdTestStates.Running(3),
-            live =>
-                live.Record!.Intent is { Index: var index } && live.Members[index].Pod is { Image: { } image } && image == Newer.Spec.Image
+        var restarting = EtcdTestStates.Until(Newer, EtcdTestStates.Running(3), live =>
+            live.Record!.Intent is { Index: var index } && live.Members[index].Pod is { Image: { } image } && image == Newer.Spec.Image
         );
         var failed = restarting.With(restarting.Record!.Intent!.Index, member => member.AsUnresponsive(beyondGrace: true));
 

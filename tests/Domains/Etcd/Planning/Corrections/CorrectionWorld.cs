@@ -60,10 +60,12 @@ internal sealed class CorrectionWorld(EtcdLive start, Func<EtcdSpec, Effect?> ge
     public void DeletePod(int index) =>
         Truth = EtcdModel.ElectLeader(
             Marred(
-                EtcdModel.ChangeMember(
-                    Truth,
-                    index,
-                    member => member with { Pod = member.Pod! with { Ready = false }, Endpoint = new EndpointLive.Unreachable(false) }
+                EtcdModel.ChangeMember(Truth, index, member =>
+                    member with
+                    {
+                        Pod = member.Pod! with { Ready = false },
+                        Endpoint = new EndpointLive.Unreachable(false),
+                    }
                 )
             )
         );

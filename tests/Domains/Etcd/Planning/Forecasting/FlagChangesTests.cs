@@ -70,9 +70,8 @@ public sealed class FlagChangesTests
         var fitting = WithQuota(EtcdTestStates.Running(3).Record!.Accepted!.Spec, 64 << 20);
         var oversized = WithQuota(fitting, 800L << 30);
 
-        Assert.Contains(
-            EtcdSizingAdvice.ListNewRisks(fitting, oversized),
-            risk => risk.StartsWith("the volume is too small", StringComparison.Ordinal)
+        Assert.Contains(EtcdSizingAdvice.ListNewRisks(fitting, oversized), risk =>
+            risk.StartsWith("the volume is too small", StringComparison.Ordinal)
         );
         Assert.Empty(EtcdSizingAdvice.ListNewRisks(oversized, oversized));
     }

@@ -100,15 +100,11 @@ public sealed class LossTests
         foreach (var size in new[] { 3, 5, 1, 2, 1, 4 })
         {
             var desired = EtcdTestStates.Desired(size);
-            live = EtcdTestStates.Until(
-                desired,
-                live,
-                seen =>
-                {
-                    used.UnionWith(seen.Members.Select(m => m.Index));
-                    return false;
-                }
-            );
+            live = EtcdTestStates.Until(desired, live, seen =>
+            {
+                used.UnionWith(seen.Members.Select(m => m.Index));
+                return false;
+            });
             var uid = live.Record!.Incarnation;
             var next = live.Record.NextIndex;
             var deleted = WithDeletedObjects(Tokens(live));

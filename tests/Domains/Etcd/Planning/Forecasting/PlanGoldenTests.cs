@@ -25,10 +25,8 @@ public sealed class PlanGoldenTests
         ["resume-half-added"] = () =>
             (
                 EtcdTestStates.Desired(4),
-                EtcdTestStates.Until(
-                    EtcdTestStates.Desired(4),
-                    EtcdTestStates.Running(3),
-                    l => l.Members.Any(m => m.Entry is { IsLearner: true })
+                EtcdTestStates.Until(EtcdTestStates.Desired(4), EtcdTestStates.Running(3), l =>
+                    l.Members.Any(m => m.Entry is { IsLearner: true })
                 )
             ),
         ["version-and-size-at-once"] = () => (EtcdTestStates.Desired(5, version: "3.5.30"), EtcdTestStates.Running(3)),

@@ -121,9 +121,8 @@ public sealed class RiskConditionTests
 
     [Fact]
     public void Placement_is_not_reported_for_fewer_than_three_members() =>
-        Assert.DoesNotContain(
-            Report(EtcdTestStates.Desired(2), EtcdTestStates.Running(2)).Conditions,
-            condition => condition.Type == "Spread"
+        Assert.DoesNotContain(Report(EtcdTestStates.Desired(2), EtcdTestStates.Running(2)).Conditions, condition =>
+            condition.Type == "Spread"
         );
 
     [Fact]
@@ -138,9 +137,11 @@ public sealed class RiskConditionTests
     [Fact]
     public void Member_that_has_not_responded_since_it_started_is_reported_as_loading()
     {
-        var loading = Running.With(
-            1,
-            member => member.AsUnresponsive() with { Pod = member.Pod! with { Ready = false, IsStarting = true } }
+        var loading = Running.With(1, member =>
+            member.AsUnresponsive() with
+            {
+                Pod = member.Pod! with { Ready = false, IsStarting = true },
+            }
         );
 
         Assert.Equal("starting and loading the database", Report(Three, loading).Members[1].Detail);

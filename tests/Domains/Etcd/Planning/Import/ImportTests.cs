@@ -70,10 +70,8 @@ public sealed class ImportTests
     public void Rolling_restart_completes_while_a_source_member_is_the_leader()
     {
         var desired = EtcdTestStates.Desired(3).Importing();
-        var joined = EtcdTestStates.Until(
-            desired,
-            EtcdTestStates.Foreign(3),
-            live => live.Voters.Count() == 3 && live.Record!.Intent is null
+        var joined = EtcdTestStates.Until(desired, EtcdTestStates.Foreign(3), live =>
+            live.Voters.Count() == 3 && live.Record!.Intent is null
         );
         var changed = desired.Changed(spec => spec with { ImageRepository = "registry.example/etcd" });
 
@@ -88,17 +86,13 @@ public sealed class ImportTests
     public void Only_new_member_hands_leadership_back_before_it_restarts()
     {
         var desired = EtcdTestStates.Desired(1).Importing();
-        var leading = EtcdTestStates.Until(
-            desired,
-            EtcdTestStates.Foreign(3),
-            live => EtcdPlanner.CreateContext(desired, live).Leader is not null
+        var leading = EtcdTestStates.Until(desired, EtcdTestStates.Foreign(3), live =>
+            EtcdPlanner.CreateContext(desired, live).Leader is not null
         );
         var changed = desired.Changed(spec => spec with { ImageRepository = "registry.example/etcd" });
 
-        var restarting = EtcdTestStates.Until(
-            changed,
-            leading,
-            live => EtcdTestStates.Next(changed, live) is Decision<EtcdStep>.Act { Step: EtcdStep.UpdateMember }
+        var restarting = EtcdTestStates.Until(changed, leading, live =>
+            EtcdTestStates.Next(changed, live) is Decision<EtcdStep>.Act { Step: EtcdStep.UpdateMember }
         );
 
         Assert.NotNull(EtcdPlanner.CreateContext(changed, restarting).ForeignLeader);
@@ -109,10 +103,8 @@ public sealed class ImportTests
     [Fact]
     public void Leadership_moves_to_the_planned_member_although_raft_indexes_differ_slightly()
     {
-        var live = EtcdTestStates.Until(
-            Three,
-            EtcdTestStates.Foreign(3),
-            seen => EtcdTestStates.Next(Three, seen) is Decision<EtcdStep>.Act { Step: EtcdStep.TakeLeadership }
+        var live = EtcdTestStates.Until(Three, EtcdTestStates.Foreign(3), seen =>
+            EtcdTestStates.Next(Three, seen) is Decision<EtcdStep>.Act { Step: EtcdStep.TakeLeadership }
         );
         var status = MemberHealth.GetStatus(live.Members[2])!;
         var ahead = live.With(2, m => m with { Endpoint = new EndpointLive.Reachable(status with { RaftIndex = status.RaftIndex + 2 }) });
@@ -319,10 +311,8 @@ public sealed class ImportTests
     public void Status_reports_import_progress()
     {
         var joining = EtcdTestStates.Until(Three, EtcdTestStates.Foreign(2), live => live.Voters.Count() == 1);
-        var leaving = EtcdTestStates.Until(
-            Three,
-            joining,
-            live => live.ForeignVoters.Length == 1 && live.Record!.Import!.Members.Count == 1
+        var leaving = EtcdTestStates.Until(Three, joining, live =>
+            live.ForeignVoters.Length == 1 && live.Record!.Import!.Members.Count == 1
         );
 
         Assert.Equal(

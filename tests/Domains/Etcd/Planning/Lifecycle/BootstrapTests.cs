@@ -10,14 +10,12 @@ public sealed class BootstrapTests
 {
     private static readonly EtcdLive Stuck = EtcdTestStates
         .Until(EtcdTestStates.Desired(3, version: "3.5.99"), EtcdTestStates.Nothing, live => live.Members.Any(m => m.Pod is not null))
-        .With(
-            0,
-            m =>
-                m with
-                {
-                    Pod = m.Pod! with { Phase = PodPhase.Pending, WaitingReason = "its image cannot be pulled", Problem = "ErrImagePull" },
-                    Endpoint = new EndpointLive.Unreachable(false) { CannotStart = true },
-                }
+        .With(0, m =>
+            m with
+            {
+                Pod = m.Pod! with { Phase = PodPhase.Pending, WaitingReason = "its image cannot be pulled", Problem = "ErrImagePull" },
+                Endpoint = new EndpointLive.Unreachable(false) { CannotStart = true },
+            }
         );
 
     [Fact]
@@ -83,9 +81,11 @@ public sealed class BootstrapTests
     [Fact]
     public void Unreachable_running_seed_restarts_with_the_new_manifest_and_keeps_its_volume()
     {
-        var shut = Stuck.With(
-            0,
-            m => m with { Pod = m.Pod! with { Phase = PodPhase.Running, WaitingReason = null, Problem = null, Ready = true } }
+        var shut = Stuck.With(0, m =>
+            m with
+            {
+                Pod = m.Pod! with { Phase = PodPhase.Running, WaitingReason = null, Problem = null, Ready = true },
+            }
         );
         var newer = EtcdTestStates.Desired(3, version: "3.5.99");
         newer = newer with

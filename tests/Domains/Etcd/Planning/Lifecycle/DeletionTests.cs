@@ -57,10 +57,8 @@ public sealed class DeletionTests
 
         var report = EtcdReport.Create(Dead(3, volumes: true), end, new Decision<EtcdStep>.Converged(), null);
         Assert.Equal("deleted", report.Summary);
-        Assert.Contains(
-            report.Conditions,
-            condition =>
-                condition is { Type: "Deleted", Status: true } && condition.Message.Contains("data-orders-1-0", StringComparison.Ordinal)
+        Assert.Contains(report.Conditions, condition =>
+            condition is { Type: "Deleted", Status: true } && condition.Message.Contains("data-orders-1-0", StringComparison.Ordinal)
         );
     }
 
@@ -134,10 +132,8 @@ public sealed class DeletionTests
     [InlineData(true)]
     public void Cluster_deleted_during_bootstrap_starts_again_when_the_tombstone_is_removed(bool isOld)
     {
-        var started = EtcdTestStates.Until(
-            EtcdTestStates.Desired(1),
-            EtcdTestStates.Nothing,
-            live => live.Members is [{ StatefulSet: not null, Claim: not null }]
+        var started = EtcdTestStates.Until(EtcdTestStates.Desired(1), EtcdTestStates.Nothing, live =>
+            live.Members is [{ StatefulSet: not null, Claim: not null }]
         );
         var (end, _) = Walk(Dead(1, volumes: false), started.With(0, seed => seed.AsUnresponsive(beyondGrace: true)));
         Assert.NotNull(Assert.Single(end.Members).Claim);

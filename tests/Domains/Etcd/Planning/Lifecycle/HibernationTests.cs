@@ -86,10 +86,8 @@ public sealed class HibernationTests
         var encrypted = Tls(EtcdTestStates.Desired(3), new() { Clients = TlsMode.Allowed });
         var (from, to) = isRollback ? (encrypted, plain) : (plain, encrypted);
         var before = Until(from, EtcdTestStates.Nothing with { Certificates = new() }, _ => false);
-        var halfWay = Until(
-            to,
-            before,
-            live => live is { IsSettled: true, Record.Intent: null } && Addresses(live).Distinct().Count() == 2
+        var halfWay = Until(to, before, live =>
+            live is { IsSettled: true, Record.Intent: null } && Addresses(live).Distinct().Count() == 2
         );
         var addresses = Addresses(halfWay);
 
@@ -121,10 +119,8 @@ public sealed class HibernationTests
             },
         };
 
-        var started = Until(
-            Tls(EtcdTestStates.Desired(3), external),
-            renewed,
-            live => live.Members.Any(member => member.StatefulSet is not null)
+        var started = Until(Tls(EtcdTestStates.Desired(3), external), renewed, live =>
+            live.Members.Any(member => member.StatefulSet is not null)
         );
 
         Assert.All(started.Certificates!.Members.Values, certificate => Assert.Equal("2", certificate.Serial));
@@ -192,15 +188,9 @@ public sealed class HibernationTests
         Assert.True(asleep.Record is { Hibernates: true, DowngradedFrom: null });
 
         // Simulate a record that an older operator version wrote.
-        asleep = asleep with
-        {
-            Record = asleep.Record with { DowngradedFrom = FormerRelease.FromSpec(newer.Spec) },
-        };
-        var started = ObservedStateWalk.Until(
-            older,
-            asleep,
-            EtcdTestStates.Hashes,
-            live => live.Members.All(member => member.StatefulSet is not null)
+        asleep = asleep with { Record = asleep.Record with { DowngradedFrom = FormerRelease.FromSpec(newer.Spec) } };
+        var started = ObservedStateWalk.Until(older, asleep, EtcdTestStates.Hashes, live =>
+            live.Members.All(member => member.StatefulSet is not null)
         );
         Assert.All(started.Members, member => Assert.Equal(older.Spec.Image, member.StatefulSet!.Image));
     }

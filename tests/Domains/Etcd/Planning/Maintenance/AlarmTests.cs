@@ -41,10 +41,8 @@ public sealed class AlarmTests
     {
         var full = Enumerable
             .Range(0, 3)
-            .Aggregate(
-                Alarmed(EtcdTestStates.Running(3), MemberAlarm.NoSpace, 1),
-                (live, index) =>
-                    live.With(index, m => WithStatus(m, status => status with { DbSizeBytes = 1L << 30, DbSizeInUseBytes = 1 }))
+            .Aggregate(Alarmed(EtcdTestStates.Running(3), MemberAlarm.NoSpace, 1), (live, index) =>
+                live.With(index, m => WithStatus(m, status => status with { DbSizeBytes = 1L << 30, DbSizeInUseBytes = 1 }))
             );
 
         var disarmed = EtcdTestStates.Until(EtcdTestStates.Desired(3), full, live => !live.Alarms.Any());
@@ -61,18 +59,14 @@ public sealed class AlarmTests
     {
         var full = Enumerable
             .Range(0, 3)
-            .Aggregate(
-                EtcdTestStates.Running(3),
-                (live, index) =>
-                    Alarmed(live, MemberAlarm.NoSpace, index)
-                        .With(index, m => WithStatus(m, status => status with { Revision = otherRevision }))
+            .Aggregate(EtcdTestStates.Running(3), (live, index) =>
+                Alarmed(live, MemberAlarm.NoSpace, index)
+                    .With(index, m => WithStatus(m, status => status with { Revision = otherRevision }))
             )
             .With(0, m => WithStatus(m, status => status with { Revision = 7, DbSizeBytes = 1, DbSizeInUseBytes = 1 }));
 
-        var after = EtcdTestStates.Until(
-            EtcdTestStates.Desired(3),
-            full,
-            live => EtcdTestStates.Next(EtcdTestStates.Desired(3), live) is not Decision<EtcdStep>.Act
+        var after = EtcdTestStates.Until(EtcdTestStates.Desired(3), full, live =>
+            EtcdTestStates.Next(EtcdTestStates.Desired(3), live) is not Decision<EtcdStep>.Act
         );
 
         Assert.Equal(isDisarmed, !after.Alarms.Any());
@@ -226,10 +220,8 @@ public sealed class AlarmTests
     public void Running_learner_is_removed_when_a_corrupt_member_is_replaced(bool isNamed)
     {
         var desired = EtcdTestStates.Desired(5);
-        var joining = EtcdTestStates.Until(
-            desired,
-            EtcdTestStates.Running(3),
-            live => live.Members is [_, _, _, { Entry.Started: true, Boot.IsSealed: true }]
+        var joining = EtcdTestStates.Until(desired, EtcdTestStates.Running(3), live =>
+            live.Members is [_, _, _, { Entry.Started: true, Boot.IsSealed: true }]
         );
         Assert.True(joining.Members[3].Entry!.IsLearner);
         var live = isNamed

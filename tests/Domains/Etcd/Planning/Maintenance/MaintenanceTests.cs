@@ -15,10 +15,7 @@ public sealed class MaintenanceTests
     public void NOSPACE_recovery_compacts_first_and_defragments_the_leader_last()
     {
         // A 1 GiB volume has a quota of 268 MiB.
-        var full = Holding(EtcdTestStates.Running(3), size: 640, inUse: 10, MemberAlarm.NoSpace) with
-        {
-            HasHistory = true,
-        };
+        var full = Holding(EtcdTestStates.Running(3), size: 640, inUse: 10, MemberAlarm.NoSpace) with { HasHistory = true };
 
         Assert.Equal(["Compact", "Defragment 1", "Defragment 2", "Defragment 0", "DisarmAlarm", "DisarmAlarm", "DisarmAlarm"], Steps(full));
     }
@@ -135,10 +132,8 @@ public sealed class MaintenanceTests
     [Fact]
     public void NOSPACE_recovery_removes_an_unschedulable_learner()
     {
-        var joining = EtcdTestStates.Until(
-            EtcdTestStates.Desired(4),
-            EtcdTestStates.Running(3),
-            now => now.Members.Any(member => member is { Index: 3, Pod: not null })
+        var joining = EtcdTestStates.Until(EtcdTestStates.Desired(4), EtcdTestStates.Running(3), now =>
+            now.Members.Any(member => member is { Index: 3, Pod: not null })
         );
         var full = Holding(joining, size: 640, inUse: 10, MemberAlarm.NoSpace)
             .With(3, member => member.HeldUp(pod => pod with { Node = null, NodeNotReadyReason = "no node takes its pod" }));
@@ -313,26 +308,22 @@ public sealed class MaintenanceTests
     }
 
     private static EtcdLive Holding(EtcdLive live, int size, int inUse, params string[] alarms) =>
-        live.Members.Aggregate(
-            live,
-            (all, member) =>
-                all.With(
-                    member.Index,
-                    m =>
-                        MemberHealth.GetStatus(m) is { } status
-                            ? m with
+        live.Members.Aggregate(live, (all, member) =>
+            all.With(member.Index, m =>
+                MemberHealth.GetStatus(m) is { } status
+                    ? m with
+                    {
+                        Endpoint = new EndpointLive.Reachable(
+                            status with
                             {
-                                Endpoint = new EndpointLive.Reachable(
-                                    status with
-                                    {
-                                        Alarms = [.. alarms],
-                                        DbSizeBytes = size * Mebibyte,
-                                        DbSizeInUseBytes = inUse * Mebibyte,
-                                    }
-                                ),
+                                Alarms = [.. alarms],
+                                DbSizeBytes = size * Mebibyte,
+                                DbSizeInUseBytes = inUse * Mebibyte,
                             }
-                            : m
-                )
+                        ),
+                    }
+                    : m
+            )
         );
 
     private static List<string> Steps(EtcdLive live)

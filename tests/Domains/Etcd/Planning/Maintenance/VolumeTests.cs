@@ -61,28 +61,25 @@ public sealed class VolumeTests
         Assert.Equal(PlanVerdict.Changes, plan.Verdict);
         Assert.Equal(new(Add: 0, Remove: 0, Replace: 3, Restart: 0), plan.Summary);
         Assert.Equal([3, 4, 5], end.Voters.Select(voter => voter.Index));
-        Assert.All(
-            end.Members,
-            member => Assert.Equal((Size(size), storageClass), (member.Claim!.Size!.Value, member.StatefulSet!.StorageClass))
+        Assert.All(end.Members, member =>
+            Assert.Equal((Size(size), storageClass), (member.Claim!.Size!.Value, member.StatefulSet!.StorageClass))
         );
     }
 
     [Fact]
     public void Volume_size_too_small_for_the_data_is_rejected()
     {
-        var full = Running.With(
-            1,
-            member =>
-                member with
-                {
-                    Endpoint = new EndpointLive.Reachable(
-                        MemberHealth.GetStatus(member)! with
-                        {
-                            DbSizeBytes = 300 << 20,
-                            DbSizeInUseBytes = 300 << 20,
-                        }
-                    ),
-                }
+        var full = Running.With(1, member =>
+            member with
+            {
+                Endpoint = new EndpointLive.Reachable(
+                    MemberHealth.GetStatus(member)! with
+                    {
+                        DbSizeBytes = 300 << 20,
+                        DbSizeInUseBytes = 300 << 20,
+                    }
+                ),
+            }
         );
 
         Assert.Equal("storage-change", EtcdPlanner.DecideNextStep(Of("512Mi"), full).Blocker?.Rule);
@@ -164,9 +161,8 @@ public sealed class VolumeTests
     [Fact]
     public void Manually_expanded_volumes_are_kept_during_a_rolling_restart()
     {
-        var enlarged = Running.Members.Aggregate(
-            Running,
-            (live, member) => live.With(member.Index, m => m with { Claim = m.Claim! with { Size = Size("4Gi") } })
+        var enlarged = Running.Members.Aggregate(Running, (live, member) =>
+            live.With(member.Index, m => m with { Claim = m.Claim! with { Size = Size("4Gi") } })
         );
 
         var end = EtcdTestStates.Until(EtcdTestStates.Desired(3, version: "3.5.30"), enlarged, _ => false, EtcdHashes.Rendered);
@@ -215,9 +211,8 @@ public sealed class VolumeTests
         var end = EtcdTestStates.Until(desired, Refusing(Running, "2Gi"), _ => false, EtcdHashes.Rendered);
 
         Assert.Equal("volume-not-enlarged", EtcdPlanner.DecideNextStep(desired, end).Blocker?.Rule);
-        Assert.All(
-            end.Members,
-            member => Assert.Equal((desired.Spec.Image, Size("1Gi")), (member.Pod!.Image, member.StatefulSet!.ClaimSize))
+        Assert.All(end.Members, member =>
+            Assert.Equal((desired.Spec.Image, Size("1Gi")), (member.Pod!.Image, member.StatefulSet!.ClaimSize))
         );
     }
 
@@ -254,9 +249,8 @@ public sealed class VolumeTests
         var persistent = Of("8Gi");
         var before = EtcdTestStates.AtRestAsRendered(ephemeral);
         var joining = EtcdTestStates.Until(persistent, before, live => live.Members is [_, _, _, { Pod: not null }], EtcdHashes.Rendered);
-        var pending = joining.With(
-            3,
-            m => m.HeldUp(pod => pod with { Phase = PodPhase.Pending, NodeNotReadyReason = "no claim is bound" })
+        var pending = joining.With(3, m =>
+            m.HeldUp(pod => pod with { Phase = PodPhase.Pending, NodeNotReadyReason = "no claim is bound" })
         );
 
         var end = EtcdTestStates.Until(ephemeral, pending, _ => false, EtcdHashes.Rendered);
@@ -288,10 +282,8 @@ public sealed class VolumeTests
     }
 
     private static EtcdLive Refusing(EtcdLive live, string size) =>
-        live.Members.Aggregate(
-            live,
-            (all, member) =>
-                all.With(member.Index, m => m with { Claim = m.Claim! with { ExpansionError = new("the class cannot", Size(size)) } })
+        live.Members.Aggregate(live, (all, member) =>
+            all.With(member.Index, m => m with { Claim = m.Claim! with { ExpansionError = new("the class cannot", Size(size)) } })
         );
 
     private static Quantity Size(string text) => Quantity.TryParse(text, out var size) ? size : throw new ArgumentException(text);

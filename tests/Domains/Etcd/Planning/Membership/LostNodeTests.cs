@@ -17,15 +17,11 @@ public sealed class LostNodeTests
         Assert.StartsWith("orders-1, orders-3 are not running: its node node-2 is not ready", blocked.Reason, StringComparison.Ordinal);
         var approved = Five with { RepositoryApprovals = [Digests(blocked)] };
         var fewest = 5;
-        var after = EtcdTestStates.Until(
-            approved,
-            lost,
-            live =>
-            {
-                fewest = Math.Min(fewest, live.Voters.Count());
-                return false;
-            }
-        );
+        var after = EtcdTestStates.Until(approved, lost, live =>
+        {
+            fewest = Math.Min(fewest, live.Voters.Count());
+            return false;
+        });
         Assert.Equal([0, 2, 4, 5, 6], after.Members.Select(m => m.Index));
         Assert.Equal(3, fewest);
 
@@ -54,10 +50,8 @@ public sealed class LostNodeTests
     {
         var lost = Lost(EtcdTestStates.Running(3), 1);
         var approved = EtcdTestStates.Desired(3) with { Approvals = [Digests(Blocked(EtcdTestStates.Desired(3), lost))] };
-        var left = EtcdTestStates.Until(
-            approved,
-            lost,
-            live => live.Members.Any(m => m is { Index: 1, Entry: null, StatefulSet.Terminating: true })
+        var left = EtcdTestStates.Until(approved, lost, live =>
+            live.Members.Any(m => m is { Index: 1, Entry: null, StatefulSet.Terminating: true })
         );
 
         var stuck = left.With(1, m => m with { Pod = m.Pod! with { Terminating = true, StuckOnNode = "node-2" } });
@@ -71,10 +65,8 @@ public sealed class LostNodeTests
     [Fact]
     public void Disruption_budget_ignores_an_unschedulable_new_member()
     {
-        var joining = EtcdTestStates.Until(
-            Five,
-            EtcdTestStates.Running(3),
-            live => live.Members.Any(m => m is { Index: 3, StatefulSet: not null })
+        var joining = EtcdTestStates.Until(Five, EtcdTestStates.Running(3), live =>
+            live.Members.Any(m => m is { Index: 3, StatefulSet: not null })
         );
         Assert.Equal("min 3", joining.Shared.DisruptionBudgetHash);
 
@@ -102,21 +94,17 @@ public sealed class LostNodeTests
     }
 
     private static EtcdLive Lost(EtcdLive live, params int[] members) =>
-        members.Aggregate(
-            live,
-            (before, index) =>
-                before.With(
-                    index,
-                    m =>
-                        m.HeldUp(pod =>
-                            pod with
-                            {
-                                Node = "node-2",
-                                NodeNotReadyReason = "its node node-2 is not ready",
-                                OutageId = "node-2 since noon",
-                            }
-                        )
+        members.Aggregate(live, (before, index) =>
+            before.With(index, m =>
+                m.HeldUp(pod =>
+                    pod with
+                    {
+                        Node = "node-2",
+                        NodeNotReadyReason = "its node node-2 is not ready",
+                        OutageId = "node-2 since noon",
+                    }
                 )
+            )
         );
 
     private static Blocker Blocked(EtcdDesired desired, EtcdLive live) =>

@@ -79,10 +79,8 @@ public sealed class HistoryChoiceTests
     [Fact]
     public void Pending_join_and_removal_of_a_discarded_member_both_complete()
     {
-        var joining = EtcdTestStates.Until(
-            EtcdTestStates.Desired(4),
-            EtcdTestStates.Running(3),
-            live => live.Members.Any(m => m.Entry is { IsLearner: true })
+        var joining = EtcdTestStates.Until(EtcdTestStates.Desired(4), EtcdTestStates.Running(3), live =>
+            live.Members.Any(m => m.Entry is { IsLearner: true })
         );
         var two = joining with
         {
@@ -285,10 +283,8 @@ public sealed class HistoryChoiceTests
     [Fact]
     public void Retained_volume_is_not_a_member_and_is_deleted_with_the_cluster()
     {
-        var waiting = EtcdTestStates.Until(
-            EtcdTestStates.Desired(3),
-            EtcdTestStates.Running(3).With(1, m => m.Wiped()),
-            live => !live.RetainedVolumes.IsEmpty
+        var waiting = EtcdTestStates.Until(EtcdTestStates.Desired(3), EtcdTestStates.Running(3).With(1, m => m.Wiped()), live =>
+            !live.RetainedVolumes.IsEmpty
         );
 
         Assert.Equal([0, 2], waiting.Members.Select(m => m.Index));

@@ -82,10 +82,8 @@ public sealed class RescueTests
     [Fact]
     public void Snapshot_pod_may_wait_for_its_volume_until_it_is_overdue_and_then_causes_a_warning()
     {
-        var taking = EtcdTestStates.Until(
-            Three,
-            Deleted,
-            live => live.Snapshot is not null && EtcdTestStates.Next(Three, live) is not Decision<EtcdStep>.Act
+        var taking = EtcdTestStates.Until(Three, Deleted, live =>
+            live.Snapshot is not null && EtcdTestStates.Next(Three, live) is not Decision<EtcdStep>.Act
         );
         var pod = taking.Snapshot! with { CannotStart = true, IsProvisioning = true, WaitingReason = "PodInitializing" };
         var overdue = taking with { Snapshot = pod, RescueSnapshotError = "too slow" };
@@ -172,9 +170,11 @@ public sealed class RescueTests
     public void Crashing_member_with_a_deleted_PVC_is_not_restarted_by_a_commit()
     {
         var crashing = Damage(EtcdTestStates.Running(1), VolumeProblem.Deleted)
-            .With(
-                0,
-                member => member.AsUnresponsive(beyondGrace: true) with { Pod = member.Pod! with { Ready = false, Problem = "exited" } }
+            .With(0, member =>
+                member.AsUnresponsive(beyondGrace: true) with
+                {
+                    Pod = member.Pod! with { Ready = false, Problem = "exited" },
+                }
             );
         var corrected = EtcdTestStates.Desired(1).Changed(spec => spec with { ImageRepository = "registry.example/etcd" });
 
@@ -244,48 +244,39 @@ public sealed class RescueTests
     /// <summary>Returns a cluster with deleted PVCs whose first new member cannot be scheduled.</summary>
     private static EtcdLive Unscheduled(int size, string reason, bool isForLong = true) =>
         EtcdTestStates
-            .Until(
-                EtcdTestStates.Desired(size),
-                Damage(EtcdTestStates.Running(size), VolumeProblem.Deleted),
-                live => live.Members[^1] is { Entry.IsLearner: true, Pod: not null }
+            .Until(EtcdTestStates.Desired(size), Damage(EtcdTestStates.Running(size), VolumeProblem.Deleted), live =>
+                live.Members[^1] is { Entry.IsLearner: true, Pod: not null }
             )
-            .With(
-                size,
-                m =>
-                    m.HeldUp(pod =>
-                        pod with
-                        {
-                            Phase = PodPhase.Pending,
-                            NodeNotReadyReason = reason,
-                            SchedulingCauses = SchedulerMessage.Classify(reason),
-                            IsUnscheduledForLong = isForLong,
-                        }
-                    )
+            .With(size, m =>
+                m.HeldUp(pod =>
+                    pod with
+                    {
+                        Phase = PodPhase.Pending,
+                        NodeNotReadyReason = reason,
+                        SchedulingCauses = SchedulerMessage.Classify(reason),
+                        IsUnscheduledForLong = isForLong,
+                    }
+                )
             );
 
     /// <summary>Runs the planner, checks that it stops no endangered voter, and lists its snapshots, additions and removals.</summary>
     private static (string Steps, EtcdLive End) Walk(EtcdDesired desired, EtcdLive start)
     {
         var steps = "";
-        var end = ObservedStateWalk.Until(
-            desired,
-            start,
-            EtcdTestStates.Hashes,
-            look: (live, decision) =>
+        var end = ObservedStateWalk.Until(desired, start, EtcdTestStates.Hashes, look: (live, decision) =>
+        {
+            var step = (decision as Decision<EtcdStep>.Act)?.Step;
+            var stopped = (step as EtcdStep.UpdateMember)?.Index ?? (step as EtcdStep.DeleteMember)?.Index;
+            var isListed = (MemberLive member) => member.Entry is not null || live.Membership is null;
+            Assert.DoesNotContain(live.Members, m => m.Index == stopped && isListed(m) && VolumeHealth.WouldLoseDataWithPod(m));
+            steps += step switch
             {
-                var step = (decision as Decision<EtcdStep>.Act)?.Step;
-                var stopped = (step as EtcdStep.UpdateMember)?.Index ?? (step as EtcdStep.DeleteMember)?.Index;
-                var isListed = (MemberLive member) => member.Entry is not null || live.Membership is null;
-                Assert.DoesNotContain(live.Members, m => m.Index == stopped && isListed(m) && VolumeHealth.WouldLoseDataWithPod(m));
-                steps += step switch
-                {
-                    EtcdStep.TakeSnapshot => "S",
-                    EtcdStep.AddLearner => "+",
-                    EtcdStep.RemoveMember => "-",
-                    _ => "",
-                };
-            }
-        );
+                EtcdStep.TakeSnapshot => "S",
+                EtcdStep.AddLearner => "+",
+                EtcdStep.RemoveMember => "-",
+                _ => "",
+            };
+        });
         return (steps, end);
     }
 

@@ -62,9 +62,8 @@ public sealed partial class RestoreTests
         var stored = Backup with { Store = new("backups") { Secret = "old" } };
         _ = Steps(Restoring(1, stored), EtcdTestStates.Nothing, out var end);
 
-        Assert.All(
-            Steps(Restoring(1, stored with { Store = stored.Store with { Secret = "new" } }), end, out _),
-            step => Assert.IsType<EtcdStep.WriteRecord>(step)
+        Assert.All(Steps(Restoring(1, stored with { Store = stored.Store with { Secret = "new" } }), end, out _), step =>
+            Assert.IsType<EtcdStep.WriteRecord>(step)
         );
         Assert.IsType<Decision<EtcdStep>.Refused>(
             EtcdTestStates.Next(Restoring(1, stored with { Store = stored.Store with { Bucket = "others" } }), end)
@@ -383,10 +382,8 @@ public sealed partial class RestoreTests
     {
         var running = EtcdTestStates.Running(3) with { SnapshotClaim = Snapshots };
         var approved = Restoring(3) with { Approvals = [Digest(Reason(Restoring(3), running))] };
-        var restoring = EtcdTestStates.Until(
-            approved,
-            running,
-            live => hasStopped ? live.Members.Any(member => member.StatefulSet is { Terminating: true }) : live.Restore is not null
+        var restoring = EtcdTestStates.Until(approved, running, live =>
+            hasStopped ? live.Members.Any(member => member.StatefulSet is { Terminating: true }) : live.Restore is not null
         );
         var newer = other is null ? EtcdTestStates.Desired(3) : Restoring(3, new(null, other));
 
@@ -606,10 +603,8 @@ public sealed partial class RestoreTests
         var desired = EtcdTestStates.Desired(3, version: version);
         var approved = desired with { Approvals = [Digest(Reason(desired, lost))], NewIncarnation = "incarnation-2" };
 
-        var bootstrapped = EtcdTestStates.Until(
-            approved,
-            lost,
-            live => live.Record is { Incarnation: "incarnation-2", ClusterId: not null }
+        var bootstrapped = EtcdTestStates.Until(approved, lost, live =>
+            live.Record is { Incarnation: "incarnation-2", ClusterId: not null }
         );
 
         Assert.Equal(isTaken ? version : was, bootstrapped.Record!.Accepted!.Spec.Version.ToString());
@@ -827,19 +822,17 @@ public sealed partial class RestoreTests
     internal static EtcdLive WithoutMajority(EtcdLive live) =>
         live.With(1, member => member.AsUnresponsive(beyondGrace: true))
             .With(2, member => member.AsUnresponsive(beyondGrace: true))
-            .With(
-                0,
-                member =>
-                    member with
-                    {
-                        Endpoint = new EndpointLive.Reachable(
-                            MemberHealth.GetStatus(member)! with
-                            {
-                                ServesLinearizableReads = false,
-                                LeaderId = 0,
-                            }
-                        ),
-                    }
+            .With(0, member =>
+                member with
+                {
+                    Endpoint = new EndpointLive.Reachable(
+                        MemberHealth.GetStatus(member)! with
+                        {
+                            ServesLinearizableReads = false,
+                            LeaderId = 0,
+                        }
+                    ),
+                }
             ) with
         {
             Membership = null,

@@ -12,10 +12,8 @@ public sealed class DowngradeTests
 
     /// <summary>A three-member cluster in which one member has been downgraded.</summary>
     internal static EtcdLive HalfWay =>
-        EtcdTestStates.Until(
-            Older,
-            EtcdTestStates.Running(3, version: "3.6.12"),
-            live => Versions(live).Distinct().Count() == 2 && live.Record!.Intent is null
+        EtcdTestStates.Until(Older, EtcdTestStates.Running(3, version: "3.6.12"), live =>
+            Versions(live).Distinct().Count() == 2 && live.Record!.Intent is null
         );
 
     [Fact]
@@ -107,18 +105,14 @@ public sealed class DowngradeTests
     [Fact]
     public void Member_lost_during_a_second_downgrade_is_replaced_with_a_compatible_version()
     {
-        var back = EtcdTestStates.Until(
-            Newer,
-            EtcdTestStates.Running(3, version: "3.7.0"),
-            live => Versions(live).All(version => version == "3.6.12") && live.Record!.Intent is EtcdIntent.Update
+        var back = EtcdTestStates.Until(Newer, EtcdTestStates.Running(3, version: "3.7.0"), live =>
+            Versions(live).All(version => version == "3.6.12") && live.Record!.Intent is EtcdIntent.Update
         );
         var further = EtcdTestStates.Until(Older, back, IsReady);
         Assert.Equal(new(3, 6, 12), further.Record!.DowngradedFrom!.Version);
 
-        var started = EtcdTestStates.Until(
-            Older,
-            further.With(2, m => m.Wiped()),
-            l => l.Members.Any(m => m is { Index: 3, Pod: not null })
+        var started = EtcdTestStates.Until(Older, further.With(2, m => m.Wiped()), l =>
+            l.Members.Any(m => m is { Index: 3, Pod: not null })
         );
 
         Assert.EndsWith("3.6.12", started.Members.Single(m => m.Index == 3).Pod!.Image, StringComparison.Ordinal);
@@ -143,11 +137,8 @@ public sealed class DowngradeTests
     [Fact]
     public void Last_member_of_an_upgrade_rolls_back_without_a_downgrade_if_it_fails_to_start()
     {
-        var last = EtcdTestStates.Until(
-            Newer,
-            EtcdTestStates.Running(3, version: "3.5.33"),
-            live =>
-                live.Record!.Intent is EtcdIntent.Update && Versions(live).Count(v => v == "3.6.12") == 2 && Versions(live).Contains(null)
+        var last = EtcdTestStates.Until(Newer, EtcdTestStates.Running(3, version: "3.5.33"), live =>
+            live.Record!.Intent is EtcdIntent.Update && Versions(live).Count(v => v == "3.6.12") == 2 && Versions(live).Contains(null)
         );
         var failed = last with
         {
@@ -214,9 +205,8 @@ public sealed class DowngradeTests
     public void Upgrade_that_no_member_ran_is_reverted_without_a_downgrade_if_a_webhook_rewrites_images()
     {
         var untried = EtcdTestStates.Accepting(EtcdTestStates.Desired(3, version: "3.7.4"), EtcdTestStates.Running(3, version: "3.6.12"));
-        var mirrored = untried.Members.Aggregate(
-            untried,
-            (live, member) => live.With(member.Index, m => m with { Pod = m.Pod! with { Image = $"mirror/{m.Pod.Image}@sha256:0a" } })
+        var mirrored = untried.Members.Aggregate(untried, (live, member) =>
+            live.With(member.Index, m => m with { Pod = m.Pod! with { Image = $"mirror/{m.Pod.Image}@sha256:0a" } })
         );
 
         Assert.Null(EtcdTestStates.Accepting(Newer, mirrored).Record!.DowngradedFrom);
@@ -249,19 +239,15 @@ public sealed class DowngradeTests
     private static List<EtcdStep> StepsTo(EtcdDesired desired, EtcdLive live, out EtcdLive end)
     {
         var steps = new List<EtcdStep>();
-        end = EtcdTestStates.Until(
-            desired,
-            live,
-            at =>
+        end = EtcdTestStates.Until(desired, live, at =>
+        {
+            if (EtcdTestStates.Next(desired, at) is Decision<EtcdStep>.Act { Step: var step })
             {
-                if (EtcdTestStates.Next(desired, at) is Decision<EtcdStep>.Act { Step: var step })
-                {
-                    steps.Add(step);
-                }
-
-                return false;
+                steps.Add(step);
             }
-        );
+
+            return false;
+        });
         Assert.IsType<Decision<EtcdStep>.Converged>(EtcdTestStates.Next(desired, end));
         return steps;
     }

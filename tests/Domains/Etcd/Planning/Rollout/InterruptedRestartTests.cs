@@ -22,16 +22,14 @@ public sealed class InterruptedRestartTests
             Transport = target.Transport with { IsEncryptedByIndex = target.Transport.IsEncryptedByIndex.SetItem(1, false) },
         };
         var hashes = EtcdHashes.Rendered;
-        live = live.With(
-            1,
-            member =>
-                member with
-                {
-                    Pod = member.Pod! with { SpecHash = hashes.StatefulSet(former, 1), DesiredHash = hashes.MemberSettings(former, 1) },
-                    Endpoint = isCutOff
-                        ? new EndpointLive.Reachable(MemberHealth.GetStatus(member)! with { LeaderId = 0, ServesLinearizableReads = false })
-                        : member.Endpoint,
-                }
+        live = live.With(1, member =>
+            member with
+            {
+                Pod = member.Pod! with { SpecHash = hashes.StatefulSet(former, 1), DesiredHash = hashes.MemberSettings(former, 1) },
+                Endpoint = isCutOff
+                    ? new EndpointLive.Reachable(MemberHealth.GetStatus(member)! with { LeaderId = 0, ServesLinearizableReads = false })
+                    : member.Endpoint,
+            }
         );
         live = live.With(2, member => isPeerDown ? member.AsUnresponsive() : member) with
         {
@@ -52,15 +50,13 @@ public sealed class InterruptedRestartTests
     {
         var live = EtcdTestStates
             .Running(3)
-            .With(
-                1,
-                member =>
-                    member with
-                    {
-                        StatefulSet = member.StatefulSet! with { Terminating = isSetDeleted },
-                        Pod = member.Pod! with { Terminating = isPodDeleted },
-                        Endpoint = new EndpointLive.Reachable(MemberHealth.GetStatus(member)! with { Version = "3.5.15" }),
-                    }
+            .With(1, member =>
+                member with
+                {
+                    StatefulSet = member.StatefulSet! with { Terminating = isSetDeleted },
+                    Pod = member.Pod! with { Terminating = isPodDeleted },
+                    Endpoint = new EndpointLive.Reachable(MemberHealth.GetStatus(member)! with { Version = "3.5.15" }),
+                }
             );
 
         var next = RollingRestartRules.DecideVersionMismatchBlocker(

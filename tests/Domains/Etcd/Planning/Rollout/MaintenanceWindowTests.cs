@@ -37,10 +37,8 @@ public sealed class MaintenanceWindowTests
     [InlineData(5, "3.5.30", true)]
     public void Commit_during_a_rollout_counts_as_started_only_if_members_already_match_it(int size, string version, bool hasStarted)
     {
-        var half = EtcdTestStates.Until(
-            EtcdTestStates.Desired(3, version: "3.5.30"),
-            EtcdTestStates.Running(3),
-            live => live.Record is { HasStarted: true, Intent: null }
+        var half = EtcdTestStates.Until(EtcdTestStates.Desired(3, version: "3.5.30"), EtcdTestStates.Running(3), live =>
+            live.Record is { HasStarted: true, Intent: null }
         );
 
         var accepted = Assert
@@ -77,10 +75,8 @@ public sealed class MaintenanceWindowTests
     public void Replacement_keeps_the_version_of_an_upgrade_that_a_newer_commit_has_overtaken(string overtaking, string pending)
     {
         var first = EtcdTestStates.Desired(3, version: "3.5.30").Changed(spec => spec with { ImageRepository = "registry.example/etcd" });
-        var last = EtcdTestStates.Until(
-            first,
-            EtcdTestStates.Running(3),
-            live => live.Record is { Intent: EtcdIntent.Update { Index: var index }, Waiting.Indexes: [var only] } && index == only
+        var last = EtcdTestStates.Until(first, EtcdTestStates.Running(3), live =>
+            live.Record is { Intent: EtcdIntent.Update { Index: var index }, Waiting.Indexes: [var only] } && index == only
         );
         var second = EtcdTestStates.Desired(3, version: overtaking);
         var accepted = EtcdTestStates.Accepting(second, last);
@@ -89,10 +85,8 @@ public sealed class MaintenanceWindowTests
         Assert.DoesNotContain(new EtcdVersion(3, 5, 16), overtaken.Voters.Select(MemberHealth.GetVersion));
         var desired = EtcdTestStates.Desired(3, version: pending);
 
-        var repaired = EtcdTestStates.Until(
-            desired,
-            EtcdTestStates.Accepting(desired, overtaken).With(0, member => member.Wiped()),
-            live => live.Voters.Any(voter => voter.Index == 3)
+        var repaired = EtcdTestStates.Until(desired, EtcdTestStates.Accepting(desired, overtaken).With(0, member => member.Wiped()), live =>
+            live.Voters.Any(voter => voter.Index == 3)
         );
 
         Assert.Equal(first.Spec.Version, MemberHealth.GetVersion(repaired.Voters.Single(voter => voter.Index == 3)));
@@ -140,9 +134,11 @@ public sealed class MaintenanceWindowTests
         var accepted = EtcdTestStates.Accepting(desired, EtcdTestStates.Running(3));
         var updated = new EtcdModel(desired, EtcdTestStates.Hashes).CreateStatefulSet(desired.ToTarget(), 1, isVoter: true);
 
-        var stopped = accepted.With(
-            1,
-            member => member.HeldUp(pod => pod with { WaitingReason = "no volume" }) with { StatefulSet = updated }
+        var stopped = accepted.With(1, member =>
+            member.HeldUp(pod => pod with { WaitingReason = "no volume" }) with
+            {
+                StatefulSet = updated,
+            }
         );
 
         Assert.Equal(EtcdBlockers.MemberCannotStart, EtcdTestStates.Next(desired, stopped).Blocker?.Kind);

@@ -88,13 +88,14 @@ public sealed class RolloutPolicyTests
     public void Member_without_a_desired_hash_is_compared_by_its_spec_hash()
     {
         var old = EtcdTestStates.Running(3);
-        old = old.Members.Aggregate(
-            old,
-            (live, member) =>
-                live.With(
-                    member.Index,
-                    m => m with { StatefulSet = m.StatefulSet! with { DesiredHash = null }, Pod = m.Pod! with { DesiredHash = null } }
-                )
+        old = old.Members.Aggregate(old, (live, member) =>
+            live.With(member.Index, m =>
+                m with
+                {
+                    StatefulSet = m.StatefulSet! with { DesiredHash = null },
+                    Pod = m.Pod! with { DesiredHash = null },
+                }
+            )
         );
 
         Assert.Equal("converged", EtcdPlanner.Decide(EtcdTestStates.Desired(3), old, EtcdTestStates.Hashes).Rule);
@@ -112,20 +113,16 @@ public sealed class RolloutPolicyTests
     public void Desired_hash_changes_only_for_fields_that_affect_members(string field, bool ofMembers)
     {
         var desired = EtcdTestStates.Desired(3);
-        var changed = With(
-            desired,
-            spec =>
-                field switch
-                {
-                    "size" => spec with { Size = 5 },
-                    "suspend" => spec with { Suspend = true },
-                    "mode" => spec with { Mode = DriftMode.Report },
-                    "rolloutPolicy" => spec with { RolloutPolicy = RolloutPolicy.Always },
-                    "version" => EtcdTestStates.Desired(3, version: "3.5.30").Spec,
-                    "image" => spec with { ImageRepository = "registry.example/etcd" },
-                    _ => spec with { Pods = spec.Pods with { Annotations = """{"restarted":"again"}""" } },
-                }
-        );
+        var changed = With(desired, spec => field switch
+            {
+                "size" => spec with { Size = 5 },
+                "suspend" => spec with { Suspend = true },
+                "mode" => spec with { Mode = DriftMode.Report },
+                "rolloutPolicy" => spec with { RolloutPolicy = RolloutPolicy.Always },
+                "version" => EtcdTestStates.Desired(3, version: "3.5.30").Spec,
+                "image" => spec with { ImageRepository = "registry.example/etcd" },
+                _ => spec with { Pods = spec.Pods with { Annotations = """{"restarted":"again"}""" } },
+            });
 
         Assert.Equal(
             ofMembers,
@@ -166,9 +163,8 @@ public sealed class RolloutPolicyTests
             },
         ];
 
-        var reported = Assert.Single(
-            ObjectDrift.Compare(rendered, older, isManifestUnchanged: true),
-            fact => fact.Path.EndsWith("terminationGracePeriodSeconds", StringComparison.Ordinal)
+        var reported = Assert.Single(ObjectDrift.Compare(rendered, older, isManifestUnchanged: true), fact =>
+            fact.Path.EndsWith("terminationGracePeriodSeconds", StringComparison.Ordinal)
         );
         Assert.Equal(DriftClass.Intent, reported.Class);
         Assert.Contains("rollout policy is Always", reported.Action, StringComparison.Ordinal);

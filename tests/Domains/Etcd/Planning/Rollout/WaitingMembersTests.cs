@@ -28,14 +28,12 @@ public sealed class WaitingMembersTests
             EtcdHashes.Rendered
         );
 
-        Assert.All(
-            back.Members,
-            member => Assert.Equal(Running.Members[member.Index].StatefulSet!.DesiredHash, member.StatefulSet!.DesiredHash)
+        Assert.All(back.Members, member =>
+            Assert.Equal(Running.Members[member.Index].StatefulSet!.DesiredHash, member.StatefulSet!.DesiredHash)
         );
         var end = EtcdTestStates.Until(desired, back, _ => false, EtcdHashes.Rendered);
-        Assert.All(
-            end.Members,
-            member => Assert.Equal(EtcdRendering.HashMemberSettings(desired.ToTarget(), member.Index), member.Pod!.DesiredHash)
+        Assert.All(end.Members, member =>
+            Assert.Equal(EtcdRendering.HashMemberSettings(desired.ToTarget(), member.Index), member.Pod!.DesiredHash)
         );
         Assert.Null(end.Record!.Waiting);
     }
@@ -60,10 +58,8 @@ public sealed class WaitingMembersTests
             EtcdHashes.Rendered
         );
 
-        Assert.All(
-            back.Members,
-            member =>
-                Assert.Equal(member.Index == updated ? desired.Spec.Image : EtcdTestStates.Desired(3).Spec.Image, member.StatefulSet!.Image)
+        Assert.All(back.Members, member =>
+            Assert.Equal(member.Index == updated ? desired.Spec.Image : EtcdTestStates.Desired(3).Spec.Image, member.StatefulSet!.Image)
         );
     }
 
@@ -134,9 +130,8 @@ public sealed class WaitingMembersTests
             live => live.Members.Any(member => member is { Index: 1, Pod: not null }),
             EtcdHashes.Rendered
         );
-        var pending = started.With(
-            1,
-            member => member.HeldUp(pod => pod with { Phase = PodPhase.Pending, NodeNotReadyReason = "no node takes its pod" })
+        var pending = started.With(1, member =>
+            member.HeldUp(pod => pod with { Phase = PodPhase.Pending, NodeNotReadyReason = "no node takes its pod" })
         );
 
         var waits = Assert.IsType<Decision<EtcdStep>.Blocked>(EtcdPlanner.Decide(desired, pending, EtcdHashes.Rendered).Decision);
@@ -207,9 +202,8 @@ public sealed class WaitingMembersTests
 
         var context = EtcdPlanner.CreateContext(desired, edited.With(1, Stopped));
 
-        Assert.All(
-            context.Live.Members,
-            member => Assert.Equal(waiting.Previous.Spec.Image, context.GetTarget(member).Repaired.Spec.Image)
+        Assert.All(context.Live.Members, member =>
+            Assert.Equal(waiting.Previous.Spec.Image, context.GetTarget(member).Repaired.Spec.Image)
         );
     }
 

@@ -139,10 +139,8 @@ public sealed class ConnectionTests
     /// </summary>
     private static EtcdLive Refused(int voters, bool ephemeral = false, bool due = true)
     {
-        var announced = EtcdTestStates.Until(
-            EtcdTestStates.Desired(5, ephemeral),
-            EtcdTestStates.Running(voters, ephemeral),
-            live => live.Record!.Intent is EtcdIntent.Add
+        var announced = EtcdTestStates.Until(EtcdTestStates.Desired(5, ephemeral), EtcdTestStates.Running(voters, ephemeral), live =>
+            live.Record!.Intent is EtcdIntent.Add
         );
         return announced with
         {

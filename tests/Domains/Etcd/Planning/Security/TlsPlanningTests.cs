@@ -116,9 +116,8 @@ public sealed class TlsPlanningTests
         var authority = second.Certificates!.Authority!;
         Assert.Equal(overlap is null ? "1" : "2", authority.Rotation);
         Assert.Equal(overlap is null ? $"{before.TrustedKeys}" : authority.KeyId, $"{authority.TrustedKeys}");
-        Assert.All(
-            second.Certificates.Members.Values,
-            leaf => Assert.Equal(overlap is null ? before.PreviousSignerKeyId : authority.KeyId, leaf.Issuer)
+        Assert.All(second.Certificates.Members.Values, leaf =>
+            Assert.Equal(overlap is null ? before.PreviousSignerKeyId : authority.KeyId, leaf.Issuer)
         );
     }
 
@@ -324,10 +323,8 @@ public sealed class TlsPlanningTests
         var (decision, rule) = Decide(Desired(3, BothForClients), AtRest(Desired(3, null), EtcdTestStates.Nothing));
         Assert.Equal(("change-refused", "secrets-not-managed"), (rule, decision.Blocker?.Rule));
 
-        var stopped = Until(
-            Desired(3, new()),
-            EtcdTestStates.Nothing,
-            live => live.Record is not null && live.Shared.PeerServiceHash is not null
+        var stopped = Until(Desired(3, new()), EtcdTestStates.Nothing, live =>
+            live.Record is not null && live.Shared.PeerServiceHash is not null
         );
         Assert.Equal("secrets-not-managed", Decide(Desired(3, new()), stopped).Decision.Blocker?.Rule);
     }
@@ -391,9 +388,8 @@ public sealed class TlsPlanningTests
                 var listed = now.Members.Where(member => member.Entry is not null).ToArray();
                 if (listed.Any(member => member.Entry!.PeerUrl.StartsWith("https", StringComparison.Ordinal)))
                 {
-                    Assert.All(
-                        listed,
-                        member => Assert.True(member.Pod is null or { HasPeerCertificates: true }, $"member {member.Index}")
+                    Assert.All(listed, member =>
+                        Assert.True(member.Pod is null or { HasPeerCertificates: true }, $"member {member.Index}")
                     );
                 }
 

@@ -44,10 +44,8 @@ public sealed class PlanContentTests
     public void Plan_during_the_election_after_a_restart_completes(int size, bool isSettled, string? stop)
     {
         var desired = EtcdTestStates.Desired(size, version: "3.5.30");
-        var restarted = EtcdTestStates.Until(
-            desired,
-            EtcdTestStates.Running(size),
-            live => live.Members.Any(member => MemberHealth.GetVersion(member) == desired.Spec.Version)
+        var restarted = EtcdTestStates.Until(desired, EtcdTestStates.Running(size), live =>
+            live.Members.Any(member => MemberHealth.GetVersion(member) == desired.Spec.Version)
         );
         var electing = EtcdModel.WithoutMembership(EtcdModel.WithLeaderId(restarted, leaderId: 0)) with { IsSettled = isSettled };
 

@@ -155,9 +155,8 @@ public sealed class TrustChangeTests(ITestOutputHelper output)
                 return Own;
             default:
                 var rotating = End(cluster, Own, way);
-                cluster.Until(
-                    "members to be between two authorities",
-                    () => cluster.TrustedByMembers().Count == (cluster.Run.Etcd.Running.Count > 1 ? 2 : 1)
+                cluster.Until("members to be between two authorities", () =>
+                    cluster.TrustedByMembers().Count == (cluster.Run.Etcd.Running.Count > 1 ? 2 : 1)
                 );
                 return rotating;
         }

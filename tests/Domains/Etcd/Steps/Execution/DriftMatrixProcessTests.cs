@@ -362,13 +362,11 @@ public sealed class DriftMatrixProcessTests(DriftWorld drift)
         var actor = entry.Fact.Actor!;
         Assert.Equal(Somebody, actor.Manager);
         var managed = (await ReadAsync(target))!.Metadata.ManagedFields;
-        Assert.Contains(
-            managed,
-            field =>
-                field.Manager == actor.Manager
-                && field.Operation == actor.Operation
-                && field.Time is { } time
-                && new DateTimeOffset(time.ToUniversalTime()) == actor.Time
+        Assert.Contains(managed, field =>
+            field.Manager == actor.Manager
+            && field.Operation == actor.Operation
+            && field.Time is { } time
+            && new DateTimeOffset(time.ToUniversalTime()) == actor.Time
         );
         Assert.Equal($"{Somebody} (Update, {DriftTime.ToText(actor.Time!.Value)})", entry.ChangedBy);
     }

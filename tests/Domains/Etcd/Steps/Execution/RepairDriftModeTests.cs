@@ -32,18 +32,15 @@ public sealed class RepairDriftModeTests
         var previous = Manifests.Desired($"mode: {previousMode}");
         var committed = Manifests.Desired($"mode: {committedMode}, options: {{heartbeatInterval: 90}}");
         var running = EtcdTestStates.AtRestAsRendered(previous);
-        var live = (isAccepted ? EtcdTestStates.Accepting(committed, running, EtcdHashes.Rendered) : running).With(
-            Index,
-            member => member.HeldUp()
+        var live = (isAccepted ? EtcdTestStates.Accepting(committed, running, EtcdHashes.Rendered) : running).With(Index, member =>
+            member.HeldUp()
         );
         var set = EtcdRendering.RenderStatefulSet(previous.GetEffectiveTarget(running), Index, isVoter: true);
         await using var api = await ManualEditRunner.StartAsync(previous.Owner, Token);
         await api.Objects.ApplyAsync(api.Objects.Kinds.StatefulSets, set, Token);
         await api.PatchAsync(set, new V1Patch(RemoveProbe, V1Patch.PatchType.JsonPatch), Token);
-        using var endpoints = new EtcdEndpoints(
-            EtcdEndpoints.DefaultDeadline,
-            TimeProvider.System,
-            (_, _) => throw new SocketException((int)SocketError.HostNotFound)
+        using var endpoints = new EtcdEndpoints(EtcdEndpoints.DefaultDeadline, TimeProvider.System, (_, _) =>
+            throw new SocketException((int)SocketError.HostNotFound)
         );
         var time = new SteppedTime();
         var executor = new EtcdExecutor(api.Client, api.View, endpoints, new(), time);

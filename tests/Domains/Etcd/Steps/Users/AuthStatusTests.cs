@@ -23,17 +23,15 @@ public sealed class AuthStatusTests
         var running = EtcdTestStates.Running(3, version: "3.5.33");
         foreach (var isLearner in (bool[])[false, true])
         {
-            var live = running.With(
-                2,
-                member =>
-                    member with
-                    {
-                        Entry = member.Entry! with { IsLearner = isLearner },
-                        Pod = member.Pod! with { Image = $"etcd:v{image}" },
-                        Endpoint = reported is null
-                            ? new EndpointLive.Unreachable(IsBeyondGrace: false)
-                            : new EndpointLive.Reachable(MemberHealth.GetStatus(member)! with { Version = reported }),
-                    }
+            var live = running.With(2, member =>
+                member with
+                {
+                    Entry = member.Entry! with { IsLearner = isLearner },
+                    Pod = member.Pod! with { Image = $"etcd:v{image}" },
+                    Endpoint = reported is null
+                        ? new EndpointLive.Unreachable(IsBeyondGrace: false)
+                        : new EndpointLive.Reachable(MemberHealth.GetStatus(member)! with { Version = reported }),
+                }
             );
 
             Assert.Equal(isSafe, AuthStatusSupport.IsSafe(live with { Record = live.Record! with { HasAuth = hasAuth } }));

@@ -240,9 +240,11 @@ public sealed class PasswordPlanningTests
         Assert.Equal("password-unusable", Decide(desired, live).Blocker?.Rule);
 
     private static EtcdLive WithRevision(EtcdLive live, int index, long revision) =>
-        live.With(
-            index,
-            member => member with { Endpoint = new EndpointLive.Reachable(MemberHealth.GetStatus(member)! with { Revision = revision }) }
+        live.With(index, member =>
+            member with
+            {
+                Endpoint = new EndpointLive.Reachable(MemberHealth.GetStatus(member)! with { Revision = revision }),
+            }
         );
 
     private static EtcdLive WithoutSecret(EtcdLive live) =>

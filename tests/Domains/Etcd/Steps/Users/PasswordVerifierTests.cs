@@ -25,15 +25,11 @@ public sealed class PasswordVerifierTests
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
-    private SimulatedUsers Users =>
-        new(
-            _etcd,
-            change =>
-            {
-                _etcd.Auth = change(_etcd.Auth);
-                return Task.CompletedTask;
-            }
-        );
+    private SimulatedUsers Users => new(_etcd, change =>
+        {
+            _etcd.Auth = change(_etcd.Auth);
+            return Task.CompletedTask;
+        });
 
     [Fact]
     public async Task Login_is_repeated_only_after_a_change_to_the_Secret_or_to_etcd()

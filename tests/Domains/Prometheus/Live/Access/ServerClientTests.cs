@@ -29,15 +29,11 @@ public sealed class ServerClientTests
         using var client = new ServerClient(TimeProvider.System);
         var read = 0;
 
-        var result = await QueryAsync(
-            client,
-            server,
-            async (session, token) =>
-            {
-                read = (await session.GetJsonAsync("first", token)).GetArrayLength();
-                return await session.GetJsonAsync("second", token);
-            }
-        );
+        var result = await QueryAsync(client, server, async (session, token) =>
+        {
+            read = (await session.GetJsonAsync("first", token)).GetArrayLength();
+            return await session.GetJsonAsync("second", token);
+        });
 
         Assert.Equal(3_000_001, read);
         Assert.Null(result);
@@ -56,10 +52,8 @@ public sealed class ServerClientTests
         });
         using var client = new ServerClient(TimeProvider.System);
 
-        var length = await QueryAsync(
-            client,
-            server,
-            async (session, token) => (await session.GetJsonAsync("api/v1/rules", token)).GetArrayLength()
+        var length = await QueryAsync(client, server, async (session, token) =>
+            (await session.GetJsonAsync("api/v1/rules", token)).GetArrayLength()
         );
 
         Assert.Equal(2_000_001, length);
@@ -100,10 +94,8 @@ public sealed class ServerClientTests
         });
         using var client = new ServerClient(TimeProvider.System);
 
-        var metrics = await QueryAsync(
-            client,
-            server,
-            async (session, token) => await session.ReadMetricsAsync(["requested_metric"], token)
+        var metrics = await QueryAsync(client, server, async (session, token) =>
+            await session.ReadMetricsAsync(["requested_metric"], token)
         );
 
         Assert.Equal(expected, ((ScrapedValues?)metrics)?["requested_metric"]);
