@@ -215,10 +215,15 @@ internal sealed class EtcdExpectedObjects(EtcdTarget acceptedTarget, EtcdLive li
         return mayBeStarting ? MarkMissingAsUnchecked(fact) : fact;
     }
 
-    /// <summary>Returns whether the operator has deleted the member's StatefulSet in order to change its immutable PVC template.</summary>
+    /// <summary>
+    /// Returns whether the operator has deleted the member's StatefulSet in order to change its immutable PVC template. If Kubernetes
+    /// refused the expansion at first, the record lists no waiting members, and only the pod shows the earlier size.
+    /// </summary>
     private bool IsRecreatedForExpansion(MemberLive member) =>
         member is { StatefulSet: null or { Terminating: true }, Pod.Terminating: false }
-        && _record.Waiting is { } waiting
-        && waiting.Indexes.Contains(member.Index)
-        && acceptedTarget.PreviousSpec.Storage != acceptedTarget.Spec.Storage;
+        && (
+            _record.Waiting is { } waiting
+                ? waiting.Indexes.Contains(member.Index) && acceptedTarget.PreviousSpec.Storage != acceptedTarget.Spec.Storage
+                : member.Pod.DesiredHash is { } podHash && podHash != hashes.MemberSettings(acceptedTarget, member.Index)
+        );
 }
