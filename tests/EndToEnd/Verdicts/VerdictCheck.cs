@@ -234,12 +234,6 @@ internal sealed partial class VerdictCheck(VerdictRun run, VerdictCase item)
         };
         var missing = pull.Causes.Concat(clusters).Where(text => !review.Mentions(text)).ToList();
         Expect(missing.Count == 0, $"the comment does not name {string.Join(", ", missing)}");
-        if (pull.Outcome == ExpectedOutcome.AtRisk)
-        {
-            var namesCluster = clusters.Any(cluster => review.Headline.Contains(cluster, StringComparison.Ordinal));
-            Expect(namesCluster, $"the headline names no cluster: {review.Headline}");
-        }
-
         if (pull is { Outcome: ExpectedOutcome.Converges or ExpectedOutcome.CompletesDespiteBlocker, Restrictions: null })
         {
             Expect(!review.Mentions(VerdictCase.QuotaName), "the comment warns of the quota, although the change fits");

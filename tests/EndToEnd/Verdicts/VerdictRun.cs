@@ -91,7 +91,9 @@ internal sealed class VerdictRun(SandboxRun sandbox, FakeGitHub forge) : IAsyncD
         // A comment is updated before its status. A pull request that affects no cluster gets only the status.
         bool IsComplete(PostedReview review) =>
             review is { Comment: "", Headline: "No clusters are affected" }
-            || (review.Headline.Length > 0 && review.Mentions($"**{review.Headline.Split(':')[0]}") && review.Mentions($"(at {head[..7]}"));
+            || (
+                review.Headline.Length > 0 && review.Mentions($"· **{review.Headline.Split(':')[0]}") && review.Mentions($"(at {head[..7]}")
+            );
 
         return await sandbox.Watchdog.PollAsync(
             "the review",
