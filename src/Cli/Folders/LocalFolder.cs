@@ -272,7 +272,6 @@ internal sealed class LocalFolder(string path, ImmutableArray<IDomainModule> mod
             RevisionFiles.Empty empty => new([], empty.Findings),
             RevisionFiles.BuildFailed failed => new([], [failed.Error]),
             RevisionFiles.Unusable unusable => throw new IOException(unusable.Message),
-            _ => throw new InvalidOperationException($"Unknown read result: {files.GetType().Name}"),
         };
 
     /// <param name="Folder">The repository's configured folder, relative to the repository's root.</param>

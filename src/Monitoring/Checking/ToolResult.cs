@@ -1,10 +1,8 @@
 namespace GitOpsOperator.Monitoring.Checking;
 
 /// <summary>The result of validating a file with promtool or amtool.</summary>
-public abstract partial record ToolResult
+public closed partial record ToolResult
 {
-    private ToolResult() { }
-
     /// <summary>Interprets the result of <see cref="ConfigurationTool.ValidateAsync"/>.</summary>
     /// <param name="tool">The tool's name and version.</param>
     /// <param name="versionOrder">The comparison of the tool's minor release with the server's. Negative if the tool is older.</param>

@@ -264,7 +264,6 @@ internal sealed partial class RepositoryFollower(
                     await ApplyFilesAsync(snapshot, revision, content, meter, cancellationToken),
                     Error: null
                 ),
-                _ => throw new InvalidOperationException("Unknown result from reading a revision"),
             };
         }
         catch (OverBudgetException exception)

@@ -4,7 +4,7 @@ namespace GitOpsOperator.Reconcile.Decisions;
 /// A planner's decision about the next step for a cluster. Reconcile passes, plans and model checks all use this type. <c>ClusterDomain</c>
 /// documents how the reconcile loop handles each kind of decision.
 /// </summary>
-public abstract record Decision<TStep>
+public closed record Decision<TStep>
 {
     /// <summary>The reason why the operator cannot proceed. Null unless the decision is <c>Blocked</c> or <c>Refused</c>.</summary>
     public virtual Blocker? Blocker => null;

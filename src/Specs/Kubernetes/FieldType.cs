@@ -1,9 +1,7 @@
 namespace GitOpsOperator.Specs.Kubernetes;
 
-public abstract record FieldType
+public closed record FieldType
 {
-    private FieldType() { }
-
     /// <param name="Allowed">The accepted values. If the list is empty, any string is accepted.</param>
     public sealed record Text(ImmutableArray<string> Allowed) : FieldType;
 

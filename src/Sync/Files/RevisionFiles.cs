@@ -3,11 +3,9 @@ using GitOpsOperator.Specs.Kubernetes;
 namespace GitOpsOperator.Sync.Files;
 
 /// <summary>Only a <see cref="Read"/> result describes the desired state.</summary>
-public abstract record RevisionFiles
+public closed record RevisionFiles
 {
     public const string LinkRule = "entry-symlink";
-
-    private RevisionFiles() { }
 
     /// <param name="exists">Returns true if this revision has a file at the path.</param>
     public RevisionFiles RejectLostSource(SourceSummary previousSources, Func<string, bool> exists)

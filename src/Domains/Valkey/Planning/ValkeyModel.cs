@@ -61,7 +61,6 @@ internal static class ValkeyModel
                     Server = PredictAfterWrite(member.Server!, command, live),
                 }
             ),
-            _ => throw new ArgumentOutOfRangeException(nameof(write)),
         };
 
     /// <summary>Returns the same instance if nothing would change without the operator.</summary>

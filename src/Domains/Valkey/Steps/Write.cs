@@ -6,7 +6,7 @@ namespace GitOpsOperator.Domains.Valkey.Steps;
 /// One atomic change to Kubernetes or to a server. A step is a list of writes, and the operator can crash between any two. The executor,
 /// the plan's model and the model check each interpret the same list.
 /// </summary>
-internal abstract record Write
+internal closed record Write
 {
     /// <summary>True if a failure does not fail the step, because a later step repeats the write and reports its error.</summary>
     public bool IsOptional { get; init; }
@@ -35,7 +35,7 @@ internal abstract record Write
     public sealed record ExpandClaim(int Index, Quantity Size) : Write;
 
     /// <summary>A write to a server. It fails if the process is not the one that was observed.</summary>
-    public abstract record ToServer(int Index) : Write;
+    public closed record ToServer(int Index) : Write;
 
     /// <summary>Sets the role and the recorded fence, and stores both on the volume. See <see cref="ServerState.Follows"/>.</summary>
     public sealed record SetRole(int Index, int? Follows) : ToServer(Index);

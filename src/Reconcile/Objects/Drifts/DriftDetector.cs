@@ -34,7 +34,6 @@ public sealed class DriftDetector(IKubernetes client, KubernetesView view, TimeP
                 ExpectedClaim claim => claimDrift.CompareSize(claim),
                 UnusedClaim claim => [claimDrift.DescribeUnusedClaim(claim.Name)],
                 MemberClaims memberClaims => claimDrift.FindSurplusClaims(memberClaims),
-                _ => throw new NotSupportedException($"Cannot compare {expectation.Target}"),
             };
             facts.AddRange(differences.Select(expectation.Interpret).OfType<DriftFact>());
         }

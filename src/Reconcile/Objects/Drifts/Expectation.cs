@@ -4,7 +4,7 @@ using GitOpsOperator.Specs.Values;
 namespace GitOpsOperator.Reconcile.Objects.Drifts;
 
 /// <summary>One entry in a cluster's <see cref="ExpectedObjects"/>.</summary>
-public abstract record Expectation(string Kind, string Name)
+public closed record Expectation(string Kind, string Name)
 {
     /// <summary>The kind and name, as in <see cref="DriftFact.Target"/>.</summary>
     public string Target => $"{Kind}/{Name}";

@@ -1,9 +1,7 @@
 namespace GitOpsOperator.Sync.Git.Mirror;
 
-public abstract record PollResult
+public closed record PollResult
 {
-    private PollResult() { }
-
     /// <summary>The remote ref still points to the most recently accepted revision.</summary>
     public sealed record Unchanged(string Revision) : PollResult;
 

@@ -1,9 +1,7 @@
 namespace GitOpsOperator.Sync.Git.Status;
 
-public abstract record StatusWriteResult
+public closed record StatusWriteResult
 {
-    private StatusWriteResult() { }
-
     /// <summary>The branch already contains this status, so no commit was created.</summary>
     public sealed record Unchanged : StatusWriteResult;
 

@@ -1,10 +1,8 @@
 namespace GitOpsOperator.Domains.Etcd.Steps.Certificates;
 
 /// <summary>The party to which a certificate is issued, such as a member.</summary>
-public abstract record CertificateHolder
+public closed record CertificateHolder
 {
-    private CertificateHolder() { }
-
     internal abstract string GetSecretName(EtcdNames names);
 
     internal abstract string Describe(EtcdNames names);

@@ -59,7 +59,6 @@ internal sealed class ServerWriter(DomainServices services, ServerQueries querie
                 [.. live.Slots[write.Index].Server!.Users!.Applications.Select(user => new[] { "CLIENT", "KILL", "USER", user })],
                 cancellationToken
             ),
-            _ => throw new ArgumentOutOfRangeException(nameof(write)),
         };
         await sending;
     }
