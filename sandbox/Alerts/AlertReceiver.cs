@@ -29,7 +29,7 @@ public static class AlertReceiver
                 : TakeAsync(context, counts, output)
         );
         await app.StartAsync(cancellationToken);
-        await output.WriteLineAsync($"listening on port {port}");
+        await output.WriteLineAsync($"listening on port {port}", cancellationToken);
         try
         {
             await Task.Delay(Timeout.Infinite, cancellationToken);

@@ -62,12 +62,15 @@ internal static class StormCommand
                 }
                 catch (Exception e) when (e is StormFailedException or ControlException)
                 {
-                    await Console.Error.WriteLineAsync($"error: {e.Message}");
+                    await Console.Error.WriteLineAsync($"error: {e.Message}", CancellationToken.None);
                     return Failed;
                 }
                 catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
                 {
-                    await Console.Error.WriteLineAsync("error: the storm was interrupted before it produced a result");
+                    await Console.Error.WriteLineAsync(
+                        "error: the storm was interrupted before it produced a result",
+                        CancellationToken.None
+                    );
                     return Failed;
                 }
             }

@@ -22,26 +22,33 @@ internal sealed class SandboxOutside(SandboxOptions options, TextWriter output)
         ProgramPath.AddTools(binaries);
         if (await NamespaceSupport.ProblemAsync(cancellationToken) is { } problem)
         {
-            await output.WriteLineAsync(problem);
+            await output.WriteLineAsync(problem, cancellationToken);
             return NamespacesForbidden;
         }
 
         if (new ImageBinaries(binaries).Versions("etcd").Count == 0)
         {
-            await output.WriteLineAsync($"error: no etcd in {binaries}. Run scripts/binaries.sh, or set --binaries to its output folder");
+            await output.WriteLineAsync(
+                $"error: no etcd in {binaries}. Run scripts/binaries.sh, or set --binaries to its output folder",
+                cancellationToken
+            );
             return 1;
         }
 
         if (options.KubeAssets is { } assets && KubeServer.Missing(assets) is { } missing)
         {
-            await output.WriteLineAsync($"error: no {missing} in {assets}. Run scripts/kube.sh and use the directory that it prints");
+            await output.WriteLineAsync(
+                $"error: no {missing} in {assets}. Run scripts/kube.sh and use the directory that it prints",
+                cancellationToken
+            );
             return 1;
         }
 
         if (SandboxState.Running(directory) is { } running)
         {
             await output.WriteLineAsync(
-                $"error: a sandbox runs in {directory} already (process {running.Pid}). Stop it, or use a different --directory"
+                $"error: a sandbox runs in {directory} already (process {running.Pid}). Stop it, or use a different --directory",
+                cancellationToken
             );
             return 1;
         }
@@ -56,7 +63,7 @@ internal sealed class SandboxOutside(SandboxOptions options, TextWriter output)
         }
         catch (ControlException e)
         {
-            await output.WriteLineAsync($"error: {e.Message}");
+            await output.WriteLineAsync($"error: {e.Message}", cancellationToken);
             return 1;
         }
         finally
@@ -115,10 +122,10 @@ internal sealed class SandboxOutside(SandboxOptions options, TextWriter output)
             if (await process.StandardOutput.ReadLineAsync(cancellationToken) != SandboxInside.Ready)
             {
                 await process.WaitForExitAsync(cancellationToken);
-                await output.WriteLineAsync($"error: the sandbox did not start. Last lines of {log}:");
+                await output.WriteLineAsync($"error: the sandbox did not start. Last lines of {log}:", cancellationToken);
                 foreach (var line in (await File.ReadAllLinesAsync(log, cancellationToken)).TakeLast(20))
                 {
-                    await output.WriteLineAsync("  " + line);
+                    await output.WriteLineAsync("  " + line, cancellationToken);
                 }
 
                 return 1;
@@ -136,7 +143,10 @@ internal sealed class SandboxOutside(SandboxOptions options, TextWriter output)
 
             await process.WaitForExitAsync(cancellationToken);
             await forwarding.CancelAsync();
-            await output.WriteLineAsync($"error: the sandbox exited unexpectedly with code {process.ExitCode}. See {log}");
+            await output.WriteLineAsync(
+                $"error: the sandbox exited unexpectedly with code {process.ExitCode}. See {log}",
+                cancellationToken
+            );
             return 1;
         }
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)

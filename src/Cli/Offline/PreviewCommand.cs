@@ -181,7 +181,7 @@ internal static class PreviewCommand
         };
 
         var preview = await engine.RunAsync([rules], [.. report.MissingTools, .. report.Notes], cancellationToken);
-        await progress.WriteAsync(ClearLine);
+        await progress.WriteAsync(ClearLine, cancellationToken);
         return preview;
     }
 }

@@ -147,12 +147,16 @@ internal sealed partial class WebhookRoutes(
     }
 
     private static PartitionedRateLimiter<T> CreateLimiter<T>()
-        where T : notnull => PartitionedRateLimiter.Create<T, T>(key => RateLimitPartition.GetTokenBucketLimiter(key, _ => new()
-                {
-                    TokenLimit = MaxCalls,
-                    TokensPerPeriod = MaxCalls / 10,
-                    ReplenishmentPeriod = TimeSpan.FromSeconds(1),
-                }));
+        where T : notnull
+    {
+        TokenBucketRateLimiterOptions options = new()
+        {
+            TokenLimit = MaxCalls,
+            TokensPerPeriod = MaxCalls / 10,
+            ReplenishmentPeriod = TimeSpan.FromSeconds(1),
+        };
+        return PartitionedRateLimiter.Create<T, T>(key => RateLimitPartition.GetTokenBucketLimiter(key, _ => options));
+    }
 
     private static IResult CreateRateLimitResponse() =>
         CreateResponse(StatusCodes.Status429TooManyRequests, "too many requests. Polling still detects changes");

@@ -20,7 +20,7 @@ public sealed class CommandLineTests : IDisposable
     )]
     [InlineData(
         "validate",
-        "gitops-operator validate: Required argument missing for command: 'validate'. See gitops-operator validate --help"
+        "gitops-operator validate: Required argument 'path' missing for command: 'validate'. See gitops-operator validate --help"
     )]
     [InlineData(
         "plan --repository a",

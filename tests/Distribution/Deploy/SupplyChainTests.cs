@@ -34,7 +34,7 @@ public sealed partial class SupplyChainTests
         foreach (var image in stages.Select(match => match.Groups[1].Value).Except(own))
         {
             Assert.StartsWith("$", image, StringComparison.Ordinal);
-            Assert.Matches($@"(?m)^ARG {image[1..]}=\S+:\d+\.\d+-noble\S*$", text);
+            Assert.Matches($@"(?m)^ARG {image[1..]}=\S+:\d+\.\d+-resolute\S*$", text);
         }
 
         // If UBUNTU_SNAPSHOT is set, apt must install all packages from that snapshot.

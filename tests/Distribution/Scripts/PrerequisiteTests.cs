@@ -11,7 +11,7 @@ public sealed class PrerequisiteTests : IDisposable
     public PrerequisiteTests()
     {
         _checkout.Write("scripts/tools.lock", "shellcheck host demo,sandbox,test binaries/tools sh\n");
-        _checkout.WriteProgram("bin/dotnet", "[ $1 = --list-sdks ] && echo '10.0.100 [/sdk]' || touch built");
+        _checkout.WriteProgram("bin/dotnet", "[ $1 = --list-sdks ] && echo '11.0.100 [/sdk]' || touch built");
         _checkout.WriteProgram("bin/unshare", "");
     }
 
@@ -19,8 +19,8 @@ public sealed class PrerequisiteTests : IDisposable
 
     [Theory]
     [Tier(Tier.Test)]
-    [InlineData("ID=ubuntu\nID_LIKE=debian", "apt-get install curl dotnet-sdk-10.0", "apparmor_restrict_unprivileged_userns=0")]
-    [InlineData("ID=rocky\nID_LIKE=\"rhel fedora\"", "dnf install curl dotnet-sdk-10.0", "sysctl")]
+    [InlineData("ID=ubuntu\nID_LIKE=debian", "apt-get install curl dotnet-sdk-11.0", "apparmor_restrict_unprivileged_userns=0")]
+    [InlineData("ID=rocky\nID_LIKE=\"rhel fedora\"", "dnf install curl dotnet-sdk-11.0", "sysctl")]
     public async Task All_problems_are_listed_with_the_commands_of_the_distribution(string release, string install, string setting)
     {
         Assert.SkipWhen(File.Exists("/usr/sbin/curl"), "The test cannot hide programs in /usr/sbin");

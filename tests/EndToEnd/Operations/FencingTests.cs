@@ -179,7 +179,7 @@ public sealed class FencingTests
     /// </summary>
     private static List<string> Evaluate(string[] audit, Dictionary<string, string> pods, out int writes, out int guarded, out int leaders)
     {
-        var entries = audit.Select(line => JsonDocument.Parse(line).RootElement).ToList();
+        var entries = audit.Select(line => JsonElement.Parse(line)).ToList();
         var holders = entries
             .Where(entry => entry.TryGetProperty("holder", out _))
             .Select(entry =>

@@ -71,7 +71,7 @@ public sealed class SkippedRuleReviewTests : IDisposable
         await StartOperatorAsync(world, forge);
 
         Assert.Equal("success", (await StatusAsync(forge, trusted)).State);
-        await Eventually.TrueAsync(() => forge.OwnComments(2).Any(), "a comment on the fork", Token);
+        await Eventually.TrueAsync(() => forge.OwnComments(2).Count > 0, "a comment on the fork", Token);
         Assert.Contains("no notification will be sent", forge.OwnComments(1).Single(), StringComparison.Ordinal);
         Assert.DoesNotContain("Alert preview", forge.OwnComments(2).Single(), StringComparison.Ordinal);
     }

@@ -17,7 +17,10 @@ public sealed class SlowRepositoriesTests
         using var server = new TcpListener(IPAddress.Loopback, 0);
         server.Start();
         await using var world = await OperatorWorld.StartAsync();
-        var host = await world.StartOperatorAsync("operator", configure: configuration => configuration.Repositories = [
+        var host = await world.StartOperatorAsync("operator", configure: configuration =>
+        {
+            configuration.Repositories =
+            [
                 .. Enumerable
                     .Range(0, unresponsive + Others)
                     .Select(index => new RepositoryConfiguration
@@ -29,7 +32,8 @@ public sealed class SlowRepositoriesTests
                         Timeout = TimeSpan.FromMinutes(5),
                         WriteBack = false,
                     }),
-            ]);
+            ];
+        });
         var polls = new ConcurrentDictionary<string, int>();
         OperatorWorld.State(host).Repositories.Polled += name => polls.AddOrUpdate(name, 1, (_, before) => before + 1);
 

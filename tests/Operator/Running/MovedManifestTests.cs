@@ -42,7 +42,9 @@ public sealed class MovedManifestTests : IDisposable
             "the cluster is managed"
         );
 
-        Task<IHost> StartAsync(string name) => world.StartOperatorAsync(name, configure: configuration => configuration.Repositories.Add(
+        Task<IHost> StartAsync(string name) => world.StartOperatorAsync(name, configure: configuration =>
+            {
+                configuration.Repositories.Add(
                     new RepositoryConfiguration
                     {
                         Name = "other",
@@ -50,7 +52,8 @@ public sealed class MovedManifestTests : IDisposable
                         Interval = TimeSpan.FromSeconds(1),
                         WriteBack = false,
                     }
-                ));
+                );
+            });
 
         async Task<string?> GetRepositoryAsync() =>
             (await client.AppsV1.ListNamespacedStatefulSetAsync("default", cancellationToken: Token))

@@ -77,8 +77,10 @@ public sealed class RewrittenBranchTests : IDisposable
     }
 
     /// <param name="name">The name of the replica's state folder.</param>
-    private Task<IHost> StartAsync(OperatorWorld world, string name) =>
-        world.StartOperatorAsync(name, configure: configuration => configuration.Repositories = [
+    private Task<IHost> StartAsync(OperatorWorld world, string name) => world.StartOperatorAsync(name, configure: configuration =>
+        {
+            configuration.Repositories =
+            [
                 new RepositoryConfiguration
                 {
                     Name = "platform",
@@ -86,7 +88,8 @@ public sealed class RewrittenBranchTests : IDisposable
                     Interval = TimeSpan.FromSeconds(1),
                     WriteBack = false,
                 },
-            ]);
+            ];
+        });
 
     private void Rewrite(string message)
     {

@@ -1,4 +1,3 @@
-using System.Net.Http.Json;
 using GitOpsOperator.Sandbox.Launch;
 
 namespace GitOpsOperator.Preview.Tests.Oracle;

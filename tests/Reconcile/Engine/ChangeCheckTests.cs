@@ -1,4 +1,3 @@
-using System.Net.Http.Json;
 using GitOpsOperator.Reconcile.Engine.Refusals;
 
 namespace GitOpsOperator.Reconcile.Tests.Engine;

@@ -1,4 +1,3 @@
-using System.Net.Http.Json;
 using GitOpsOperator.Reconcile.Engine.Loop;
 using GitOpsOperator.Reconcile.Engine.Refusals;
 using GitOpsOperator.Reconcile.Preflight.Quotas;

@@ -1,4 +1,3 @@
-using System.Net.Http.Json;
 using GitOpsOperator.Reconcile.Objects.Caching;
 using GitOpsOperator.Reconcile.Objects.References;
 using GitOpsOperator.Reconcile.Preflight.Restarts;

@@ -41,7 +41,7 @@ public sealed class KubectlYamlTests
     [InlineData("a: [\"one\ntwo\", \"\\q\"]\n", 2, 7)]
     [InlineData("a: |\n  \n  b\nc: \"d\ne\"\nf: @\n", 6, 4)]
     [InlineData("a: \"one\nb: \"two\"\n", 1, 4)]
-    [InlineData("a: |\n    \n  b\n", 3, 1)]
+    [InlineData("a: |\n    \n  b\n", 2, 1)]
     public void Error_keeps_its_line_and_column(string text, int line, int column) =>
         Assert.Equal(new("a.yaml", line, column), Assert.Single(ListFindings(Read(text))).Location);
 

@@ -169,7 +169,7 @@ internal sealed class RuleReplayer(IQueryTransport transport, Func<AlertRule, st
 
             // The last evaluation before a bucket still applies at its start.
             var firstStep = evaluations.FindStepAfter(bucketStart) - 1;
-            var peakAlertCount = replay.FiringAlertsByStep[firstStep..evaluations.FindStepAfter(bucketEnd)].Max();
+            var peakAlertCount = replay.FiringAlertsByStep.AsSpan()[firstStep..evaluations.FindStepAfter(bucketEnd)].Max();
             var hasData = peakAlertCount > 0 || gaps.MeasureTimeWithData(bucketStart, bucketEnd) > TimeSpan.Zero;
             peaksByBucket.Add(hasData ? peakAlertCount : null);
         }

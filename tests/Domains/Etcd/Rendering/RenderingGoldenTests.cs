@@ -24,14 +24,27 @@ public sealed class RenderingGoldenTests
                 ),
             }
         ),
-        ["etcd-with-options"] = Desired(new MemberStorage.Persistent(Size("8Gi"), null), spec => spec with { Options = new()
+        ["etcd-with-options"] = Desired(new MemberStorage.Persistent(Size("8Gi"), null), spec =>
+        {
+            return spec with
+            {
+                Options = new()
                 {
                     QuotaBackendBytes = 4L << 30,
                     AutoCompaction = new("periodic", "1h"),
                     SnapshotCount = 50000,
                     ElectionTimeout = 2000,
                     ExtraFlags = ImmutableSortedDictionary<string, string>.Empty.Add("metrics", "extensive"),
-                }, Pods = new("""{"nodeSelector":{"disk":"ssd"},"affinity":{"nodeAffinity":{}},"tolerations":[""" + """{"key":"dedicated","operator":"Exists"}],"priorityClassName":"high","imagePullSecrets":[""" + """{"name":"registry"}]}""", """{"team":"orders"}""", """{"example.com/scrape":"true"}""") }),
+                },
+                Pods = new(
+                    """{"nodeSelector":{"disk":"ssd"},"affinity":{"nodeAffinity":{}},"tolerations":["""
+                        + """{"key":"dedicated","operator":"Exists"}],"priorityClassName":"high","imagePullSecrets":["""
+                        + """{"name":"registry"}]}""",
+                    """{"team":"orders"}""",
+                    """{"example.com/scrape":"true"}"""
+                ),
+            };
+        }),
     };
 
     [Theory]
