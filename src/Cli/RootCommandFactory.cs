@@ -19,6 +19,7 @@ internal static class RootCommandFactory
     public static RootCommand Create(ModuleFactory modules)
     {
         var root = CreateRootWithBuiltInCommands(modules);
+        root.HelpName = ProgramName.Default;
         var program = new ProgramAccess(OpenApiConnection, () => OperatorLogging.Create(LogLevel.Warning));
         root.Subcommands.Add(ConvertCommand.Create(Modules.CreateConverters(), program));
         root.Subcommands.Add(SnapshotCommand.Create(modules, program));

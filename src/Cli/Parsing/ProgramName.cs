@@ -13,19 +13,10 @@ internal static partial class ProgramName
     private const string PluginFile = "kubectl-gitops";
     private const string Plugin = "kubectl gitops";
 
-    /// <summary>
-    /// The name under which the program was started. If the program was started through a symbolic link, the name is in the process
-    /// arguments. If the executable was renamed, the name is in the process path.
-    /// </summary>
-    public static string Current { get; } =
-        ReadInvokedPath().Append(Environment.ProcessPath).Any(path => Path.GetFileNameWithoutExtension(path) == PluginFile)
-            ? Plugin
-            : Default;
+    /// <summary>The name under which the program was started, such as the name of a symbolic link.</summary>
+    public static string Current { get; } = RootCommand.ExecutableName == PluginFile ? Plugin : Default;
 
     public static string ReplaceIn(string text, string name) => name == Default ? text : ProgramNameRegex().Replace(text, name);
-
-    private static IEnumerable<string?> ReadInvokedPath() =>
-        File.Exists("/proc/self/cmdline") ? File.ReadAllText("/proc/self/cmdline").Split('\0').Take(1) : [];
 
     /// <summary>Matches the program's name, except where it is part of a path, an image reference or a longer name.</summary>
     [GeneratedRegex(@"(?<![\w/.-])gitops-operator(?=[ \n]|$)")]
