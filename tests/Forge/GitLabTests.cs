@@ -108,7 +108,7 @@ public sealed class GitLabTests
         {
             var file = Path.Combine(folder.FullName, "ca.pem");
             var error = await Assert.ThrowsAsync<ForgeException>(() => Open(forge, forge.Api).ListOpenPullsAsync("main", Token));
-            Assert.Contains("caFile", error.Message, StringComparison.Ordinal);
+            Assert.Matches("The remote certificate is invalid.*caFile", error.Message);
 
             await File.WriteAllTextAsync(file, another.ExportCertificatePem(), Token);
             await Assert.ThrowsAsync<ForgeException>(() => Open(forge, forge.Api, file).ListOpenPullsAsync("main", Token));

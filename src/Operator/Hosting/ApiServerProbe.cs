@@ -75,7 +75,7 @@ internal static class ApiServerProbe
         }
         catch (Exception exception) when (exception is HttpRequestException or IOException or TimeoutException)
         {
-            throw CreateUnreachableException(client, (exception.InnerException ?? exception).Message, exception);
+            throw CreateUnreachableException(client, exception.GetBaseException().Message, exception);
         }
     }
 

@@ -87,7 +87,7 @@ internal sealed class ForgeHttp(ForgeOptions options, string rateLimitHeaderPref
         }
         catch (Exception exception) when (exception is HttpRequestException or IOException)
         {
-            var cause = exception.InnerException as AuthenticationException ?? exception;
+            var cause = exception.InnerException is AuthenticationException ? exception.GetBaseException() : exception;
             throw RecordUnreachable(call, Redaction.Sanitize(cause.Message), exception);
         }
         catch (OperationCanceledException exception) when (!cancellationToken.IsCancellationRequested)

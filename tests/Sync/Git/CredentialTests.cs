@@ -216,7 +216,7 @@ public sealed class CredentialTests : IDisposable
         {
             var error = Error(await mirror.PollAsync(Token));
             Assert.True(error.Kind == SyncErrorKind.Unreachable, error.ToString());
-            Assert.Contains("caFile", error.Message, StringComparison.Ordinal);
+            Assert.Matches("The remote certificate .*caFile", error.Message);
         }
 
         var relative = Path.GetRelativePath(Environment.CurrentDirectory, authority);

@@ -49,7 +49,7 @@ internal sealed class HttpListing : IDisposable
         }
         catch (Exception exception) when (exception is HttpRequestException or IOException or InvalidDataException)
         {
-            var cause = exception.InnerException as AuthenticationException ?? exception;
+            var cause = exception.InnerException is AuthenticationException ? exception.GetBaseException() : exception;
             return CreateFailure(SyncErrorKind.Unreachable, cause.Message);
         }
         finally
