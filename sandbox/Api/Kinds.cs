@@ -101,6 +101,25 @@ internal static class Kinds
             [],
             Namespaced: false
         ),
+        // Admission policies are stored so that the operator's manifests can be applied, but they are not enforced.
+        new(
+            "admissionregistration.k8s.io",
+            "v1",
+            "ValidatingAdmissionPolicy",
+            "validatingadmissionpolicies",
+            Schema.Of<V1ValidatingAdmissionPolicy>(),
+            [],
+            Namespaced: false
+        ),
+        new(
+            "admissionregistration.k8s.io",
+            "v1",
+            "ValidatingAdmissionPolicyBinding",
+            "validatingadmissionpolicybindings",
+            Schema.Of<V1ValidatingAdmissionPolicyBinding>(),
+            [],
+            Namespaced: false
+        ),
         new("coordination.k8s.io", "v1", "Lease", "leases", Schema.Of<V1Lease>(), []),
         new("discovery.k8s.io", "v1", "EndpointSlice", "endpointslices", Schema.Of<V1EndpointSlice>(), []),
     ];
