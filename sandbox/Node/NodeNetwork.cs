@@ -50,7 +50,10 @@ internal sealed class NodeNetwork(NodeOptions options)
     private readonly HashSet<int> _used = [];
     private int _last = FirstHost - 1;
 
-    /// <summary>Creates the bridge. Only the sandbox's network namespace is affected.</summary>
+    /// <summary>
+    /// Creates the bridge in the sandbox's network namespace. Without a MAC address of its own, it would borrow that of a pod's port. When
+    /// that pod stops, the other pods would lose DNS until their ARP entries expire.
+    /// </summary>
     public async Task CreateBridgeAsync(CancellationToken cancellationToken) =>
         await HostProgram.RunAsync(
             "ip",
@@ -58,7 +61,7 @@ internal sealed class NodeNetwork(NodeOptions options)
             cancellationToken,
             $"""
             link set lo up
-            link add {options.Bridge} type bridge forward_delay 0
+            link add {options.Bridge} address 02:00:00:00:00:01 type bridge forward_delay 0
             {string.Join(
                 '\n',
                 NodeOptions.Names.Select(name =>
