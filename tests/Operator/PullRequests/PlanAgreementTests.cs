@@ -91,10 +91,8 @@ public sealed class PlanAgreementTests
         await AssertPlanAsync(world, ExitCode.Blocked, "is missing", world.Repository);
     }
 
-    [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public async Task Tool_that_cannot_start_makes_a_review_partly_checked(bool isPreviewEnabled)
+    [Fact]
+    public async Task Tool_that_cannot_start_makes_a_review_partly_checked()
     {
         await using var world = await OperatorWorld.StartAsync();
         Directory.CreateDirectory($"{world.Folder}/tools/0.28.1");
@@ -108,18 +106,14 @@ public sealed class PlanAgreementTests
 
         var output = await PlanChangeAsync(
             world,
-            $"prometheus: {{enabled: true}}\nalertmanager: {{enabled: true, amtool: {world.Folder}/tools}}\n"
-                + $"alertPreview: {{enabled: {(isPreviewEnabled ? "true" : "false")}}}",
+            $"prometheus: {{enabled: true}}\nalertmanager: {{enabled: true, amtool: {world.Folder}/tools}}",
             "--output",
             "markdown"
         );
 
         Assert.Contains("Partly checked", output);
         Assert.Contains($"Not checked: the configuration of alertmanager/main: cannot start {amtool}", output);
-        Assert.Equal(
-            isPreviewEnabled,
-            output.Contains("Not checked: the effect on alerts: the preview cannot start", StringComparison.Ordinal)
-        );
+        Assert.Contains("Down: no notification will be sent", output);
         Assert.DoesNotContain("internal error", output);
     }
 

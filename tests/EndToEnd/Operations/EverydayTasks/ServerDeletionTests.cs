@@ -15,7 +15,7 @@ public sealed class ServerDeletionTests
             "app.kubernetes.io/name=alertmanager",
             "app.kubernetes.io/instance=main"
         );
-        foreach (var role in (string[])["etcd-tls", "prometheus", "alertmanager"])
+        foreach (var role in (string[])["etcd-tls", "prometheus", "alertmanager", "valkey"])
         {
             await SetSecretVerbsAsync(run, role, "list", "watch", "get", "create", "patch");
         }
