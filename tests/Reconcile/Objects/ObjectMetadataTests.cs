@@ -248,11 +248,13 @@ public sealed class ObjectMetadataTests : IAsyncLifetime
         await WaitAsync(report => report.IsAtRest && !_isBroken);
     }
 
-    private Task RepairAsync()
+    /// <summary>The loop reports a step after running it, so only the next pass shows the state after the repair.</summary>
+    private async Task RepairAsync()
     {
         _isBroken = true;
         _domain.Change();
-        return WaitAsync(_ => !_isBroken);
+        await WaitAsync(_ => !_isBroken);
+        await _loop.ReconcileNowAsync().WaitAsync(Token);
     }
 
     private Task WaitAsync(Func<ClusterReport, bool> holds) =>
