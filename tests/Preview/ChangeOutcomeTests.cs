@@ -313,6 +313,8 @@ public sealed class ChangeOutcomeTests : IAsyncLifetime
     [InlineData("kustomization.yaml", KustomizedChart, "prometheusRule: {enabled: true}", true)]
     [InlineData("kustomization.yaml", "helmCharts: [{name: dns, repo: 'oci://shop.azurecr.io/helm', version: '1'}]", "", true)]
     [InlineData("helmfile.yaml", "repositories: [{url: 'http://charts.lan'}]\nreleases: [{chart: dns, version: 1}]", "", true)]
+    [InlineData("helmfile.yaml", "repositories: [{url: shop.azurecr.io, oci: true}]\nreleases: [{chart: dns, version: 1}]", "", true)]
+    [InlineData("lint.sh", "url=\"$2\"\nhelm template --repo \"$url\" \"$chart\" | head -1", "", false)]
     [InlineData("secrets.yaml", "\0GITCRYPT\01", "replicas: 1", false)]
     [InlineData("alertmanager.yaml", "\0GITCRYPT\01", "replicas: 1", true)]
     public async Task Unread_change_is_always_listed_but_needs_a_review_only_if_it_may_concern_monitoring(

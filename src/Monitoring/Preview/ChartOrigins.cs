@@ -27,6 +27,7 @@ internal static partial class ChartOrigins
     )]
     private static partial Regex PublicUrlRegex();
 
-    [GeneratedRegex("""\b(?:url *[:=] *["']?|(?:repo|repository|chart) *[:=] *["']?(?=\w+://))([^\s"',}]+)""")]
+    /// <summary>Only Helmfile's <c>url:</c> can lack a scheme. In a script, <c>url=</c> usually assigns another variable.</summary>
+    [GeneratedRegex("""\b(?:url *: *["']?|(?:url|repo|repository|chart) *[:=] *["']?(?=\w+://))([^\s"',}]+)""")]
     private static partial Regex UrlFieldRegex();
 }
