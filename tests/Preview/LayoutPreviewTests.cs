@@ -200,6 +200,27 @@ public sealed class LayoutPreviewTests : IAsyncLifetime
         Assert.Equal(1, (await RunAsync()).Code);
     }
 
+    [Theory, InlineData("[infra]"), InlineData("[]")]
+    public async Task Build_that_includes_a_broken_folder_reports_the_error_of_that_folder(string oldResources)
+    {
+        const string Source =
+            "apiVersion: source.toolkit.fluxcd.io/v1\nkind: GitRepository\nmetadata: {name: crds}\nspec: {ref: {tag: v1}}";
+        Commit(
+            ("flux.yaml", Flux("infra", "./cluster/infra")),
+            ("cluster/kustomization.yaml", $"resources: {oldResources}"),
+            ("cluster/source.yaml", Source),
+            ("cluster/infra/kustomization.yaml", "resources: [rule.yaml, missing.yaml]"),
+            ("cluster/infra/rule.yaml", Rule("shop"))
+        );
+        _checkout.Write("cluster/kustomization.yaml", "resources: [infra]").Write("cluster/source.yaml", Source.Replace("v1}", "v2}"));
+
+        var (code, output) = await RunAsync();
+
+        Assert.NotEqual(0, code);
+        Assert.DoesNotContain("has no kustomization.yaml", output);
+        Assert.Contains("missing.yaml", output);
+    }
+
     [Theory]
     [InlineData("README.md", "Version 1")]
     [InlineData("Dockerfile", "FROM alpine:1")]

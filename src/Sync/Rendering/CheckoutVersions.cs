@@ -88,6 +88,11 @@ public sealed partial class CheckoutVersions(
             IsChartTemplates(rootEntry, entryPath) || oldErrors.Any(error => error.Location.Path == entryPath)
         );
         var renderResult = renderer.Render(CreateTree(rootWithoutCharts), repository, new(name, path, mode, identity));
+        if (renderResult is RevisionFiles.Read read)
+        {
+            renderResult = read with { Failures = [.. read.Failures.Select(error => RestoreCause(error, oldErrors))] };
+        }
+
         var renderedFiles = renderResult as RevisionFiles.Read;
         var warnings = (renderedFiles?.Sources.Skipped ?? []).Select(source => source.Warning).ToLookup(ReadsOtherRepository);
         ImmutableArray<Finding> skippedSources =
@@ -107,6 +112,15 @@ public sealed partial class CheckoutVersions(
             possibleInputPaths.Select(changed => HelmCharts.FindEnclosingChart(tree, changed) ?? changed)
         );
         return new(renderResult, inputTexts, otherChanges, skippedSources, [.. warnings[true].Select(warning => warning.Location)]);
+    }
+
+    /// <summary>A broken kustomization is hidden from the builds, so a build that includes its folder reports it as missing.</summary>
+    private static Finding RestoreCause(Finding error, ImmutableArray<Finding> oldErrors)
+    {
+        var cause = oldErrors.FirstOrDefault(old =>
+            error.Message == KustomizationLoader.DescribeMissingFile(TreePath.GetParent(old.Location.Path))
+        );
+        return cause is null ? error : error with { Message = $"{cause.Location}: {cause.Message}" };
     }
 
     /// <summary>A preview follows every source whose path exists here.</summary>

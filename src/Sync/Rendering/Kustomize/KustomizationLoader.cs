@@ -6,6 +6,10 @@ internal sealed class KustomizationLoader(SourceTree tree)
     private readonly Dictionary<string, Kustomization> _kustomizationsByFolder = new(StringComparer.Ordinal);
     private readonly HashSet<string> _foldersBeingLoaded = new(StringComparer.Ordinal);
 
+    public static string DescribeMissingFile(string folder) =>
+        $"cannot build: the folder {DisplayText.Quote(folder)} has no kustomization.yaml. "
+        + "Add one, or replace this entry with the paths of the individual files";
+
     /// <param name="reference">The field that names the folder.</param>
     /// <exception cref="BuildException">The kustomization or an included kustomization is invalid.</exception>
     public Kustomization Load(string folder, SourceLocation reference, YamlMapping? overrides = null)
@@ -17,11 +21,7 @@ internal sealed class KustomizationLoader(SourceTree tree)
         }
 
         var name = Kustomization.FindFileName(tree.Find(folder)!)
-            ?? throw new BuildException(
-                reference,
-                $"cannot build: the folder {DisplayText.Quote(tree.ToDisplay(folder))} has no kustomization.yaml. "
-                    + "Add one, or replace this entry with the paths of the individual files"
-            );
+            ?? throw new BuildException(reference, DescribeMissingFile(tree.ToDisplay(folder)));
         var links = new List<string>();
         var (kind, file) = tree.Resolve(folder, name, links);
         if (kind != PathKind.File)
