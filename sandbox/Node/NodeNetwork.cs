@@ -43,6 +43,9 @@ internal sealed class NodeNetwork(NodeOptions options)
     private const int FirstHost = 10;
     private const int HostCount = 60_000;
 
+    // No interface may have NowhereMac, because it would receive the packets that a partition drops.
+    private const string BridgeMac = "02:00:00:00:00:01";
+    private const string NowhereMac = "02:00:00:00:ff:fe";
     private const string Nowhere = "10.128.255.254";
     private const int CutTable = 100;
 
@@ -61,7 +64,7 @@ internal sealed class NodeNetwork(NodeOptions options)
             cancellationToken,
             $"""
             link set lo up
-            link add {options.Bridge} address 02:00:00:00:00:01 type bridge forward_delay 0
+            link add {options.Bridge} address {BridgeMac} type bridge forward_delay 0
             {string.Join(
                 '\n',
                 NodeOptions.Names.Select(name =>
@@ -129,7 +132,7 @@ internal sealed class NodeNetwork(NodeOptions options)
             ["-netns", location.Namespace, "-batch", "-"],
             cancellationToken,
             $"""
-            neigh replace {Nowhere} lladdr 02:00:00:00:00:01 dev eth0 nud permanent
+            neigh replace {Nowhere} lladdr {NowhereMac} dev eth0 nud permanent
             route replace default via {Nowhere} dev eth0 onlink table {CutTable}
             rule add {target.Selector} lookup {CutTable}
 
