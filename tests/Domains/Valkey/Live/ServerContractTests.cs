@@ -198,7 +198,7 @@ public sealed partial class ServerContractTests : IAsyncDisposable
         _folder.Delete(recursive: true);
     }
 
-    private async Task<ServerConnection> StartAsync(int port, string setting)
+    private async Task<ServerConnection> StartAsync(int port, string setting, string awaitedLine = "Ready to accept")
     {
         const string Program = "valkey-server";
         Assert.SkipUnless(Directory.Exists(Path.Combine(Binaries.Folder, Program)), "Valkey is missing. Run make binaries");
@@ -223,7 +223,7 @@ public sealed partial class ServerContractTests : IAsyncDisposable
         do
         {
             line = await _servers[^1].StandardOutput.ReadLineAsync(Token);
-        } while (line?.Contains("Ready to accept", StringComparison.Ordinal) == false);
+        } while (line?.Contains(awaitedLine, StringComparison.Ordinal) == false);
 
         return await ServerConnection.OpenAsync(connections: null, new("127.0.0.1", port), user: null, password: null, Token);
     }

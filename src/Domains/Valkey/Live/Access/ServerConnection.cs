@@ -1,24 +1,21 @@
 using System.Net;
 using System.Net.Sockets;
+using System.Text;
 using GitOpsOperator.Reconcile.Connecting;
-using StackExchange.Redis;
-using StackExchange.Redis.Configuration;
 
 namespace GitOpsOperator.Domains.Valkey.Live.Access;
 
-/// <summary>One TCP connection to a server. It never reconnects, so all its commands reach the process that was identified on it.</summary>
-internal sealed class ServerConnection(ConnectionMultiplexer multiplexer, Stream stream) : IDisposable
+/// <summary>
+/// One TCP connection to a server, for one caller at a time. It never reconnects, so all its commands reach the process that was identified
+/// on it. A multiplexing client is unsuitable, because it sends commands of its own, even inside a transaction.
+/// </summary>
+internal sealed class ServerConnection(Stream stream) : IDisposable
 {
-    private const int TimeoutMilliseconds = 10_000;
     private const string ConnectionError = "cannot connect to the server";
 
-    /// <summary>
-    /// Disables the library's second connection, its discovery of servers, and the SELECT that it inserts after FAILOVER.
-    /// </summary>
-    private static readonly CommandMap Commands = CommandMap.Create(
-        ["SUBSCRIBE", "CLUSTER", "SENTINEL", "HELLO", "SET", "SELECT"],
-        available: false
-    );
+    private static readonly TimeSpan ReplyLimit = TimeSpan.FromSeconds(10);
+
+    private readonly ReplyReader _reader = new(stream);
 
     /// <exception cref="IOException">The server is unreachable or rejects the password.</exception>
     public static async Task<ServerConnection> OpenAsync(
@@ -27,31 +24,9 @@ internal sealed class ServerConnection(ConnectionMultiplexer multiplexer, Stream
         string? user,
         string? password,
         CancellationToken cancellationToken
-    )
-    {
-        Stream? stream = await OpenStreamAsync(connections, address, user, password, cancellationToken);
-        try
-        {
-            var options = CreateClientOptions(new(address.Host, address.Port), stream, user, password);
-            var connection = new ServerConnection(await ConnectAsync(options, cancellationToken), stream);
-            stream = null;
-            return connection;
-        }
-        catch (RedisConnectionException error) when (error.FailureType == ConnectionFailureType.AuthenticationFailure)
-        {
-            throw new PasswordException("the server rejects the password", error);
-        }
-        catch (Exception error) when (error is RedisException or SocketException or TimeoutException)
-        {
-            throw new IOException(ConnectionError, error);
-        }
-        finally
-        {
-            stream?.Dispose();
-        }
-    }
+    ) => new(await OpenStreamAsync(connections, address, user, password, cancellationToken));
 
-    /// <summary>Opens an authenticated connection without the client library, which wakes up every second.</summary>
+    /// <summary>Opens an authenticated stream, for commands whose replies the caller reads itself.</summary>
     /// <exception cref="IOException">The server is unreachable or rejects the password.</exception>
     public static async Task<Stream> OpenStreamAsync(
         PodConnections? connections,
@@ -88,104 +63,55 @@ internal sealed class ServerConnection(ConnectionMultiplexer multiplexer, Stream
     }
 
     /// <exception cref="IOException">The server rejected the command, or its result is unknown.</exception>
-    public async Task<RedisResult> SendAsync(string[] command, CancellationToken cancellationToken)
-    {
-        try
-        {
-            var server = multiplexer.GetServer(multiplexer.GetEndPoints(configuredOnly: true)[0]);
-            return await server.ExecuteAsync(command[0], [.. command.Skip(1)], CommandFlags.None).WaitAsync(cancellationToken);
-        }
-        catch (RedisConnectionException error) when (command is ["EXEC"] && error.FailureType == ConnectionFailureType.ProtocolFailure)
-        {
-            // The library treats an error among the replies as a protocol failure, and discards its text.
-            throw new RejectedChangeException(error);
-        }
-        catch (RedisServerException error)
-        {
-            throw new ErrorReplyException($"{command[0]} failed: {error.Message}", new(error.Message));
-        }
-        catch (Exception error) when (error is RedisException or TimeoutException)
-        {
-            throw new IOException($"{command[0]} failed: no response", error);
-        }
-    }
+    public async Task<ServerReply> SendAsync(string[] command, CancellationToken cancellationToken) =>
+        (await ExchangeAsync([command], cancellationToken))[0];
 
     /// <summary>Sends commands as one transaction, so that a crash of the operator cannot separate them.</summary>
     public async Task SendTransactionAsync(string[][] commands, CancellationToken cancellationToken)
     {
-        foreach (var command in commands.Prepend(["MULTI"]))
+        // If the server rejected MULTI, it would run the following commands one by one.
+        await SendAsync(["MULTI"], cancellationToken);
+        var replies = await ExchangeAsync([.. commands, ["EXEC"]], cancellationToken);
+        if (replies[^1].Items.FirstOrDefault(reply => reply.IsError) is { } error)
         {
-            await SendAsync(command, cancellationToken);
+            throw new RejectedChangeException(new ErrorReplyException(error.Text, new(error.Text)));
         }
-
-        await SendAsync(["EXEC"], cancellationToken);
     }
 
     public async Task<ServerInfo> ReadInfoAsync(CancellationToken cancellationToken) =>
-        new($"{await SendAsync(["INFO"], cancellationToken)}");
+        new((await SendAsync(["INFO"], cancellationToken)).Text);
 
-    public void Dispose()
+    public void Dispose() => stream.Dispose();
+
+    private async Task<List<ServerReply>> ExchangeAsync(string[][] commands, CancellationToken cancellationToken)
     {
-        multiplexer.Close(allowCommandsToComplete: false);
-        multiplexer.Dispose();
-        stream.Dispose();
-    }
-
-    private static ConfigurationOptions CreateClientOptions(DnsEndPoint endpoint, Stream stream, string? user, string? password) =>
-        new()
-        {
-            EndPoints = { endpoint },
-            User = user,
-            Password = password,
-            Tunnel = new SingleStream(stream),
-            AllowAdmin = true,
-            AbortOnConnectFail = true,
-            Ssl = false,
-            ConnectRetry = 1,
-            ConnectTimeout = TimeoutMilliseconds,
-            AsyncTimeout = TimeoutMilliseconds,
-            BacklogPolicy = BacklogPolicy.FailFast,
-            Protocol = RedisProtocol.Resp2,
-            CommandMap = Commands,
-            ConfigurationChannel = "",
-            TieBreaker = "",
-            ConfigCheckSeconds = 0,
-            IncludeDetailInExceptions = false,
-        };
-
-    private static async Task<ConnectionMultiplexer> ConnectAsync(ConfigurationOptions options, CancellationToken cancellationToken)
-    {
-        var connecting = ConnectionMultiplexer.ConnectAsync(options);
+        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        timeout.CancelAfter(ReplyLimit);
+        List<ServerReply> replies = [];
         try
         {
-            return await connecting.WaitAsync(cancellationToken);
+            await stream.WriteAsync(Encoding.UTF8.GetBytes(string.Concat(commands.Select(ServerProbe.EncodeCommand))), timeout.Token);
+            await stream.FlushAsync(timeout.Token);
+            while (replies.Count < commands.Length)
+            {
+                replies.Add(await _reader.ReadAsync(timeout.Token));
+            }
         }
-        catch (OperationCanceledException)
+        catch (Exception error) when (error is IOException or OperationCanceledException or ObjectDisposedException)
         {
-            // The library cannot cancel its handshake.
-            _ = connecting.ContinueWith(
-                task => task.Result.Dispose(),
-                CancellationToken.None,
-                TaskContinuationOptions.OnlyOnRanToCompletion,
-                TaskScheduler.Default
-            );
-            throw;
+            // A late reply must not be mistaken for the reply to the next command.
+            Dispose();
+            cancellationToken.ThrowIfCancellationRequested();
+            throw new IOException($"{commands[^1][0]} failed: no response", error);
         }
-    }
 
-    private sealed class SingleStream(Stream stream) : Tunnel
-    {
-        private Stream? _unclaimedStream = stream;
-
-        public override ValueTask<EndPoint?> GetSocketConnectEndpointAsync(EndPoint endpoint, CancellationToken cancellationToken) =>
-            default;
-
-        public override ValueTask<Stream?> BeforeAuthenticateAsync(
-            EndPoint endpoint,
-            ConnectionType connectionType,
-            Socket? socket,
-            CancellationToken cancellationToken
-        ) => new(Interlocked.Exchange(ref _unclaimedStream, null) ?? throw new IOException("the connection was closed"));
+        var failedIndex = replies.FindIndex(reply => reply.IsError);
+        return failedIndex < 0
+            ? replies
+            : throw new ErrorReplyException(
+                $"{commands[failedIndex][0]} failed: {replies[failedIndex].Text}",
+                new(replies[failedIndex].Text)
+            );
     }
 }
 

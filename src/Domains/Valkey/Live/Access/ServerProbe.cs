@@ -2,7 +2,7 @@ using System.Text;
 
 namespace GitOpsOperator.Domains.Valkey.Live.Access;
 
-/// <summary>Sends the first commands of a connection, because the client library discards the errors of its handshake.</summary>
+/// <summary>Authenticates a new connection, and checks that the server accepts commands.</summary>
 internal static class ServerProbe
 {
     private const int MaxReplyLength = 2048;
@@ -41,7 +41,7 @@ internal static class ServerProbe
                 throw new ErrorReplyException("the server runs in protected mode, so it accepts only local clients", reply);
             }
 
-            if (reply.Text.StartsWith("NOAUTH", StringComparison.Ordinal))
+            if (reply.Text.Split(' ')[0] is "NOAUTH" or "WRONGPASS")
             {
                 throw new PasswordException(password is null ? "the server requires a password" : "the server rejects the password");
             }
@@ -51,7 +51,7 @@ internal static class ServerProbe
     public static string EncodeCommand(string[] command) =>
         $"*{command.Length}\r\n" + string.Concat(command.Select(word => $"${Encoding.UTF8.GetByteCount(word)}\r\n{word}\r\n"));
 
-    /// <summary>Reads without a buffer, because the library uses the stream next.</summary>
+    /// <summary>Reads without a buffer, so that another reader can use the stream next.</summary>
     public static async Task<string> ReadLineAsync(Stream stream, CancellationToken cancellationToken)
     {
         var line = new byte[MaxReplyLength];

@@ -124,7 +124,7 @@ internal sealed class ServerQueries(DomainServices services, KubernetesView view
             .. PodDeterminedSettings.Names,
         ];
         var configReply = await connection.SendAsync(configQuery, cancellationToken);
-        var config = configReply.ToDictionary().ToDictionary(setting => setting.Key, setting => $"{setting.Value}");
+        var config = configReply.ToDictionary();
         if (config.GetValueOrDefault(AnnouncedHostSetting) != names.GetHost(member.Index))
         {
             throw new IOException("another member responds at the pod's IP address");
@@ -132,12 +132,12 @@ internal sealed class ServerQueries(DomainServices services, KubernetesView view
 
         var server = (await connection.ReadInfoAsync(cancellationToken)).ToState(names, member.Index, import);
         var role = server is { IsPrimary: false, IsLinked: false } ? await connection.SendAsync(["ROLE"], cancellationToken) : null;
-        var linkState = role is { Length: > 3 } ? $"{role[3]}" : null;
+        var linkState = role?.Items.ElementAtOrDefault(3)?.Text;
         var acceptsBothPorts = member.Pod!.Tls == TlsMode.Allowed;
         var needsClients = acceptsBothPorts || !server.IsPrimary;
         var clientList = needsClients ? $"{await connection.SendAsync(["CLIENT", "LIST"], cancellationToken)}" : "";
         var aclReply = await connection.SendAsync(["ACL", "LIST"], cancellationToken);
-        var users = new ServerUsers((string[])aclReply!);
+        var users = new ServerUsers((string[])aclReply);
         var podSettings = new PodDeterminedSettings(member.Pod, config);
         var clients = clientList.Split('\n').Select(line => line.Split(' ')).Where(fields => IsApplicationClient(fields, users)).ToList();
         var settings = podSettings.ReadManifestSettings();

@@ -36,7 +36,7 @@ internal static class UnloadableData
             var cursor = "0";
             do
             {
-                var reply = (string[])(await source.SendAsync(["EVAL_RO", Script, "0", $"{database}", cursor], cancellationToken))!;
+                var reply = (string[])await source.SendAsync(["EVAL_RO", Script, "0", $"{database}", cursor], cancellationToken);
                 cursor = reply[0];
                 findings =
                 [
