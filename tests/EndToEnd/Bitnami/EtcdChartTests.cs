@@ -35,16 +35,15 @@ public sealed class EtcdChartTests
         Assert.Equal(keys, await run.Client.RunAsync([Root, "get", "", "--prefix"], Token));
         Assert.Equal("OK", (await run.Client.RunAsync([Billing, "put", "/billing/new", "1"], Token)).Trim());
         await AssertDeniedAsync(run, "permission denied", Billing, "get", "/orders/1");
-        await AssertDeniedAsync(run, "permission denied", "get", "/orders/1");
+        await AssertDeniedAsync(run, "permission denied", "get", "/billing/old");
+        Assert.Contains(
+            "/billing/old",
+            await run.Client.RunAsync(["--user=client:secret", "get", "/billing/old"], Token),
+            StringComparison.Ordinal
+        );
         await AssertDeniedAsync(run, "authentication failed", "--user=root:other", "get", "/orders/1");
 
-        await run.KubectlAsync(["create", "secret", "generic", "orders-root", $"--from-literal=password={Password}"], Token);
-        const string GatewayUser = "auth: {users: [{name: gateway, roles: [root], password: {secret: orders-root}}]}";
-        await run.ConvergedAsync(
-            await CommitAsync(manifest.Without("restore", "endpoint", "rootPassword").With("auth: {}", GatewayUser)),
-            size,
-            Token
-        );
+        await run.ConvergedAsync(await CommitAsync(manifest.Without("restore", "endpoint", "rootPassword")), size, Token);
         await run.KubectlAsync(["delete", "statefulset/etcd", "service/etcd", "secret/etcd"], Token);
 
         Assert.Equal("1", (await run.Client.RunAsync([Billing, "get", "/billing/new", "--print-value-only"], Token)).Trim());
@@ -63,7 +62,7 @@ public sealed class EtcdChartTests
     /// <summary>Logs in as root, as APISIX does.</summary>
     private static async Task<string> ReadThroughGatewayAsync(EtcdRun run, string key)
     {
-        var folder = await run.Environment.MountAsync("orders-user.gateway", Token);
+        var folder = await run.Environment.MountAsync("orders-client-tls", Token);
         string[] curl = ["curl", "-sS", "--cacert", $"{folder}/ca.crt", "--cert", $"{folder}/tls.crt", "--key", $"{folder}/tls.key"];
         Task<string> PostAsync(string path, object body, params string[] options) =>
             run.Environment.ExecuteAsync(
@@ -137,6 +136,8 @@ public sealed class EtcdChartTests
             "role grant-permission billing readwrite /billing/ --prefix=true",
             "user add Billing_App:secret",
             "user grant-role Billing_App billing",
+            "user add client:secret",
+            "user grant-role client billing",
             "auth enable",
         ];
         foreach (var command in commands)

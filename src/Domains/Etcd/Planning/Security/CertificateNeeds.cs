@@ -17,7 +17,7 @@ internal sealed class CertificateNeeds(EtcdPlanningContext context, Certificates
     private readonly CertificateHolder[] _clientHolders =
     [
         new CertificateHolder.Operator(),
-        new CertificateHolder.Clients(),
+        new CertificateHolder.Clients(MustSharedCertificateBeAnonymous(context, certificates)),
         .. ListUserNames(context).Select(user => new CertificateHolder.User(user, MustBeAnonymous(context, certificates, user))),
     ];
 
@@ -53,6 +53,24 @@ internal sealed class CertificateNeeds(EtcdPlanningContext context, Certificates
         var etcdHasPassword = context.Live.Auth?.FindUser(name)?.Password is not null;
         var stillNeedsIdentity = hasIdentity && !etcdHasPassword;
         return wantsPassword && !stillNeedsIdentity;
+    }
+
+    /// <summary>
+    /// Restored data can contain a user <c>client</c> with a password, which etcd would not require from a certificate with that name. An
+    /// existing certificate is replaced only if etcd has such a user, because a changed Secret can restart the applications.
+    /// </summary>
+    private static bool MustSharedCertificateBeAnonymous(EtcdPlanningContext context, CertificatesLive certificates)
+    {
+        if (context.Accepted.Spec.Auth is not { } auth || auth.Users.Any(user => user.Name == EtcdAuth.Client))
+        {
+            return false;
+        }
+
+        var hasForeignUser =
+            context.Live.Auth is { } liveAuth
+            && liveAuth.FindUser(EtcdAuth.Client) is { } client
+            && !liveAuth.SelectManaged(auth, context.Live.Record, certificates).Users.Contains(client);
+        return hasForeignUser || certificates.Clients is null or { IsAnonymous: true };
     }
 
     /// <summary>True if any member trusts the current CA, or if any member or client has a certificate from that CA.</summary>
@@ -171,7 +189,8 @@ internal sealed class CertificateNeeds(EtcdPlanningContext context, Certificates
             return _externalCertificates is null && certificate.IsRenewalDue;
         }
 
-        var hasWrongSubject = holder is CertificateHolder.User user && user.IsAnonymous != certificate.IsAnonymous;
+        var hasWrongSubject =
+            holder is CertificateHolder.User or CertificateHolder.Clients && holder.HasNoIdentity != certificate.IsAnonymous;
         return certificate.IsRenewalDue || hasWrongSubject || !HasRequestedNames(holder, certificate);
     }
 

@@ -3,6 +3,9 @@ namespace GitOpsOperator.Domains.Etcd.Steps.Certificates;
 /// <summary>The party to which a certificate is issued, such as a member.</summary>
 public closed record CertificateHolder
 {
+    /// <summary>True if the certificate must not identify an etcd user.</summary>
+    internal bool HasNoIdentity => this is User { IsAnonymous: true } or Clients { IsAnonymous: true };
+
     internal abstract string GetSecretName(EtcdNames names);
 
     internal abstract string Describe(EtcdNames names);
@@ -33,13 +36,15 @@ public closed record CertificateHolder
     }
 
     /// <summary>The applications that have no dedicated etcd user.</summary>
-    public sealed record Clients : CertificateHolder
+    /// <param name="IsAnonymous">True if the certificate must not log in as the user <c>client</c>, which no manifest has declared.</param>
+    public sealed record Clients(bool IsAnonymous = false) : CertificateHolder
     {
         internal override string GetSecretName(EtcdNames names) => names.ClientCertificate;
 
         internal override string Describe(EtcdNames names) => "clients";
 
-        internal override LeafRequest CreateRequest(EtcdTarget desired) => EtcdRendering.CreateUserRequest(EtcdAuth.Client);
+        internal override LeafRequest CreateRequest(EtcdTarget desired) =>
+            IsAnonymous ? EtcdRendering.CreateAnonymousRequest(EtcdAuth.Client) : EtcdRendering.CreateUserRequest(EtcdAuth.Client);
 
         internal override CertificateLive? FindCertificate(CertificatesLive certificates) => certificates.Clients;
 

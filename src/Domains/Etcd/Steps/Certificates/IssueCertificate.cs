@@ -174,10 +174,7 @@ public abstract partial record EtcdStep
             var previousKeyId = authority.PreviousSignerKeyId ?? authority.KeyId;
             var issuerKeyId = IsSignedByPreviousCa ? previousKeyId : authority.KeyId;
             var subjectNames = From is null ? Holder.CreateRequest(accepted).AllNames : "";
-            return new(newSerial, issuerKeyId, subjectNames, authority.TrustedKeys)
-            {
-                IsAnonymous = Holder is CertificateHolder.User { IsAnonymous: true },
-            };
+            return new(newSerial, issuerKeyId, subjectNames, authority.TrustedKeys) { IsAnonymous = Holder.HasNoIdentity };
         }
     }
 }

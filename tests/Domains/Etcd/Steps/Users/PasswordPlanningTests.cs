@@ -77,6 +77,25 @@ public sealed class PasswordPlanningTests
         );
 
     [Fact]
+    public void Shared_certificate_logs_in_only_as_a_declared_user()
+    {
+        var desired = Desired(WithCertificate);
+        var created = AtRest(desired, Nothing);
+        Assert.True(created.Certificates!.Clients!.IsAnonymous);
+        Assert.False(AtRest(Desired(Client, WithCertificate), created).Certificates!.Clients!.IsAnonymous);
+
+        // A certificate with the name remains until etcd has a user that it would log in as.
+        var older = AtRest(desired, AtRest(Desired(Client, WithCertificate), Open));
+        Assert.False(older.Certificates!.Clients!.IsAnonymous);
+        var restored = older with
+        {
+            Record = older.Record! with { RemovedAuthNames = created.Record!.RemovedAuthNames },
+            Auth = older.Auth! with { UsersAndRoles = EtcdAuth.Create([Client, WithCertificate], []) },
+        };
+        Assert.Equal([new EtcdStep.IssueCertificate(new CertificateHolder.Clients(IsAnonymous: true))], ListSteps(desired, restored));
+    }
+
+    [Fact]
     public void Password_that_differs_from_the_Secret_is_set_again()
     {
         var rotated = Secured with
