@@ -86,8 +86,12 @@ public sealed record ManifestPolicy
             return false;
         }
 
-        return MatchesAnyPattern(patterns, server.IdnHost) || MatchesAnyPattern(patterns, $"{server.IdnHost}:{server.Port}");
+        return MatchesAnyPattern(patterns, server.IdnHost) || MatchesAnyPattern(patterns, FormatImportServer(url));
     }
+
+    /// <summary>Returns the entry of <see cref="ImportFrom"/> that allows a URL.</summary>
+    public static string FormatImportServer(string url) =>
+        Uri.TryCreate(url, UriKind.Absolute, out var server) ? $"{server.IdnHost}:{server.Port}" : url;
 
     internal IEnumerable<Finding> FindViolations(ClusterManifest manifest, string kind)
     {
@@ -183,7 +187,7 @@ public sealed record ManifestPolicy
         }
 
         var allowedServersHint = ImportFrom is { IsEmpty: false } servers ? $"(allowed: {FormatList(servers)})" : "or any other server";
-        var message = $"this manifest is not allowed to import data from {DisplayText.Quote(url)} {allowedServersHint}";
+        var message = $"this manifest is not allowed to import data from {DisplayText.Quote(FormatImportServer(url))} {allowedServersHint}";
         return CreateViolation(manifest, field, message, ManifestRules.ImportNotAllowed, "Remove the field", $"{Option}.importFrom");
     }
 

@@ -75,7 +75,7 @@ public sealed class PolicyTests
             passes,
             "import-not-allowed",
             "spec.importFrom.endpoint",
-            url,
+            $"\"{new Uri(url).Authority}\"",
             $$$"""
             apiVersion: gitops-operator.dev/v1alpha1
             kind: EtcdCluster

@@ -2,6 +2,7 @@ using GitOpsOperator.Domains.Etcd.Live.Access;
 using GitOpsOperator.Domains.Etcd.Spec.Backups;
 using GitOpsOperator.Reconcile.Backups.Settings;
 using GitOpsOperator.Reconcile.Objects.References;
+using GitOpsOperator.Specs.Findings;
 
 namespace GitOpsOperator.Domains.Etcd.Live.Observing;
 
@@ -231,8 +232,8 @@ internal sealed class ForeignMemberQueries(
         };
 
     private static string DescribeForbiddenUrl(RequestedImport request, string url) =>
-        $"this manifest is not allowed to import from {url}. To allow the URL, add it to {request.AllowOption}.importFrom in "
-        + "the operator's configuration";
+        $"this manifest is not allowed to import from {url}. To allow it, add {ManifestPolicy.FormatImportServer(url)} to "
+        + $"{request.AllowOption}.importFrom in the operator's configuration";
 
     private ImportObservation CreateFailedObservation(IEnumerable<ForeignMember> members, string? error) =>
         new(new ImportLive([.. members.Select(CreateUnreachableMember)]) { Error = error }, MemberLists: []);

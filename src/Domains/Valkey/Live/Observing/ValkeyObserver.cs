@@ -88,7 +88,7 @@ internal sealed class ValkeyObserver(DomainServices services, KubernetesView vie
             return live with
             {
                 Source = (State: null, Error: "allow.importFrom does not list it"),
-                SourceFix = $"Add redis://{import} to allow.importFrom in the operator's configuration",
+                SourceFix = $"Add {import} to allow.importFrom in the operator's configuration",
             };
         }
 
