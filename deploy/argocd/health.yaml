@@ -31,7 +31,7 @@ data:
       return report(isOverdue and "Degraded" or "Progressing", condition)
     end
 
-    -- A suspended cluster is Ready, because the health "Suspended" would hold the next wave.
+    -- A cluster that is suspended or awaits a cutover is Ready, because the health "Suspended" would keep the sync from ending.
     if isTrue("Stalled") then
       return report("Degraded", conditions.Stalled)
     elseif isTrue("RepairBlocked") then
@@ -49,7 +49,7 @@ data:
       local reason = reconciled.reason
       if obj.status.paused and (obj.spec or {}).paused then
         return report("Healthy", reconciled)
-      elseif isTrue("Reconciled") or reason == "ReportOnly" then
+      elseif isTrue("Reconciled") or reason == "ReportOnly" or reason == "ActionRequired" then
         return isTrue("Available") and report("Healthy", available) or waitFor(15, available)
       elseif reason == "Progressing" or reason == "MaintenanceWindow" or reason == "TooManyAtOnce" or reason == "WaveNotBegun" then
         return report("Progressing", reconciled)

@@ -58,7 +58,7 @@ public static class ReplicaRules
 
     private static Progress DecideWaitForManualDeletion(ServerComparison context, ShardLive shard, ReplicaLive replicaToRestart) =>
         new(
-            WaitKind.Deletion,
+            WaitKind.UserAction,
             $"outdated pod {context.GetPodName(shard, replicaToRestart)} to be deleted manually, "
                 + "because spec.updateStrategy.type is OnDelete"
         );

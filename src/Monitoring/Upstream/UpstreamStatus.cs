@@ -98,8 +98,9 @@ internal sealed class UpstreamStatus(ManifestKind kind, ServersDesired desired, 
             );
         }
 
+        var reason = report.Wait.AwaitsUser ? "ActionRequired" : $"{report.Phase}";
         var conditionStatus = isConverged ? "True" : "False";
-        return RenderCondition("Reconciled", conditionStatus, $"{report.Phase}", report.Activity);
+        return RenderCondition("Reconciled", conditionStatus, reason, report.Activity);
     }
 
     private string[] ListIgnoredFields()

@@ -34,6 +34,9 @@ internal sealed record AppliedRecord(
     [JsonIgnore]
     public bool IsRestored { get; init; }
 
+    /// <summary>Helm rolls a failed installation back by deleting the object, and the copy may already be the only one.</summary>
+    private bool KeepsImport => Resource.Spec?["importFrom"] is not null && !HasTombstone(Resource);
+
     /// <summary>Records a version of the object. After a move, only a later request for deletion counts, never an inherited one.</summary>
     public AppliedRecord Follow(CustomObject edit, bool isValid)
     {
@@ -53,10 +56,12 @@ internal sealed record AppliedRecord(
 
     /// <summary>Expresses the object's deletion as a tombstone. Returns null if the cluster keeps running.</summary>
     public CustomObject? CreateDeletion(string clusterUid, ManifestPolicy policy) =>
-        KeepsCluster || IsRestored ? null : AppliedManifest.CreateDeletion(Resource, clusterUid, policy);
+        KeepsCluster || IsRestored || KeepsImport ? null : AppliedManifest.CreateDeletion(Resource, clusterUid, policy);
 
     /// <summary>The CRDs of prometheus-operator have no deletion policy, so a tombstone counts too.</summary>
     private bool RequestsDeletion(CustomObject resource) =>
-        $"{resource.Spec?["deletionPolicy"]}" == LifecycleReader.DeletePolicy
-        || (ClusterUid is not null && resource.GetAnnotation(ClusterManifest.TombstoneAnnotation) == ClusterUid);
+        $"{resource.Spec?["deletionPolicy"]}" == LifecycleReader.DeletePolicy || HasTombstone(resource);
+
+    private bool HasTombstone(CustomObject resource) =>
+        ClusterUid is not null && resource.GetAnnotation(ClusterManifest.TombstoneAnnotation) == ClusterUid;
 }

@@ -12,7 +12,7 @@ public closed record Decision<TStep>
     /// <summary>The operator executes this step and then observes the cluster again.</summary>
     public sealed record Act(TStep Step) : Decision<TStep>;
 
-    /// <summary>The operator waits for an event that is expected to occur without user intervention.</summary>
+    /// <summary>The operator waits for an event that is part of the change. Only <see cref="WaitKind.UserAction"/> needs a user.</summary>
     /// <param name="Expected">A description of the expected event. The text has no trailing period.</param>
     public sealed record Progress(WaitKind Kind, string Expected) : Decision<TStep>;
 

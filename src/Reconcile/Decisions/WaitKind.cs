@@ -34,4 +34,7 @@ public enum WaitKind
 
     /// <summary>Change control permits the next step.</summary>
     Clearance,
+
+    /// <summary>The user takes a step that the manifest has left to them, such as the cutover of an import. Nothing has failed.</summary>
+    UserAction,
 }

@@ -32,6 +32,7 @@ public sealed class ArgoHealthTests : IDisposable
     [InlineData("Prometheus", "Available !Reconciled:NeedsApproval", "Degraded", "about Reconciled", 5)]
     [InlineData("Prometheus", "Available !Reconciled:NeedsApproval", "Progressing", "about Reconciled", 60, 2, 0)]
     [InlineData("Prometheus", "Available !Reconciled:ReportOnly", "Healthy", "about Available", 20)]
+    [InlineData("Prometheus", "Available !Reconciled:ActionRequired", "Healthy", "about Available", 20)]
     [InlineData("Valkey", "Ready !Reconciling !Stalled RepairBlocked", "Degraded", "about RepairBlocked")]
     [InlineData("PrometheusAgent", "Available !Reconciled:Progressing", "Progressing", "about Reconciled", 20)]
     [InlineData("PrometheusAgent", "Available !Reconciled:Paused", "Healthy", "about Reconciled", 20)]

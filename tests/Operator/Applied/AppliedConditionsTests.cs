@@ -169,6 +169,37 @@ public sealed class AppliedConditionsTests
     [Fact]
     public void Step_that_does_not_finish_stalls() => Assert.Equal("Available Stalled", ListTrue(Changing, minutes: 15));
 
+    [Fact]
+    public void Wait_for_the_user_ends_the_release_unless_something_else_is_wrong()
+    {
+        var report = Changing with
+        {
+            Wait = new(null, HasFailingPod: false, IsLongTask: true) { AwaitsUser = true },
+            Conditions = [new("Ready", false, "Importing", "")],
+        };
+        var rejection = new Blocker(ReconcileBlockers.ManifestUnusable, "typo", "Fix") { RefusesManifest = true };
+
+        Assert.Equal(("Ready", "Ready"), (ListTrue(report), ListTrue(report, minutes: 600)));
+        Assert.Equal("Stalled", ListTrue(report.WithBlocker(rejection)));
+        Assert.Equal("Stalled", ListTrue(report.WithPendingCommit(rejection), minutes: 15));
+        Assert.Equal(
+            "Reconciling",
+            ListTrue(report with { Conditions = report.Conditions.Add(new(Condition.Unavailable, true, "Down", "")) })
+        );
+    }
+
+    [Fact]
+    public void Wait_for_the_user_does_not_complete_a_delivered_spec_that_the_cluster_lacks()
+    {
+        var state = new OperatorState(LeadershipState.CreateAlwaysActive(TimeProvider.System), new([]));
+        var delivered = new DeliveredObject(Modules.AllKinds[0], state, TimeProvider.System);
+        var repository = new RepositorySnapshot("platform", "url") { PollStartedAt = long.MaxValue };
+
+        var report = delivered.AddConditions(Changing with { Wait = new() { AwaitsUser = true } }, CreateObject(), repository);
+
+        Assert.Equal((false, ReconcileBlockers.ManifestUnread.Id), (report.Conditions[0].Status, report.Conditions[0].Reason));
+    }
+
     private static ClusterReport Block(BlockerRule rule, string? approval = null) =>
         Serving.WithBlocker(new(rule, "cause", "Fix") { Approval = approval }) with
         {

@@ -238,7 +238,7 @@ internal static class ImportRules
 
         return BootstrapRules.DecidePromotionPrerequisites(context, importingServer)
             ?? new Progress(
-                WaitKind.DataTask,
+                WaitKind.UserAction,
                 $"you to stop all writers and then remove spec.importFrom. The cluster replicates {importSource} and does not serve yet"
             );
     }

@@ -30,8 +30,8 @@ internal sealed class AppliedConditions(bool hasApproveField)
         var previousCompletion = FindCompletion(live);
         var problem = FindProblem(report, available, wasCompleted: previousCompletion == completion);
         var isSuspended = report.Phase == ClusterPhase.Suspended;
-        var (reason, message) = problem ?? (isSuspended ? "Suspended" : "Applied", DescribeReadyCluster(report));
-        if (problem is not null || isSuspended)
+        var (reason, message) = problem ?? DescribeReadyCluster(report);
+        if (problem is not null || isSuspended || AwaitsUser(report))
         {
             // A rollback returns to a completed revision, but must be applied again.
             var isOutdated = previousCompletion is not null && previousCompletion != completion && report.Revision is not null;
@@ -85,8 +85,19 @@ internal sealed class AppliedConditions(bool hasApproveField)
         && GetPatience(report, blocker.Rule) is { } patience
         && (patience == TimeSpan.Zero || now - report.BlockedSince >= PodLimits.Provisioning);
 
-    private static string DescribeReadyCluster(ClusterReport report) =>
-        report.Blocker is { } blocker ? $"{report.Summary}: {blocker.Reason}. {blocker.Remediation}" : report.Summary;
+    private static (string Reason, string Message) DescribeReadyCluster(ClusterReport report)
+    {
+        if (AwaitsUser(report))
+        {
+            return ("ActionRequired", report.CurrentStep ?? report.Summary);
+        }
+
+        var message = report.Blocker is { } blocker ? $"{report.Summary}: {blocker.Reason}. {blocker.Remediation}" : report.Summary;
+        return (report.Phase == ClusterPhase.Suspended ? "Suspended" : "Applied", message);
+    }
+
+    private static bool AwaitsUser(ClusterReport report) =>
+        report is { Wait.AwaitsUser: true, Phase: ClusterPhase.Progressing, Blocker: null, Outage: null };
 
     /// <summary>A member that is down must not fail a release that leaves a serving cluster unchanged.</summary>
     private static bool IsInRepair(ClusterReport report) =>
@@ -106,6 +117,14 @@ internal sealed class AppliedConditions(bool hasApproveField)
         }
 
         rejection ??= report.Conditions.FirstOrDefault(condition => condition is { Type: ConnectionSecrets.ConditionType, Status: false });
+
+        // The user's step may be the next release, which Argo CD and Flux start only after this one. A failure would not do: Helm rolls it
+        // back, and Argo CD retries it and skips the later waves.
+        if (rejection is null && AwaitsUser(report))
+        {
+            return null;
+        }
+
         var isApplied = rejection is null && (report.IsAtRest || (wasCompleted && IsInRepair(report)));
         var isStoppedOnPurpose = report is { IsAtRest: true, Members.IsEmpty: true, Outage: null };
         if (!isApplied || (available.Status != true && !isStoppedOnPurpose))
@@ -126,19 +145,27 @@ internal sealed class AppliedConditions(bool hasApproveField)
             { Blocker.Rule: "maintenance-window" or "too-many-at-once" or "wave-not-begun" } => null,
             { Phase: ClusterPhase.Refused or ClusterPhase.Suspended } or { Blocker.RefusesManifest: true } => TimeSpan.Zero,
             { Blocker: { } blocker } when blocker.NeedsApproval() => TimeSpan.Zero,
-            { Wait.IsLongTask: true } => null,
+            { Wait: { IsLongTask: true, AwaitsUser: false } } => null,
             { Phase: ClusterPhase.Progressing } or { Wait.UnboundClaim: not null } => PodLimits.Provisioning,
             _ when reason == UnreadyReason || reason == ReconcileBlockers.Waiting.Id => PodLimits.Provisioning,
             _ => PodLimits.BlockerPatience,
+        };
+
+    /// <summary>An annotation does not change the generation, so Helm would read the old status again.</summary>
+    private static string DescribeApproveField(Blocker blocker) =>
+        blocker switch
+        {
+            { Approval: { } digest } => $". In a Helm chart, set spec.approve: \"{digest}\" instead",
+            _ when blocker.Fixes.OfType<BlockerFix.Approve>().Any() =>
+                ". In a Helm chart, put the annotation's value in spec.approve instead",
+            _ => "",
         };
 
     private (string Reason, string Message) Explain(ClusterReport report, Condition problem)
     {
         if (report.Blocker is { } blocker && blocker.Kind != ReconcileBlockers.ReportOnly)
         {
-            // An annotation does not change the generation, so Helm would read the old status again.
-            var approvalHint =
-                hasApproveField && blocker.Approval is { } digest ? $". In a Helm chart, set spec.approve: \"{digest}\" instead" : "";
+            var approvalHint = hasApproveField ? DescribeApproveField(blocker) : "";
             return (blocker.Rule, $"{blocker.Reason}. {blocker.Remediation}{approvalHint}");
         }
 

@@ -62,7 +62,7 @@ internal sealed class DeliveredObject(ManifestKind kind, OperatorState state, Ti
 
         var reason = $"this object differs from {report.Path} in repository '{repository}', which defines the cluster";
         const string Fix = "Apply the manifest that the operator reads, or run gitops-operator status to see the repository's errors";
-        var hasOwnExplanation = !report.IsAtRest && report.Phase != ClusterPhase.Suspended;
+        var hasOwnExplanation = report is { IsAtRest: false, Phase: not ClusterPhase.Suspended, Wait.AwaitsUser: false };
         return hasOwnExplanation ? report : report.WithBlocker(new(ReconcileBlockers.ManifestUnread, reason, Fix));
     }
 

@@ -6,13 +6,16 @@ namespace GitOpsOperator.Reconcile.Status.History;
 /// <summary>Distinguishes a slow change from a failed change, by the state of the cluster's pods.</summary>
 /// <param name="UnboundClaim">The PVC that keeps a pod from being scheduled, or null.</param>
 /// <param name="HasFailingPod">True if a pod crashes, cannot be started or fits no node.</param>
-/// <param name="IsLongTask">True if running pods do work that takes longer with more data, such as a restore or a WAL replay.</param>
+/// <param name="IsLongTask">True if the pods run, and the wait has no usual duration, such as a restore, a WAL replay or a cutover.</param>
 public readonly record struct WaitFacts(string? UnboundClaim, bool HasFailingPod, bool IsLongTask)
 {
     /// <summary>Every new PVC is pending for a moment.</summary>
     private static readonly TimeSpan UsualBindingTime = TimeSpan.FromSeconds(30);
 
     private static readonly string[] VolumePhrases = ["unbound", "VolumeBinding"];
+
+    /// <summary>True if the operator has done its part of a change, and waits for a <see cref="WaitKind.UserAction"/>.</summary>
+    public bool AwaitsUser { get; init; }
 
     public string? VolumeMessage => UnboundClaim is null ? null : $"PVC {UnboundClaim} is not bound to a volume yet";
 
@@ -30,8 +33,11 @@ public readonly record struct WaitFacts(string? UnboundClaim, bool HasFailingPod
             pod.Spec.NodeName is null ? !MayAwaitVolume(pod) : ListContainers(pod).Any(PodMessages.HasFailed)
         );
         var haveAllStarted = unreadyPods.TrueForAll(pod => ListContainers(pod).Any(container => container.State?.Waiting is null));
-        var growsWithData = wait is WaitKind.DataTask or WaitKind.CatchUp or WaitKind.VolumeExpansion;
-        return new(unboundClaim?.Name(), hasFailingPod, growsWithData && !hasFailingPod && haveAllStarted);
+        var mayTakeLong = wait is WaitKind.DataTask or WaitKind.CatchUp or WaitKind.VolumeExpansion or WaitKind.UserAction;
+        return new(unboundClaim?.Name(), hasFailingPod, mayTakeLong && !hasFailingPod && haveAllStarted)
+        {
+            AwaitsUser = wait == WaitKind.UserAction && !hasFailingPod,
+        };
     }
 
     private static IEnumerable<V1ContainerStatus> ListContainers(V1Pod pod) =>

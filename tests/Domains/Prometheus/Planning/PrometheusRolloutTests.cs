@@ -40,6 +40,7 @@ public sealed class PrometheusRolloutTests
         Assert.DoesNotContain(steps, step => step is PrometheusStep.RestartReplica);
         var waits = Assert.IsType<Decision<ServerStep>.Progress>(PrometheusPlanner.DecideNext(changed, end));
         Assert.Contains("prometheus-main-1 to be deleted manually", waits.Expected, StringComparison.Ordinal);
+        Assert.Equal(WaitKind.UserAction, waits.Kind);
     }
 
     [Fact]
