@@ -112,8 +112,12 @@ internal sealed class PlanningOptions(Command command, ModuleFactory modules)
                 terminal.Warn($"{failureReason}. Assuming these settings: {string.Join(", ", sections.SelectMany(ListAssumedSettings))}");
             }
 
-            // Include the operator ID, because the objects of managed clusters are labeled with that ID.
-            return _configurationOptions.ReadWithFallback(parsed, $"operatorId: \"{operatorId}\"\n{ToYaml(sections)}", differingKeys: []);
+            // The objects of managed clusters are labeled with the operator's ID, and its ConfigMaps are beside its Lease.
+            var lease = shards.SharedClient.Lease;
+            var wasLeaseFound = lease.LastRenewalSuffix.Length > 0;
+            var election = wasLeaseFound ? $"leaderElection: {{namespace: \"{lease.Namespace}\"}}\n" : "";
+            var assumedYaml = $"operatorId: \"{operatorId}\"\n{election}{ToYaml(sections)}";
+            return _configurationOptions.ReadWithFallback(parsed, assumedYaml, differingKeys: []);
         }
 
         string settingsYaml;

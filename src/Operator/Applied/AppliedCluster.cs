@@ -11,6 +11,9 @@ internal sealed record AppliedFacts(CustomObject? Resource, AppliedRecord? Recor
 {
     /// <summary>The reason why the object or its record may be outdated, or null.</summary>
     public Blocker? Staleness { get; init; }
+
+    /// <summary>The cluster's UID in <see cref="BackedUpClusters"/>, or null.</summary>
+    public string? BackedUpUid { get; init; }
 }
 
 /// <summary>Hands one applied object to its cluster's loop, and deletes the cluster after the object.</summary>
@@ -54,6 +57,7 @@ internal sealed class AppliedCluster(AppliedKind kind, ClusterKey key, AppliedCo
     {
         IsManaged = facts.Owners.FindManager(key) == AppliedSource.Name;
         _lastHandover = IsManaged ? _lastHandover : null;
+        ForgetBackupsAfterTombstone(facts);
         if (facts.Staleness is { } staleness)
         {
             KeepAccepted(facts with { IsRunning = facts.IsRunning && facts.Record is not null }, staleness);
@@ -98,6 +102,16 @@ internal sealed class AppliedCluster(AppliedKind kind, ClusterKey key, AppliedCo
         else if (RecordHandover(revision: null, hold))
         {
             context.Supervisor.KeepAcceptedManifest(key, AppliedSource.Name, context.Source with { HoldReason = hold });
+        }
+    }
+
+    /// <summary>Only the user's own tombstone counts, because the deletion of a namespace also deletes the object.</summary>
+    private void ForgetBackupsAfterTombstone(AppliedFacts facts)
+    {
+        var tombstone = facts.Record?.Resource.GetAnnotation(ClusterManifest.TombstoneAnnotation);
+        if (tombstone is not null && tombstone == facts.BackedUpUid && Report is { IsDeleted: true })
+        {
+            context.BackedUp.Forget(key);
         }
     }
 
@@ -293,6 +307,7 @@ internal sealed class AppliedCluster(AppliedKind kind, ClusterKey key, AppliedCo
         var report = context.State.Clusters.IsPending(key) || Report?.Revision != manifest.Revision ? null : Report;
         if (report?.Phase == ClusterPhase.Converged || (report?.Blocker?.Kind == ReconcileBlockers.ForeignObjects && !facts.IsRunning))
         {
+            ForgetBackupsAfterTombstone(facts);
             await ReleaseAsync(facts, cancellationToken);
         }
     }
@@ -319,6 +334,7 @@ internal sealed class AppliedCluster(AppliedKind kind, ClusterKey key, AppliedCo
         {
             Commit = applied.Revision,
             Approvals = manifest.Approvals,
+            RecordedStatus = facts.BackedUpUid is { } uid ? new(uid, NextMember: null) : null,
             HoldReason = hold,
             Note = _lastHandover?.Note,
         };

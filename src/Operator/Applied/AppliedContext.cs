@@ -13,6 +13,7 @@ internal sealed record AppliedContext(
     RepositoryScopes Scopes,
     MaintenanceWindows Windows,
     AppliedRecords Records,
+    BackedUpClusters BackedUp,
     ClusterSupervisor Supervisor,
     OperatorState State,
     PollHints Hints,

@@ -133,6 +133,14 @@ internal sealed partial class AppliedObjectFollower(
 
     private async Task EvaluateAllAsync(CancellationToken cancellationToken)
     {
+        // Without this list, a lost cluster would count as new.
+        ImmutableSortedDictionary<string, string>? uids = null;
+        if (await TryAsync(async token => uids = await context.BackedUp.ReadAsync(token), cancellationToken) is { } error)
+        {
+            LogFailed(AppliedSource.Name, error.Message);
+            return;
+        }
+
         var startedAt = context.Time.GetTimestamp();
         var records = context.Records.ReadAll();
         var owners = context.Supervisor.Owners;
@@ -142,8 +150,12 @@ internal sealed partial class AppliedObjectFollower(
         foreach (var (key, tracker) in _trackers)
         {
             var resource = tracker.Kind.Cache.Find(key.Namespace, key.Name);
-            var facts = new AppliedFacts(resource, records.GetValueOrDefault(key), owners, runningClusters.Contains(key));
-            await EvaluateAsync(key, tracker, facts with { Staleness = staleKinds[tracker.Kind] }, cancellationToken);
+            var facts = new AppliedFacts(resource, records.GetValueOrDefault(key), owners, runningClusters.Contains(key))
+            {
+                Staleness = staleKinds[tracker.Kind],
+                BackedUpUid = uids?.GetValueOrDefault($"{key}"),
+            };
+            await EvaluateAsync(key, tracker, facts, cancellationToken);
         }
 
         var managedTrackers = _trackers.Where(entry => entry.Value.Cluster.IsManaged).ToDictionary();
@@ -251,7 +263,7 @@ internal sealed partial class AppliedObjectFollower(
         foreach (var (key, tracker) in _trackers.Where(entry => entry.Value.Cluster is { Claim: Claim.Foreign, IsManaged: false }).ToList())
         {
             context.State.Applied.References.TryRemove(key, out _);
-            if (tracker.Kind.Cache.Find(key.Namespace, key.Name) is null && !tracker.Status.Backups.AreKnown)
+            if (tracker.Kind.Cache.Find(key.Namespace, key.Name) is null)
             {
                 _trackers.Remove(key);
                 tracker.Kind.LastSeen.TryRemove(key, out _);

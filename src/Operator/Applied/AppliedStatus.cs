@@ -14,8 +14,6 @@ internal sealed class AppliedStatus(AppliedKind kind, ClusterKey key, TimeProvid
 
     private (string Version, ClusterReport Report)? _lastWrite;
 
-    public PredecessorBackups Backups { get; } = new();
-
     /// <param name="resource">The version of the object that <paramref name="cluster"/> has evaluated.</param>
     /// <param name="report">The cluster's report, or null if it has none for this version.</param>
     public async Task WriteAsync(CustomObject resource, AppliedCluster cluster, ClusterReport? report, CancellationToken cancellationToken)
@@ -68,8 +66,7 @@ internal sealed class AppliedStatus(AppliedKind kind, ClusterKey key, TimeProvid
         }
 
         var conditions = _conditions.TrackAndCreate(report, resource, now);
-        var backupConditions = Backups.TrackAndCreateConditions(cluster.Manifest?.Manifest, report);
-        return report with { Conditions = [.. conditions, .. CreateWarningConditions(cluster), .. backupConditions] };
+        return report with { Conditions = [.. conditions, .. CreateWarningConditions(cluster)] };
     }
 
     /// <summary>An applied object has no pull request that would show its warnings.</summary>

@@ -21,6 +21,7 @@ internal sealed partial class LeaderService(
     ReconcileRequests reconcileRequests,
     RolloutWaker rolloutWaker,
     OrphanRenewal orphanRenewal,
+    BackedUpClusters backedUpClusters,
     AppliedObjectFollower appliedObjects,
     IHostApplicationLifetime lifetime,
     ILogger<LeaderService> logger
@@ -69,6 +70,7 @@ internal sealed partial class LeaderService(
             RunOrShutDownAsync(reconcileRequests.RunAsync, cancellationToken),
             RunOrShutDownAsync(rolloutWaker.RunAsync, cancellationToken),
             RunOrShutDownAsync(orphanRenewal.RunAsync, cancellationToken),
+            RunOrShutDownAsync(backedUpClusters.RunAsync, cancellationToken),
             RunOrShutDownAsync(appliedObjects.MarkUnservedObjectsAsync, cancellationToken),
             RunOrShutDownAsync(appliedObjects.RunAsync, cancellationToken)
         );

@@ -29,6 +29,7 @@ internal static class RepositoryServices
         return services
             .AddSingleton(provider => CreateRepositoryRecords(provider, leaseNamespace, $"{leaseName}-revisions"))
             .AddSingleton<AcceptedRevisions>()
+            .AddSingleton<BackedUpClusters>()
             .AddSingleton<SuspendedOrOrphanedClusters>()
             .AddSingleton<GitNetwork>()
             .AddSingleton(
@@ -148,18 +149,25 @@ internal static class RepositoryServices
     {
         var statusBranch = provider.GetService<StatusBranch>();
         var memory = provider.GetRequiredService<RepositoryMemory>();
-        if (statusBranch is null)
-        {
-            return _ => Task.FromResult(RecordedClusterStatuses.None);
-        }
-
+        var backedUpClusters = provider.GetRequiredService<BackedUpClusters>();
         return async cancellationToken =>
+            await ReadBranchAsync(cancellationToken) with
+            {
+                BackedUpUids = await backedUpClusters.ReadAsync(cancellationToken),
+            };
+
+        async Task<RecordedClusterStatuses> ReadBranchAsync(CancellationToken cancellationToken)
         {
+            if (statusBranch is null)
+            {
+                return RecordedClusterStatuses.None;
+            }
+
             var statusFiles = await memory.ReadStatusesAndReserveMemoryAsync(chargeBytes =>
                 statusBranch.ReadAsync("status", chargeBytes, cancellationToken)
             );
             return RecordedStatusReader.ReadStatuses(statusFiles);
-        };
+        }
     }
 
     private static PullRequestPass? CreatePullRequestPass(

@@ -41,7 +41,7 @@ internal sealed record PlanInputs
     public ManifestRevision ApplyTo(ManifestRevision revision, ClusterKey cluster) =>
         revision with
         {
-            RecordedStatus = Statuses.Value?.Find(cluster),
+            RecordedStatus = Statuses.Value?.FindIdentity(cluster),
             ProposedObjects = Objects.Value ?? ProposedObjects.None,
             Note = revision.Note ?? Windows.Value?.FindDenial(cluster)?.Reason,
         };

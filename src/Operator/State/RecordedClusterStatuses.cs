@@ -9,6 +9,13 @@ internal sealed record RecordedClusterStatuses(ImmutableDictionary<string, Recor
     /// <summary>Parses a cluster's full report. Returns null if the branch has no readable report for the cluster.</summary>
     public Func<ClusterKey, ClusterReport?> FindReport { get; init; } = _ => null;
 
+    /// <summary>The UIDs of the clusters that have backups outside their namespace, or null if they are unknown.</summary>
+    public ImmutableSortedDictionary<string, string>? BackedUpUids { get; init; }
+
+    /// <summary>Returns the evidence that a cluster has existed, or null if it is new.</summary>
+    public RecordedClusterStatus? FindIdentity(ClusterKey cluster) =>
+        Find(cluster) ?? (BackedUpUids?.GetValueOrDefault($"{cluster}") is { } uid ? new(uid, NextMember: null) : null);
+
     /// <summary>Returns a cluster's status from the status branch, or null if the branch has no UID for the cluster.</summary>
     public RecordedClusterStatus? Find(ClusterKey cluster) => ByCluster.GetValueOrDefault(cluster.ToString());
 }

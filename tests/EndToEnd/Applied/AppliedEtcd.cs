@@ -1,6 +1,6 @@
 namespace GitOpsOperator.EndToEnd.Tests.Applied;
 
-internal sealed class AppliedEtcd(AppliedRun run, string name) : TestedCluster(run, "etcdcluster", name, "default")
+internal sealed class AppliedEtcd(AppliedRun run, string name, string space = "default") : TestedCluster(run, "etcdcluster", name, space)
 {
     private static string Version => Binaries.FindLatest("etcd");
 

@@ -1,10 +1,6 @@
-using System.Text.Json.Nodes;
 using GitOpsOperator.Domains.Prometheus;
-using GitOpsOperator.Drift.Cache;
-using GitOpsOperator.Operator.Applied;
 using GitOpsOperator.Operator.Configuration.Reading;
 using GitOpsOperator.OperatorKit.Applied;
-using GitOpsOperator.Reconcile.Applied;
 using GitOpsOperator.TestKit.Manifests;
 
 namespace GitOpsOperator.Operator.Tests.Applied;
@@ -37,28 +33,6 @@ public sealed class AppliedSettingsTests
         GetPrometheusOptions(configuration).Enabled = true;
 
         Assert.Contains(error, Assert.Single(ConfigurationValidation.Validate(configuration)), StringComparison.Ordinal);
-    }
-
-    [Fact]
-    public void New_incarnation_is_told_where_its_predecessor_kept_backups()
-    {
-        const string Spec = """
-            {"size": 1, "version": "3.5.16", "storage": {"size": "1Gi"},
-             "backup": {"schedule": "0 3 * * *", "s3": {"bucket": "backups", "prefix": "shop/"}}}
-            """;
-        var resource = new CustomObject
-        {
-            Metadata = new() { Name = "carts", NamespaceProperty = "shop" },
-            Spec = JsonNode.Parse(Spec)!.AsObject(),
-        };
-        var manifest = AppliedManifest.Read(Modules.AllKinds[0], resource, ManifestPolicy.Everything).Manifest!;
-        var report = ClusterReport.CreateUnobserved(manifest.Key, revision: null);
-        var backups = new PredecessorBackups();
-
-        Assert.Empty(backups.TrackAndCreateConditions(manifest, report with { Uid = "old", Backup = new(DateTimeOffset.UnixEpoch, null) }));
-
-        var condition = Assert.Single(backups.TrackAndCreateConditions(manifest, report with { Uid = "new" }));
-        Assert.Contains("s3://backups/shop/.", condition.Message, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -18,6 +18,7 @@ internal sealed class AppliedPlanner(
     IKubernetes client,
     IEnumerable<IClusterDomain> domains,
     ClusterSupervisor supervisor,
+    BackedUpClusters backedUpClusters,
     StopSwitch stopSwitch,
     TimeProvider time
 )
@@ -39,7 +40,7 @@ internal sealed class AppliedPlanner(
             }
         }
 
-        var inputs = CreateInputs(change.Objects, [.. effects.Values]);
+        var inputs = await ReadInputsAsync(change.Objects, [.. effects.Values], cancellationToken);
         var unreadServers = otherServers.Except(serverEffects.Select(effect => effect.Review.Cluster)).ToImmutableArray();
         var hasSelectableObjects = ObjectChange
             .List(change.Releases)
@@ -104,7 +105,7 @@ internal sealed class AppliedPlanner(
     {
         var liveObjects = await ListObjectsAsync(isSelected, cancellationToken);
         var objects = liveObjects.ConvertAll(item => AppliedManifest.Read(item.Kind, item.Resource, configuration.AppliedPolicy));
-        var inputs = CreateInputs(ProposedObjects.None, effects: []);
+        var inputs = await ReadInputsAsync(ProposedObjects.None, effects: [], cancellationToken);
         var requests = objects
             .Where(item => item.Manifest is not null)
             .Select(item => new PlanRequest(item.Manifest!, CreateSource(item), inputs));
@@ -118,7 +119,11 @@ internal sealed class AppliedPlanner(
             Approvals = applied.Manifest!.Approvals,
         };
 
-    private PlanInputs CreateInputs(ProposedObjects objects, List<AppliedEffect> effects) =>
+    private async Task<PlanInputs> ReadInputsAsync(
+        ProposedObjects objects,
+        List<AppliedEffect> effects,
+        CancellationToken cancellationToken
+    ) =>
         new()
         {
             Baselines = new(
@@ -126,7 +131,9 @@ internal sealed class AppliedPlanner(
                     .Where(effect => effect.Previous is not null)
                     .ToDictionary(effect => effect.Review.Cluster, effect => new Baseline(effect.Previous!, effect.Review.Fields))
             ),
-            Statuses = new(RecordedClusterStatuses.None),
+            Statuses = await backedUpClusters.ReadAsync(cancellationToken) is { } uids
+                ? new(RecordedClusterStatuses.None with { BackedUpUids = uids })
+                : new(Value: null, $"missing permission to read ConfigMap {backedUpClusters.Location}"),
             Objects = new(objects),
             Links = [],
             Windows = new(new(configuration.AppliedObjects.Windows, time)),

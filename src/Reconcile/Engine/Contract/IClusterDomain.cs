@@ -165,7 +165,8 @@ public sealed record ManifestRevision(string Repository, string Commit, DriftMod
     public ReviewedPlan? ReviewedPlan { get; init; }
 
     /// <summary>
-    /// The cluster's UID and related identifiers, read from the cluster's last status in Git. Null if the status does not record them.
+    /// The cluster's UID and related identifiers, from its last status in Git or from the operator's list of clusters with backups.
+    /// Null if neither records them.
     /// </summary>
     public RecordedClusterStatus? RecordedStatus { get; init; }
 

@@ -13,8 +13,8 @@ namespace GitOpsOperator.Domains.Etcd.Planning.Recovery;
 internal static class LossRules
 {
     /// <summary>
-    /// Handles a cluster whose record ConfigMap, members and volumes are all gone. The operator knows that the cluster existed, either from
-    /// the status branch in Git or from an earlier observation.
+    /// Handles a cluster whose record ConfigMap, members and volumes are all gone. The operator knows that the cluster existed, from the
+    /// status branch in Git, from its list of clusters with backups, or from an earlier observation.
     /// </summary>
     public static Decision<EtcdStep>? DecideForLostCluster(EtcdPlanningContext context)
     {
@@ -140,7 +140,8 @@ internal static class LossRules
         var recoveryOptions = hasRecord ? LostQuorumRules.FormatOptionsSentences(context) : Remedy.None;
         var recovery = hasRecord ? LostQuorumRules.DecideApprovedRecovery(context) : null;
         var replacement = loss.SuggestReplacement(DescribeApproval(context, loss.Digest));
-        return recovery ?? new Blocked(rule, reason, $"{recoveryHint}.{recoveryOptions} {replacement}");
+        Remedy remedy = $"{recoveryHint}.{recoveryOptions} {replacement}";
+        return recovery ?? new Blocked(new Blocker(rule, reason, remedy) { Approval = hasRecord ? null : loss.Digest });
     }
 
     /// <summary>A new cluster always starts from <c>spec.restore</c>, even if the field remains from an earlier restore.</summary>
