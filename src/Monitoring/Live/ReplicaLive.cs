@@ -26,6 +26,9 @@ public sealed record ReplicaLive(
 
     public string? PodIp { get; init; }
 
+    [JsonIgnore]
+    public Crash? LastCrash { get; init; }
+
     /// <summary>The pod's creation time according to the API server's clock, or null if unknown.</summary>
     [JsonIgnore]
     public DateTime? CreatedAt { get; init; }

@@ -137,7 +137,10 @@ public sealed class ServerReport(ServerComparison context)
             replica.Server?.Version ?? "unknown",
             ProcessComparison.IsReady(replica),
             DescribeReplica(shard, replica, context.Processes.RunsPublishedFiles(shard, replica))
-        );
+        )
+        {
+            LastCrash = replica.LastCrash,
+        };
 
     private string DescribeReplica(ShardLive shard, ReplicaLive replica, bool runsPublished) =>
         replica switch

@@ -1,3 +1,5 @@
+using GitOpsOperator.Reconcile.Objects.Pods;
+
 namespace GitOpsOperator.Reconcile.Status;
 
 public sealed record MemberReport(string Name, string Role, string Version, bool Healthy, string Detail)
@@ -18,6 +20,9 @@ public sealed record MemberReport(string Name, string Role, string Version, bool
 
     /// <summary>True if there is proof that the member's data is gone. Not serialized.</summary>
     public bool HasLostData { get; init; }
+
+    /// <summary>The last crash of the member's current pod, or null. Not serialized.</summary>
+    public Crash? LastCrash { get; init; }
 
     /// <summary>The member that is taking over this member's role in a failover, or null. Not serialized.</summary>
     public string? Successor { get; init; }

@@ -222,6 +222,7 @@ public static class EtcdReport
         return new(context.GetName(member.Index), role, status?.Version ?? "unknown", isHealthy, DescribeMember(context, member, status))
         {
             IsResponsive = status is not null,
+            LastCrash = member.Pod?.LastCrash,
             HasLostData = member.Entry is not null && MemberHealth.IsWiped(member),
             AwaitsReadiness = isHealthy && MemberHealth.IsUnready(member),
             Figures = status is null ? [] : EtcdFigures.FromStatus(status, leaderStatus, context.Accepted.Quota),

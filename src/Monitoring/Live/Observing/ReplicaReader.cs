@@ -149,6 +149,7 @@ public abstract class ReplicaReader(
         {
             PodName = desired.OnEachNode ? pod.Metadata.Name : null,
             PodIp = pod.Status?.PodIP,
+            LastCrash = Crash.FindLast(pod, serverStatus),
             CreatedAt = pod.Metadata.CreationTimestamp,
             IsPodReady = PodMessages.IsReady(pod),
             IsNodeUnresponsive = isNodeUnresponsive,

@@ -14,15 +14,23 @@ public sealed record Incident(string Member, DateTimeOffset Lost, string Because
     /// </summary>
     public static readonly TimeSpan MinDuration = TimeSpan.FromSeconds(10);
 
+    private const string FailoverNote = ". Failover to ";
+
+    /// <summary>The time of each member's last crash that needs no further report. Not serialized, and ignored in comparisons.</summary>
+    private ImmutableDictionary<string, DateTimeOffset>? KnownCrashes { get; init; }
+
+    public bool Equals(Incident? other) =>
+        (Member, Lost, Because, Ended, Outcome) == (other?.Member, other?.Lost, other?.Because, other?.Ended, other?.Outcome);
+
+    public override int GetHashCode() => HashCode.Combine(Member, Lost, Because, Ended, Outcome);
+
     public string Describe(DateTimeOffset now)
     {
         var outcomeNote = Ended is { } endedAt ? $" ({Outcome} after {AgeText.Format(endedAt - Lost)})" : "";
         return $"{Member} was lost {AgeText.Format(now - Lost)} ago: {Because}{outcomeNote}";
     }
 
-    /// <summary>
-    /// Updates the cluster's last incident with a new observation. Returns the same instance if the incident is unchanged.
-    /// </summary>
+    /// <summary>Updates the cluster's last incident with a new observation. Simultaneous crashes are reported one after another.</summary>
     /// <param name="isConverged">Whether the cluster has converged, which means that a removed member will not be replaced.</param>
     internal static Incident? OpenOrCloseIfNeeded(
         Incident? lastIncident,
@@ -31,15 +39,61 @@ public sealed record Incident(string Member, DateTimeOffset Lost, string Because
         DateTimeOffset now
     )
     {
-        // A failover may lose writes, and a member without data is replaced at once. Both are incidents however short they are.
-        var openMemberName = lastIncident is { Ended: null } ? lastIncident.Member : null;
-        var failed = members.FirstOrDefault(member => !member.Healthy && (member.Successor is not null || member.HasLostData));
-        if (failed is not null && failed.Name != openMemberName)
+        // A failover may lose writes, a member without data is replaced at once, and a crash can recur. None needs a minimum duration.
+        var crashed = members.Where(member => HasNewCrash(lastIncident, member)).ToList();
+        var failed = members.Where(member => !member.Healthy && (member.Successor is not null || member.HasLostData)).Take(1);
+        var changed = failed
+            .Concat(crashed)
+            .Select(member => OpenOrUpdate(lastIncident, member, crashed.Contains(member), now))
+            .FirstOrDefault(candidate => candidate != lastIncident);
+        var incident = changed ?? TrackLostMembers(lastIncident, members, isConverged, now);
+        var knownCrashes = members
+            .Where(member => member.LastCrash is not null && (member.Name == incident?.Member || !crashed.Contains(member)))
+            .Select(member => KeyValuePair.Create(member.Name, member.LastCrash!.At));
+        return incident is null
+            ? null
+            : incident with
+            {
+                KnownCrashes = ImmutableDictionary<string, DateTimeOffset>.Empty.SetItems(knownCrashes),
+            };
+    }
+
+    /// <summary>An incident from an earlier operator process covers the crashes up to its own time.</summary>
+    private static bool HasNewCrash(Incident? lastIncident, MemberReport member) =>
+        member.LastCrash is { } crash
+        && crash.At >= member.FirstSeen
+        && lastIncident switch
         {
-            var failoverNote = failed.Successor is null ? "" : $". Failover to {failed.Successor}";
-            return new(failed.Name, failed.Since ?? now, failed.Detail + failoverNote);
+            null => true,
+            { KnownCrashes: { } known } => known.GetValueOrDefault(member.Name) != crash.At,
+            _ => crash.At > (lastIncident.Ended ?? lastIncident.Lost),
+        };
+
+    /// <summary>A failover can precede the kubelet's report of the crash, so an open incident learns its cause or its successor later.</summary>
+    private static Incident OpenOrUpdate(Incident? lastIncident, MemberReport member, bool hasCrashed, DateTimeOffset now)
+    {
+        var crash = hasCrashed ? member.LastCrash : null;
+        var hasRestarted = member.Healthy || member.IsResponsive;
+        var cause = crash is not null && !member.HasLostData && (crash.IsKilled || hasRestarted) ? crash.Cause : member.Detail;
+        if (lastIncident is not { Ended: null } || lastIncident.Member != member.Name)
+        {
+            return new(member.Name, crash?.At ?? member.Since ?? now, AddFailoverNote(cause, member.Successor));
         }
 
+        var knownParts = lastIncident.Because.Split(FailoverNote);
+        var bestCause = hasCrashed || member.HasLostData ? cause : knownParts[0];
+        return lastIncident with { Because = AddFailoverNote(bestCause, knownParts.ElementAtOrDefault(1) ?? member.Successor) };
+    }
+
+    private static string AddFailoverNote(string cause, string? successor) => successor is null ? cause : cause + FailoverNote + successor;
+
+    private static Incident? TrackLostMembers(
+        Incident? lastIncident,
+        ImmutableArray<MemberReport> members,
+        bool isConverged,
+        DateTimeOffset now
+    )
+    {
         if (lastIncident is { Ended: null })
         {
             var outcome = FindOutcome(lastIncident, members, isConverged);

@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using GitOpsOperator.Reconcile.Objects.Pods;
 using GitOpsOperator.Specs.Values;
 
 namespace GitOpsOperator.Domains.Etcd.Live.Facts;
@@ -126,6 +127,9 @@ public sealed record PodLive(
     /// this hash differs from the StatefulSet's hash until the pod is recreated.
     /// </summary>
     public string? SpecHash { get; init; }
+
+    [JsonIgnore]
+    public Crash? LastCrash { get; init; }
 
     /// <summary>The pod's creation time according to the API server's clock, or null if it is unknown.</summary>
     [JsonIgnore]

@@ -75,6 +75,7 @@ internal static class EtcdPod
         )
         {
             CreatedAt = pod.Metadata.CreationTimestamp,
+            LastCrash = Crash.FindLast(pod, container),
             SpecHash = EtcdObjects.GetSpecHash(pod),
             DesiredHash = pod.GetAnnotation(ObjectLabels.DesiredHashAnnotation),
             Image = GetImage(pod.Spec),
