@@ -15,16 +15,19 @@ internal static class FailoverBench
         new("Is deleted or evicted", Fault.Deletion, Target: 0.3),
         new("Disappears with its node, with `after: 5s`", Fault.NodeLoss, Target: 1) { DetectionSeconds = 5 },
         new("Freezes, with `after: 5s`", Fault.Freeze, Target: 0.9) { DetectionSeconds = 5 },
+        // This case comes last, because its keys remain.
+        new("Crashes and restarts, with three million keys", Fault.Crash, Target: 0.5) { KeyCount = 3_000_000 },
     ];
 
     public static async Task RunAsync()
     {
         var runCount = int.Parse(Environment.GetEnvironmentVariable("RUNS") ?? "5", CultureInfo.InvariantCulture);
+        var selection = Environment.GetEnvironmentVariable("CASE") ?? "";
         await using var run = await FailoverRun.StartAsync();
         Console.WriteLine(
             "\n### Failing over beside Sentinel\n\n| The primary | Sentinel | Operator | Ratio | Target |\n|---|--:|--:|--:|--:|"
         );
-        foreach (var failure in Cases)
+        foreach (var failure in Cases.Where(failure => failure.Name.Contains(selection, StringComparison.OrdinalIgnoreCase)))
         {
             List<(double Sentinel, double Operator)> pauses = [];
             while (pauses.Count < runCount)
@@ -46,6 +49,7 @@ internal enum Fault
     NodeReboot,
     NodeAndOperatorLoss,
     Exit,
+    Crash,
     Deletion,
 }
 
@@ -53,4 +57,6 @@ internal enum Fault
 internal sealed record FailoverCase(string Name, Fault Fault, double Target)
 {
     public int DetectionSeconds { get; init; } = 10;
+
+    public int KeyCount { get; init; }
 }

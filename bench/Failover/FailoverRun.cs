@@ -15,7 +15,7 @@ internal sealed partial class FailoverRun(SandboxEnvironment environment, TestRe
     private readonly Queue<BackgroundProgram> _operators = [];
     private DesiredStateClone _clone = null!;
     private int _operatorCount;
-    private int _detectionSeconds;
+    private string? _manifest;
 
     public SandboxEnvironment Environment => environment;
 
@@ -34,7 +34,7 @@ internal sealed partial class FailoverRun(SandboxEnvironment environment, TestRe
     /// <summary>Returns the longest pauses in seconds. A failed node is silent, as after a power failure.</summary>
     public async Task<(double Sentinel, double Operator)> MeasureAsync(FailoverCase failure)
     {
-        await PrepareClusterAsync(failure.DetectionSeconds);
+        await PrepareClusterAsync(failure);
         var primary = await _carts.FindPrimaryAsync();
         var nodes = await Task.WhenAll(
             from index in Enumerable.Range(primary, 3)
@@ -67,6 +67,35 @@ internal sealed partial class FailoverRun(SandboxEnvironment environment, TestRe
         }
     }
 
+    /// <summary>Adds the missing keys to a primary, and waits until both replicas are online and no rewrite runs.</summary>
+    public async Task FillAsync(Func<string[], Task<string>> sendAsync, int keyCount)
+    {
+        const int BatchSize = 100_000;
+        const string Script = "for key = ARGV[1] - ARGV[2] + 1, ARGV[1] + 0 do server.call('SET', 'key:' .. key, 'value:' .. key) end";
+        if (keyCount == 0)
+        {
+            return;
+        }
+
+        if (await sendAsync(["EXISTS", $"key:{keyCount}"]) != "1")
+        {
+            for (var lastKey = BatchSize; lastKey <= keyCount; lastKey += BatchSize)
+            {
+                await sendAsync(["EVAL", Script, "0", $"{lastKey}", $"{BatchSize}"]);
+            }
+        }
+
+        if (await sendAsync(["EXISTS", $"key:{keyCount}"]) != "1")
+        {
+            throw new InvalidOperationException($"cannot store {keyCount} keys");
+        }
+
+        await UntilAsync(async () => await sendAsync(["WAIT", "2", "1000"]) == "2");
+        await UntilAsync(async () =>
+            (await sendAsync(["INFO", "persistence"])).Contains("aof_rewrite_in_progress:0", StringComparison.Ordinal)
+        );
+    }
+
     public async ValueTask DisposeAsync()
     {
         await _carts.DisposeAsync();
@@ -87,6 +116,9 @@ internal sealed partial class FailoverRun(SandboxEnvironment environment, TestRe
             case Fault.Freeze:
                 await InjectIntoAsync("stop", pod, SentinelGroup.Primary);
                 return () => InjectIntoAsync("continue", pod, SentinelGroup.Primary);
+            case Fault.Crash:
+                await InjectIntoAsync("kill", pod, SentinelGroup.Primary);
+                return () => Task.CompletedTask;
             case Fault.Deletion:
                 await Task.WhenAll(KubectlAsync("delete", "pod", pod, "--wait=false"), sentinel.SendToPrimaryAsync("SHUTDOWN"));
                 return () => Task.CompletedTask;
@@ -123,7 +155,7 @@ internal sealed partial class FailoverRun(SandboxEnvironment environment, TestRe
         }
     }
 
-    private async Task PrepareClusterAsync(int detectionSeconds)
+    private async Task PrepareClusterAsync(FailoverCase failure)
     {
         var isFirst = _operators.Count == 0;
         if (isFirst)
@@ -141,12 +173,12 @@ internal sealed partial class FailoverRun(SandboxEnvironment environment, TestRe
             await StartOperatorAsync("is on standby");
         }
 
-        if (detectionSeconds != _detectionSeconds)
+        var manifest = _carts.WriteManifest(3, failure.KeyCount > 0 ? "1Gi" : "256Mi", $"failover: {{after: {failure.DetectionSeconds}s}}");
+        if (manifest != _manifest)
         {
-            _detectionSeconds = detectionSeconds;
-            var manifest = _carts.WriteManifest(3, fields: $"failover: {{after: {detectionSeconds}s}}");
+            _manifest = manifest;
             await File.WriteAllTextAsync(Path.Combine(_clone.Folder, _carts.File), manifest, Token);
-            var commit = await _clone.PushAsync("Set the detection time", Token);
+            var commit = await _clone.PushAsync("Configure the next case", Token);
             await UntilAsync(async () =>
                 await _clone.StatusAsync(_carts.StatusPath, Token) is { } text
                 && StatusFile.Parse(text) is { Phase: "Converged" } status
@@ -156,6 +188,7 @@ internal sealed partial class FailoverRun(SandboxEnvironment environment, TestRe
 
         await (isFirst ? _carts.StartWritingAsync() : _carts.WaitForWritesAsync());
         await UntilAsync(async () => (await _carts.SendAsync("INFO", "replication")).AsSpan().Count("state=online") == 2);
+        await FillAsync(_carts.SendAsync, failure.KeyCount);
         await KubectlAsync("wait", "--for=condition=Ready", "pods", "--selector=app.kubernetes.io/name=valkey", "--timeout=2m");
     }
 

@@ -23,10 +23,11 @@ internal sealed class SentinelGroup(FailoverRun run) : IAsyncDisposable
     /// <param name="nodes">The nodes of the primary and of the two replicas.</param>
     public async Task StartAsync(string[] nodes, FailoverCase failure)
     {
-        _primaryAddress = await StartServerAsync(index: 0, nodes[0], "", restarts: failure.Fault == Fault.Deletion);
+        _primaryAddress = await StartServerAsync(index: 0, nodes[0], "", failure.Fault);
         var role = $"--replicaof {_primaryAddress} 6379";
-        await Task.WhenAll(nodes.Index().Skip(1).Select(node => StartServerAsync(node.Index, node.Item, role, restarts: false)));
+        await Task.WhenAll(nodes.Index().Skip(1).Select(node => StartServerAsync(node.Index, node.Item, role, fault: null)));
         await run.UntilAsync(async () => (await SendToPrimaryAsync("INFO", "replication")).AsSpan().Count("state=online") == 2);
+        await run.FillAsync(async command => (await SendToPrimaryAsync(command)).Trim(), failure.KeyCount);
         foreach (var port in Ports)
         {
             var file = Path.Combine(run.Folder, $"sentinel-{port}.conf");
@@ -71,14 +72,14 @@ internal sealed class SentinelGroup(FailoverRun run) : IAsyncDisposable
     private async Task<string> SendAsync(string[] arguments) =>
         (await run.Environment.RunAsync([run.Environment.ValkeyCli!, .. arguments], run.Token)).Output;
 
-    /// <param name="restarts">Whether the server starts again three seconds after a shutdown.</param>
+    /// <param name="fault">The server starts again three seconds after a deletion, and the kubelet restarts it after a crash.</param>
     /// <returns>The pod's address.</returns>
-    private async Task<string> StartServerAsync(int index, string node, string role, bool restarts)
+    private async Task<string> StartServerAsync(int index, string node, string role, Fault? fault)
     {
         var server =
             $"valkey-server --dir /data --appendonly yes --save '' --repl-diskless-sync-delay 0 "
             + $"--requirepass {Password} --primaryauth {Password} {role}";
-        var script = restarts ? $"{server}; sleep 3; exec {server}" : $"exec {server}";
+        var script = fault == Fault.Deletion ? $"{server}; sleep 3; exec {server}" : $"exec {server}";
         var (name, file) = ($"sentinel-{index}", Path.Combine(run.Folder, $"sentinel-{index}.yaml"));
         await File.WriteAllTextAsync(
             file,
@@ -88,7 +89,7 @@ internal sealed class SentinelGroup(FailoverRun run) : IAsyncDisposable
             metadata: {name: {{name}}, labels: {app: sentinel} }
             spec:
               nodeName: {{node}}
-              restartPolicy: Never
+              restartPolicy: {{(fault == Fault.Crash ? "Always" : "Never")}}
               terminationGracePeriodSeconds: 1
               volumes: [{name: data, emptyDir: {} }]
               containers:
