@@ -1,3 +1,5 @@
+using GitOpsOperator.Reconcile.Objects.Pods;
+
 namespace GitOpsOperator.Domains.Valkey.Live;
 
 internal sealed record MemberLive(int Index)
@@ -87,6 +89,11 @@ internal sealed record PodLive(string Uid, string? Hash, bool IsRunning, bool Is
 
     /// <summary>True if the pod has the start script of an earlier release, which always creates the standard default user.</summary>
     public bool ResetsDefaultUser { get; init; }
+
+    /// <summary>True if the pod has the scripts of an earlier release, which do not keep the files of a former primary.</summary>
+    public bool DiscardsFormerFiles { get; init; }
+
+    public Crash? LastCrash { get; init; }
 
     public bool WouldLoseUsers(ValkeySpec spec) =>
         (ForgetsUsers && spec.Users is not null) || (ResetsDefaultUser && spec.DefaultUser is not null);

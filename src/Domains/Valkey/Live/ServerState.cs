@@ -37,6 +37,21 @@ internal sealed record ServerState(string RunId, int? Follows, Version Version)
     /// <summary>Null if the position is unknown, as it is after a restart or while a full copy is loaded.</summary>
     public long? Offset { get; init; }
 
+    /// <summary>The replication ID that the server had before its promotion, and its last offset in that stream.</summary>
+    public (string History, long Offset)? Predecessor { get; init; }
+
+    /// <summary>True if the process has started as a primary and has never had a replica, so its fence has admitted no write.</summary>
+    public bool AwaitsFirstReplica { get; init; }
+
+    /// <summary>Returns the last offset that the server has of a replication stream, or null if that is unknown.</summary>
+    public long? FindLastOffset(string history) =>
+        Predecessor switch
+        {
+            _ when history == History => Offset,
+            { } predecessor when predecessor.History == history => predecessor.Offset,
+            _ => null,
+        };
+
     public long Keys { get; init; }
 
     public long? Connections { get; init; }

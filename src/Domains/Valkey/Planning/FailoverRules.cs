@@ -14,6 +14,11 @@ internal static class FailoverRules
         var manualPrimary = Disputes.FindManualPrimary(live);
         var hasOrphanedProcess = live.Replicas.Any(live.FollowsOrphanedPrimary);
         var hasRivalPrimary = manualPrimary is not null || hasOrphanedProcess || Disputes.IsDisputed(live);
+        if (!hasRivalPrimary && DecideRestartedPrimaryReplacement(context) is { } replacement)
+        {
+            return replacement;
+        }
+
         if (!hasRivalPrimary && (live.HasPrimary || context.IsBootstrapping))
         {
             return null;
@@ -36,6 +41,34 @@ internal static class FailoverRules
             : context.DecideWaitForMember(actingPrimary);
     }
 
+    /// <summary>
+    /// A restarted primary accepts writes only when it has loaded its files and a replica has copied them. Promoting a replica is quicker,
+    /// unless it needs an approval or cannot run. Replicas that follow a loaded primary have begun their copy, or begin it within a second.
+    /// </summary>
+    private static Act? DecideRestartedPrimaryReplacement(PlanningContext context)
+    {
+        var live = context.Live;
+        if (live.Primary.Server is not { AwaitsFirstReplica: true } primary || live.IsPrimaryAhead)
+        {
+            return null;
+        }
+
+        var replicas = live.Replicas.ToList();
+        var mayPreferPromotion = live.FailedStep != nameof(FailOver) && replicas.Exists(member => member.Server?.Follows == member.Index);
+        var mayHearEarlierProcess = replicas.Exists(member =>
+            member.Server is { IsLinked: true } server && server.Silence < live.FailoverSilence
+        );
+        var successor = RankMembersWithData(live).Find(replicas.Contains);
+        if (!(primary.IsLoading || mayPreferPromotion) || mayHearEarlierProcess || successor is not { IsUnfitForPromotion: false })
+        {
+            return null;
+        }
+
+        var failover = new FailOver(successor.Index);
+        var isProvablyBest = !failover.HasLiveLinks(live) && FindApprovalReason(context, replicas, successor) is null;
+        return isProvablyBest && context.MayRun(failover) ? new Act(failover) : null;
+    }
+
     private static Decision<ValkeyStep>? DecideSuccessor(PlanningContext context, MemberLive? manualPrimary, bool hasOrphanedProcess)
     {
         var rankedMembers = RankMembersWithData(context.Live);
@@ -46,7 +79,8 @@ internal static class FailoverRules
 
         var bestMember = rankedMembers[0];
         var candidates = rankedMembers.FindAll(member => member.IsUnfitForPromotion == bestMember.IsUnfitForPromotion);
-        var approvalReason = DescribeRivalPrimary(context, manualPrimary, hasOrphanedProcess) ?? FindApprovalReason(context, bestMember);
+        var approvalReason = DescribeRivalPrimary(context, manualPrimary, hasOrphanedProcess)
+            ?? FindApprovalReason(context, ListContenders(context), bestMember);
         bool MayPromote(MemberLive member) => approvalReason is null || DecidePromotionApproval(context, member, approvalReason) is null;
         var successor = candidates.Find(MayPromote);
         if (successor is null)
@@ -59,11 +93,9 @@ internal static class FailoverRules
 
         // The next pass chooses again, from offsets that can no longer change. A member that already serves needs its replicas, and
         // ending live links would change the state that the user has approved.
-        var detachment = new DetachReplicas(successor.Index);
-        var hasLiveLinks = hasOrphanedProcess || successor.Server is { IsPrimary: true } or { HasContact: true };
-        var mustKeepLinks = approvalReason is not null && hasLiveLinks;
-        var canFailOverNow = mustKeepLinks || detachment.ListWrites(context.Live).IsEmpty;
-        return canFailOverNow ? new Act(new FailOver(successor.Index)) : new Act(detachment);
+        var (detachment, failover) = (new DetachReplicas(successor.Index), new FailOver(successor.Index));
+        var mustEndLinks = approvalReason is null && failover.HasLiveLinks(context.Live) && !detachment.ListWrites(context.Live).IsEmpty;
+        return mustEndLinks ? new Act(detachment) : new Act(failover);
     }
 
     private static string? DescribeRivalPrimary(PlanningContext context, MemberLive? manualPrimary, bool hasOrphanedProcess)
@@ -117,7 +149,7 @@ internal static class FailoverRules
             return isUnresponsiveTooLong;
         }
 
-        var hasPrimaryTerminated = primary.Pod is not { IsRunning: true } || HasDeletedPrimaryExited(live, primary);
+        var hasPrimaryTerminated = primary.Pod is not { IsRunning: true } || HasPrimaryExited(live, primary);
 
         // The silence of a replica without a link proves nothing either, because it may be waiting for its copy. A new leader has no timer
         // of its own, so it trusts a replica that has had a link and now cannot even connect, if Kubernetes also reports a failure.
@@ -127,12 +159,9 @@ internal static class FailoverRules
         return hasPrimaryTerminated || isSilenceConfirmed;
     }
 
-    /// <summary>
-    /// The kubelet reports an exit late, and does not restart the container of a deleted pod. If other pods terminate too, a promotion
-    /// would probably be interrupted.
-    /// </summary>
-    private static bool HasDeletedPrimaryExited(ValkeyLive live, MemberLive primary) =>
-        primary is { Pod.IsTerminating: true, HasExited: true } && live.Replicas.All(member => member.Pod is { IsTerminating: false });
+    /// <summary>The kubelet reports an exit late. If other pods terminate too, a promotion would probably be interrupted.</summary>
+    private static bool HasPrimaryExited(ValkeyLive live, MemberLive primary) =>
+        primary.HasExited && live.Replicas.All(member => member.Pod is { IsTerminating: false });
 
     /// <summary>Returns the members with data. The order is meaningful only within one replication stream.</summary>
     private static List<MemberLive> RankMembersWithData(ValkeyLive live)
@@ -179,8 +208,7 @@ internal static class FailoverRules
     private static string DescribeCandidate(PlanningContext context, MemberLive member) =>
         $"{context.GetName(member)} ({Plural.Format(member.Server!.Keys, "key")})";
 
-    /// <summary>Returns the reason why the failover needs an approval, or null if the candidate is provably the best.</summary>
-    private static string? FindApprovalReason(PlanningContext context, MemberLive bestCandidate)
+    private static List<MemberLive> ListContenders(PlanningContext context)
     {
         // A primary that returned with data but without its role may be ahead of all replicas.
         var live = context.Live;
@@ -191,6 +219,12 @@ internal static class FailoverRules
             contenders.RemoveAll(HasNoData);
         }
 
+        return contenders;
+    }
+
+    /// <summary>Returns the reason why the failover needs an approval, or null if the candidate is provably the best.</summary>
+    private static string? FindApprovalReason(PlanningContext context, List<MemberLive> contenders, MemberLive bestCandidate)
+    {
         var isManual = context.AcceptedSpec.HasManualFailover || context.Desired.Spec.HasManualFailover;
         var manualModeReason = isManual ? "failover.mode is Manual" : null;
         return FindOffsetUncertainty(context, contenders, bestCandidate) ?? FindWriteLossRisk(context, bestCandidate) ?? manualModeReason;
@@ -243,7 +277,7 @@ internal static class FailoverRules
     private static bool HasEphemeralPrimaryLostData(PlanningContext context) =>
         context.AcceptedSpec.Storage is MemberStorage.Ephemeral && HasNoData(context.Live.Primary);
 
-    private static bool HasNoData(MemberLive member) =>
+    public static bool HasNoData(MemberLive member) =>
         member.Server is { Keys: 0, Offset: null, IsLinked: false, IsCopying: false, IsLoading: false };
 
     private static Decision<ValkeyStep> DecideEmptyStart(PlanningContext context)

@@ -124,6 +124,7 @@ internal static class ValkeyModel
             Write.SetRole { Follows: var follows } => server with
             {
                 Follows = follows,
+                AwaitsFirstReplica = false,
                 IsLinked = server.IsLinked && server.Follows == follows,
                 IsUnconnected = false,
                 IsDialing = false,

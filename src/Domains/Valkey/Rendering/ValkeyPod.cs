@@ -78,7 +78,7 @@ internal static class ValkeyPod
             return;
         }
 
-        var container = RenderContainer(ValkeyNames.RestoreContainer, "restore.sh", spec, mountedVolume: "backup");
+        var container = RenderContainer(ValkeyNames.RestoreContainer, RenderCommand("restore.sh"), spec, mountedVolume: "backup");
         container.Env =
         [
             new() { Name = ValkeyNames.RestoreClaimVariable, Value = restore.Claim },
@@ -109,7 +109,7 @@ internal static class ValkeyPod
     private static V1Container[] RenderDownloadContainers(ValkeyDesired desired, ValkeySpec spec, RestoreSource restoreSource)
     {
         const string File = "/data/temp-download.rdb";
-        var restoreContainer = RenderContainer(ValkeyNames.RestoreContainer, "restore.sh", spec, mountedVolume: "config");
+        var restoreContainer = RenderContainer(ValkeyNames.RestoreContainer, RenderCommand("restore.sh"), spec, mountedVolume: "config");
         restoreContainer.Env =
         [
             new() { Name = ValkeyNames.RestoreClaimVariable, Value = $"{restoreSource}" },
@@ -143,7 +143,7 @@ internal static class ValkeyPod
     /// </summary>
     private static V1Container RenderServer(ValkeyNames names, ValkeySpec spec, int memberIndex)
     {
-        var container = RenderContainer(ValkeyNames.Application, "start.sh", spec, mountedVolume: "config");
+        var container = RenderContainer(ValkeyNames.Application, RenderCommand("files.sh", "start.sh"), spec, mountedVolume: "config");
         var defaultUser = ValkeyUser.CreateDefault(spec, names);
         container.Ports = ListPorts(spec);
         container.Env =
@@ -178,7 +178,7 @@ internal static class ValkeyPod
 
         container.ReadinessProbe = new()
         {
-            Exec = new() { Command = RenderCommand("ready.sh") },
+            Exec = new() { Command = RenderCommand("files.sh", "ready.sh") },
             PeriodSeconds = 2,
             TimeoutSeconds = 3,
             FailureThreshold = 2,
@@ -186,12 +186,12 @@ internal static class ValkeyPod
         return container;
     }
 
-    private static V1Container RenderContainer(string name, string script, ValkeySpec spec, string mountedVolume) =>
+    private static V1Container RenderContainer(string name, List<string> command, ValkeySpec spec, string mountedVolume) =>
         new()
         {
             Name = name,
             Image = $"{spec.Repository}:{spec.Tag}",
-            Command = RenderCommand(script),
+            Command = command,
             Resources = MemberResources.Render(spec.Resources),
             SecurityContext = RenderSecurityContext(),
             TerminationMessagePolicy = "FallbackToLogsOnError",
@@ -252,7 +252,8 @@ internal static class ValkeyPod
             Protocol = "TCP",
         };
 
-    private static List<string> RenderCommand(string script) => ["/bin/sh", "-c", ManifestTemplate.ReadResource(typeof(ValkeyPod), script)];
+    private static List<string> RenderCommand(params string[] scripts) =>
+        ["/bin/sh", "-c", string.Concat(scripts.Select(script => ManifestTemplate.ReadResource(typeof(ValkeyPod), script)))];
 
     public static V1EnvVar RenderSecretVariable(string name, string secretName, string key) =>
         new()

@@ -11,11 +11,16 @@ run_client() {
   [ "$checks" -le 20 ] || kill $!
   wait
 }
+keep_primary_files
 info=$(run_client "$@" info persistence replication)
 case $info in
   *[!_]loading:1*) exit 1 ;;
   *role:*) ;;
   *) exit 1 ;;
+esac
+# A former primary that could continue from its offset has lost no write.
+case $info in
+  *aof_rewrite_in_progress:0*aof_rewrite_scheduled:0*master_link_status:up*) ! has_current_links || rm -rf /data/primary-files ;;
 esac
 # The start script has postponed the settings of the default user.
 if [ -e /data/temp-default-user ]; then

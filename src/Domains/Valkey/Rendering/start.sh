@@ -56,4 +56,5 @@ fi
 sync valkey.conf.new
 : >never-ready
 mv valkey.conf.new valkey.conf
+keep_primary_files || :
 exec valkey-server /data/valkey.conf

@@ -309,6 +309,10 @@ internal static class ValkeyReport
         var isCurrentCopy =
             member.Server is { Follows: ServerState.ImportedServer, IsLinked: true, HasSkippedCommands: false, HasDiskError: false };
         var isHealthy = (live.IsHealthy(member) || isCurrentCopy) && member.Server is { HasRewriteError: false };
+        var crash = member.Pod?.LastCrash;
+        var hasServed =
+            member == live.Primary ? live.Record!.Operation is not Operation.Bootstrap : crash is not null && !live.HasNothingToLose;
+        var hasLostData = hasServed && member.Server?.Follows == member.Index && FailoverRules.HasNoData(member);
         var detail = member.Server switch
         {
             null => member.Error ?? "not running",
@@ -318,6 +322,7 @@ internal static class ValkeyReport
             { IsLoading: true } => "loading its data",
             _ when isCurrentCopy => "replicating the imported server",
             { Follows: ServerState.ImportedServer } => "copying the imported server",
+            _ when hasLostData => crash is null ? "restarted without its data" : $"{crash.Cause}, and restarted without its data",
             { Follows: var follows } when follows == member.Index => "detached",
             _ when isHealthy => "healthy",
             _ => member.Pod?.SidecarError ?? "not synchronized or not ready",
@@ -331,6 +336,8 @@ internal static class ValkeyReport
         )
         {
             IsResponsive = member.Server is not null || member.Reply is not null,
+            HasLostData = hasLostData,
+            LastCrash = crash,
             AwaitsReadiness = isHealthy && member.Pod is { IsReady: false },
             Figures = member.Server is { } server ? ListFigures(server) : [],
         };

@@ -2,8 +2,15 @@ namespace GitOpsOperator.Domains.Valkey.Steps;
 
 internal sealed record AttachReplica(int Index) : ValkeyStep
 {
-    public override StepDescription Describe(ValkeyLive liveBefore) =>
-        DescribeHarmless(liveBefore, Index, $"attach {liveBefore.Names.GetMember(Index)} to the primary", isMinor: true);
+    public override StepDescription Describe(ValkeyLive liveBefore)
+    {
+        var loss = FormerPrimary.DescribeUnreplicatedWrites(liveBefore, liveBefore.Slots[Index], liveBefore.Primary.Server!);
+        var sentence = $"attach {liveBefore.Names.GetMember(Index)} to the primary";
+        return DescribeHarmless(liveBefore, Index, sentence, isMinor: loss is null) with
+        {
+            Warning = loss is null ? null : new("UnreplicatedWrites", loss),
+        };
+    }
 
     public override ImmutableArray<Write> ListWrites(ValkeyLive live) =>
         [

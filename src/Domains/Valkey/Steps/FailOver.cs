@@ -13,16 +13,32 @@ internal sealed record FailOver(int Index) : ValkeyStep
                 Sentence = $"fail over from {liveBefore.Names.GetMember(liveBefore.Primary.Index)} to {liveBefore.Names.GetMember(Index)}",
             };
 
+    /// <summary>Returns true if the candidate still serves or replicates, or a process of the primary has outlived its pod.</summary>
+    public bool HasLiveLinks(ValkeyLive live) =>
+        live.Replicas.Any(live.FollowsOrphanedPrimary) || live.Slots[Index].Server is { IsPrimary: true } or { HasContact: true };
+
     /// <summary>The first writes change nothing. They fail early if the member or the Service cannot be updated.</summary>
     public override ImmutableArray<Write> ListWrites(ValkeyLive live)
     {
         Write[] serviceWriteCheck = live.Routed == live.Primary.Index ? [new Write.Apply(new(ObjectType.ClientService))] : [];
+        var detachments = HasLiveLinks(live) ? ListRivalDetachments(live) : ListConfirmedDetachments(live);
+        return [new Write.SetFence(Index, live.Record!.IsFenced), .. serviceWriteCheck, .. detachments, .. Promotion.ListWrites(live)];
+    }
 
-        // Afterwards, a process that has outlived the primary's pod reaches at most the new primary, which gets its last writes.
-        var detachments = live
+    /// <summary>Afterwards, a process that has outlived the primary's pod reaches at most the new primary, which gets its last writes.</summary>
+    private IEnumerable<Write> ListRivalDetachments(ValkeyLive live) =>
+        live
             .Replicas.Where(member => member.Index != Index && member.Server is { HasContact: true })
             .Where(member => member.Server!.Follows != Index || live.FollowsOrphanedPrimary(member))
             .Select(member => new Write.SetRole(member.Index, Follows: member.Index));
-        return [new Write.SetFence(Index, live.Record!.IsFenced), .. serviceWriteCheck, .. detachments, .. Promotion.ListWrites(live)];
+
+    /// <summary>
+    /// Detached replicas depend on the operator, so the promotion follows without another observation. If a replica has received writes in
+    /// the meantime, the step fails, and the next pass chooses from offsets that can no longer change.
+    /// </summary>
+    private IEnumerable<Write> ListConfirmedDetachments(ValkeyLive live)
+    {
+        var detachments = new DetachReplicas(Index).ListWrites(live);
+        return [.. detachments, .. detachments.OfType<Write.SetRole>().Select(write => new Write.ConfirmOffset(write.Index))];
     }
 }

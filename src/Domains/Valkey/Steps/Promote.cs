@@ -45,7 +45,14 @@ internal sealed record Promote(int Index, bool IsFailover = false) : ValkeyStep
             ? "the new primary has no keys, so the cluster has started empty"
             : $"failed over to {live.Names.GetMember(Index)}. Writes that did not reach the new primary are lost";
         var exceedsMaxMemory = server is { Settings: { } settings } && server.UsedMemory > settings.GetMaxMemory();
-        return exceedsMaxMemory ? $"{loss}. Its data exceeds its maxmemory, so it evicts keys or rejects writes" : loss;
+        var memoryNote = exceedsMaxMemory ? ". Its data exceeds its maxmemory, so it evicts keys or rejects writes" : "";
+        var formerPrimaryNotes =
+            from member in live.Members
+            where member.Index != Index && server is not null
+            let note = FormerPrimary.DescribeUnreplicatedWrites(live, member, server!)
+            where note is not null
+            select $". The {note}";
+        return loss + memoryNote + string.Concat(formerPrimaryNotes);
     }
 
     public override ImmutableArray<Write> ListWrites(ValkeyLive live)
@@ -64,17 +71,22 @@ internal sealed record Promote(int Index, bool IsFailover = false) : ValkeyStep
             IsPrimaryAhead = live.Record.IsPrimaryAhead && Index == live.Record.Primary,
         };
 
+        var otherMembers = live.Members.Where(member => member.Index != Index).ToList();
+        Write Attach(MemberLive member) => new Write.SetRole(member.Index, Index) { IsOptional = true };
         return
         [
             .. RouteReads.ListWritesBeforePromotion(live.Slots[Index], isUrgent: true),
             new Write.Store(record),
             new Write.SetRole(Index, Follows: null),
             new Write.Route(),
+            // With a replica, clients can write even if the operator fails now.
+            .. otherMembers.Where(member => member.Server is { IsLoading: false, IsPrimary: false }).Select(Attach),
             new Write.Store(record with { Operation = null }),
-            // Writes need a replica, and the next observation may wait for the failed primary.
-            .. from member in live.Members
-            where member.Index != Index && member.Server is { IsLoading: false }
-            select new Write.SetRole(member.Index, Index) { IsOptional = true },
+            .. otherMembers.Where(member => member.Server is { IsLoading: false, IsPrimary: true }).Select(Attach),
+            // A loading server accepts no role, and its clients would wait for it.
+            .. from member in otherMembers
+            where member.Server is { IsLoading: true, IsPrimary: true }
+            select new Write.Disconnect(member.Index) { IsOptional = true },
         ];
     }
 }

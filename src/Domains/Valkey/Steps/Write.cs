@@ -40,6 +40,9 @@ internal closed record Write
     /// <summary>Sets the role and the recorded fence, and stores both on the volume. See <see cref="ServerState.Follows"/>.</summary>
     public sealed record SetRole(int Index, int? Follows) : ToServer(Index);
 
+    /// <summary>Changes nothing, and fails unless the server still has the observed replication ID and offset.</summary>
+    public sealed record ConfirmOffset(int Index) : ToServer(Index);
+
     /// <summary>Sets the fence and stores it on the volume.</summary>
     public sealed record SetFence(int Index, bool IsFenced) : ToServer(Index);
 

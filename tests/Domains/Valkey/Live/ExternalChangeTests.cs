@@ -91,7 +91,7 @@ public sealed class ExternalChangeTests
         var rejected = Healthy with { FailedStep = nameof(DeleteObject) };
 
         Assert.True(deletion.Decide(rejected) is Decision<ValkeyStep>.Act(DeleteObject));
-        Assert.True(deletion.Decide(LosePrimary(rejected)) is Decision<ValkeyStep>.Act(DetachReplicas));
+        Assert.True(deletion.Decide(LosePrimary(rejected)) is Decision<ValkeyStep>.Act(FailOver));
     }
 
     [Fact]

@@ -78,7 +78,19 @@ public sealed partial class ServerContractTests
         var desired = ValkeyTestStates.Desire();
         var live = ValkeyTestStates.Converge(desired).WithServer(0, _ => state);
         Assert.Equal("loading its data", ValkeyReport.Create(desired, live, desired.Decide(live), note: null).Members[0].Detail);
-        Assert.NotEmpty((await restarted.SendAsync(["CONFIG", "GET", .. ServerSettings.Names], Token)).ToDictionary());
-        Assert.NotEmpty((string[])(await restarted.SendAsync(["ACL", "LIST"], Token))!);
+        Assert.True(state.AwaitsFirstReplica);
+        for (var count = 0; count < 5; count++)
+        {
+            using var query = await ServerConnection.OpenAsync(
+                connections: null,
+                new("127.0.0.1", port),
+                user: null,
+                password: null,
+                Token
+            );
+            Assert.NotEmpty((await query.SendAsync(["CONFIG", "GET", .. ServerSettings.Names], Token)).ToDictionary());
+            await WaitAsync(query, _ => true);
+            Assert.NotEmpty((string[])(await query.SendAsync(["ACL", "LIST"], Token))!);
+        }
     }
 }

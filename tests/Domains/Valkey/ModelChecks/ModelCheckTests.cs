@@ -20,6 +20,8 @@ public sealed class ModelCheckTests(ITestOutputHelper output)
     [InlineData(Safeguard.Fence, "two primaries accept writes")]
     [InlineData(Safeguard.UnknownIsNotStale, "a write was lost")]
     [InlineData(Safeguard.Reconnection, "the cluster cannot converge")]
+    [InlineData(Safeguard.OffsetConfirmation, "a write was lost")]
+    [InlineData(Safeguard.RestartDetection, "a restarted primary delays writes")]
     public void Check_fails_without_a_safeguard(Safeguard removed, string violation) => Assert.Equal(violation, Search(removed, faults: 1));
 
     [Theory]
@@ -119,6 +121,10 @@ public sealed class ModelCheckTests(ITestOutputHelper output)
                     ("recover", index),
                     world.With(index, world[index] with { IsDown = false, IsIsolated = false, IsTerminating = false })
                 );
+            }
+            else if (world[index].IsLoading)
+            {
+                yield return (("load", index), world.With(index, world[index] with { IsLoading = false }));
             }
             else if (world.Synchronize(index) is { } next)
             {

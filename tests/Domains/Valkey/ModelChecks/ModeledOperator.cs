@@ -30,7 +30,9 @@ internal sealed class ModeledOperator(Safeguard removed, ValkeyRefusal? refusal)
     }
 
     public static World Abandon(World world) =>
-        World.Indexes.Aggregate(world with { Pending = 0 }, (next, index) => next.With(index, next[index] with { HasRestarted = false }));
+        World.Indexes.Aggregate(world with { Pending = 0 }, (next, index) =>
+            next.With(index, next[index] with { HasRestarted = false, HasAdvanced = false })
+        );
 
     /// <summary>Decides on a step, or sends its next write. The user grants every approval that the operator requests.</summary>
     public (object Action, World Next) Proceed(World world)
@@ -42,7 +44,7 @@ internal sealed class ModeledOperator(Safeguard removed, ValkeyRefusal? refusal)
         }
 
         var (write, rest) = _pending[world.Pending];
-        var next = Send(world, write);
+        var next = Send(world, write) ?? (write.IsOptional ? world : null);
         return (write, next is null || rest == 0 ? Abandon(next ?? world) : next with { Pending = rest });
     }
 
@@ -57,6 +59,8 @@ internal sealed class ModeledOperator(Safeguard removed, ValkeyRefusal? refusal)
             Write.Apply => world,
             Write.DeletePod(var index) => world.With(index, world[index] with { IsOutdated = false }).Kill(index),
             Write.ToServer(var index) when world[index] is { IsReachable: false } or { HasRestarted: true } => null,
+            Write.SetRole(var index, _) when world[index].IsLoading => null,
+            Write.ConfirmOffset(var index) => world[index].HasAdvanced && removed != Safeguard.OffsetConfirmation ? null : world,
             Write.SetRole(var index, var follows) => world
                 .With(
                     index,
@@ -118,7 +122,7 @@ internal sealed class ModeledOperator(Safeguard removed, ValkeyRefusal? refusal)
             world.RefusesWrites ? refusal!.Decide(desired, live) : desired.Decide(live);
 
         var decision = DecideFor(Desired);
-        var violation = world.RefusesWrites ? refusal!.FindViolation(Desired, live, reference, decision) : null;
+        var violation = world.RefusesWrites ? refusal!.FindViolation(Desired, live, reference, decision) : FindDelay(world, decision);
         var digest = decision.Blocker.FindChoice();
         var writes = ((digest is null ? decision : DecideFor(Desired.Approve(digest))) as Decision<ValkeyStep>.Act)?.Step.ListWrites(live)
             ?? [];
@@ -132,6 +136,13 @@ internal sealed class ModeledOperator(Safeguard removed, ValkeyRefusal? refusal)
             violation
         );
     }
+
+    private string? FindDelay(World world, Decision<ValkeyStep> decision) =>
+        _records[world.Record] is { Operation: null, IsFenced: true, IsPrimaryAhead: false, IsDisputed: false } record
+        && world.CanReplaceRestartedPrimary(record.Primary)
+        && decision is not Decision<ValkeyStep>.Act(FailOver or WriteRecord)
+            ? "a restarted primary delays writes"
+            : null;
 
     private int Prepend(int rest, Write write)
     {
@@ -168,6 +179,8 @@ internal sealed class ModeledOperator(Safeguard removed, ValkeyRefusal? refusal)
             History = removed == Safeguard.UnknownIsNotStale ? "" : $"{node.History}",
             Offset = node.HasOffset ? keys : null,
             Keys = keys,
+            IsLoading = node.IsLoading,
+            AwaitsFirstReplica = node.AwaitsFirstReplica && removed != Safeguard.RestartDetection,
             IsFenced = node.IsFenced,
             HasStrandedClients = node is { HasClients: true, Follows: not null },
         };
@@ -184,7 +197,9 @@ internal sealed class ModeledOperator(Safeguard removed, ValkeyRefusal? refusal)
             {
                 IsRunning = !node.IsDown || node.IsTerminating,
                 IsTerminating = node.IsTerminating,
-                IsReady = !node.IsDown && (node.IsLinked || (node.Follows is null && (hasReplica || !node.IsFenced))),
+                IsReady =
+                    node is { IsDown: false, IsLoading: false }
+                    && (node.IsLinked || (node.Follows is null && (hasReplica || !node.IsFenced))),
                 IsRestartDue = node.IsOutdated,
             },
         };

@@ -10,6 +10,8 @@ public enum Safeguard
     Fence,
     UnknownIsNotStale,
     Reconnection,
+    OffsetConfirmation,
+    RestartDetection,
 }
 
 /// <summary>The true state of a member. <c>Data</c> has one bit for each write, and bit 0 is the initial data.</summary>
@@ -34,6 +36,14 @@ internal readonly record struct Node(int? Follows, int? StoredRole)
 
     /// <summary>True if the process has restarted since the operator decided on its current step.</summary>
     public bool HasRestarted { get; init; }
+
+    /// <summary>True if the replica has received other data since the operator decided on its current step.</summary>
+    public bool HasAdvanced { get; init; }
+
+    /// <summary>True while a restarted primary loads its files. It responds, but serves no replica and accepts no role.</summary>
+    public bool IsLoading { get; init; }
+
+    public bool AwaitsFirstReplica { get; init; }
 
     public bool IsReachable => !IsDown && !IsIsolated;
 }
@@ -91,6 +101,7 @@ internal sealed record World(Node First, Node Second, Node Third, int Record, in
                 {
                     Follows = follows,
                     IsDialing = false,
+                    AwaitsFirstReplica = false,
                     History = follows is null ? FindUnusedHistory(index) : this[index].History,
                 }
             );
@@ -101,6 +112,9 @@ internal sealed record World(Node First, Node Second, Node Third, int Record, in
             this[index] with
             {
                 IsDown = true,
+                IsLoading = this[index].StoredRole is null,
+                AwaitsFirstReplica = this[index].StoredRole is null,
+                HasAdvanced = false,
                 IsDialing = false,
                 Run = this[index].Run + 1,
                 Follows = this[index].StoredRole,
@@ -121,15 +135,38 @@ internal sealed record World(Node First, Node Second, Node Third, int Record, in
     public World? Synchronize(int index) =>
         this[index] is { IsReachable: true, IsDialing: false, Follows: { } source } replica
         && source != index
-        && this[source] is { IsReachable: true } and ({ Follows: null } or { IsLinked: true })
-            ? With(source, this[source] with { HasOffset = true })
-                .With(index, replica with { IsLinked = true, HasOffset = true, Data = this[source].Data, History = this[source].History })
+        && this[source] is { IsReachable: true, IsLoading: false } and ({ Follows: null } or { IsLinked: true })
+            ? With(source, this[source] with { HasOffset = true, AwaitsFirstReplica = false })
+                .With(
+                    index,
+                    replica with
+                    {
+                        IsLinked = true,
+                        HasOffset = true,
+                        Data = this[source].Data,
+                        History = this[source].History,
+                        HasAdvanced =
+                            replica.HasAdvanced
+                            || (Pending != 0 && (replica.Data, replica.History) != (this[source].Data, this[source].History)),
+                    }
+                )
             : null;
 
     public bool IsWritable(int index, Safeguard removed) =>
-        this[index] is { IsDown: false, Follows: null } node
+        this[index] is { IsDown: false, IsLoading: false, Follows: null } node
         && (node.HasClients || Routed == index)
         && (!node.IsFenced || removed == Safeguard.Fence || Indexes.Any(other => this[other].IsLinked && this[other].Follows == index));
+
+    /// <summary>Returns true if only a promotion can resume writes without a full copy, and both replicas are fit for it.</summary>
+    public bool CanReplaceRestartedPrimary(int primary)
+    {
+        var replicas = Indexes.Where(index => index != primary).ToList();
+        return Routed == primary
+            && this[primary] is { IsReachable: true, AwaitsFirstReplica: true }
+            && (this[primary].IsLoading || replicas.TrueForAll(index => this[index].Follows == index))
+            && replicas.TrueForAll(index => this[index] is { IsReachable: true, IsLinked: false, HasOffset: true, Follows: not null })
+            && this[replicas[0]].History == this[replicas[1]].History;
+    }
 
     public string? FindViolation(Safeguard removed)
     {

@@ -105,7 +105,7 @@ public sealed class CombinedFaultTests
 
         Assert.IsType<Decision<ValkeyStep>.Progress>(Desire().Decide(timers.AddTimedFacts(live)));
         time.Elapsed = Healthy.Record!.Spec.FailoverDelay;
-        Assert.True(Desire().Decide(timers.AddTimedFacts(live)) is Decision<ValkeyStep>.Act(DetachReplicas));
+        Assert.True(Desire().Decide(timers.AddTimedFacts(live)) is Decision<ValkeyStep>.Act(FailOver));
 
         static ServerState Unlink(ServerState server) => server with { IsLinked = false };
     }

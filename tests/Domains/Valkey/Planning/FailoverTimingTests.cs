@@ -83,6 +83,10 @@ public sealed class FailoverTimingTests
         Assert.False(FailsOver(Desire(), Disconnect(Delete(exited, index: 1))));
     }
 
+    [Fact]
+    public void Crashed_primary_is_replaced_before_the_kubelet_reports_it() =>
+        Assert.True(FailsOver(Desire(), Disconnect(Silence(Healthy, 0)).WithMember(0, member => member with { HasExited = true })));
+
     [Theory]
     [InlineData(true, false, true)]
     [InlineData(true, true, false)]
@@ -97,7 +101,7 @@ public sealed class FailoverTimingTests
     }
 
     private bool FailsOver(ValkeyDesired desired, ValkeyLive live) =>
-        desired.Decide(_timers.AddTimedFacts(live)) is Decision<ValkeyStep>.Act(DetachReplicas);
+        desired.Decide(_timers.AddTimedFacts(live)) is Decision<ValkeyStep>.Act(FailOver or DetachReplicas);
 
     private static ValkeyLive Silence(ValkeyLive live, int seconds) =>
         ChangeReplicas(live.WithServer(0, _ => null), server => server with { Silence = TimeSpan.FromSeconds(seconds) });

@@ -44,7 +44,7 @@ public sealed class ResumptionTests
         var requested = Run(Deletion, Healthy).First(pass => pass.Decision is Decision<ValkeyStep>.Act(DeleteObject)).Live;
         var live = LosePrimary(requested).WithMember(0, member => member with { Pod = null });
 
-        Assert.True(ValkeyPlanner.DecideRepair(new(Deletion, live)) is Decision<ValkeyStep>.Act(DetachReplicas));
+        Assert.True(ValkeyPlanner.DecideRepair(new(Deletion, live)) is Decision<ValkeyStep>.Act(FailOver));
     }
 
     [Fact]

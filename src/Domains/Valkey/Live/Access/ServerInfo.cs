@@ -40,6 +40,8 @@ internal sealed class ServerInfo(string text)
         var databases = Databases.ToList();
         var millisecondsAboveMaxMemory = ParseNumber(this["current_eviction_exceeded_time"]);
         var uncountedMemory = ParseNumber(this["mem_not_counted_for_evict"]) ?? 0;
+        var promotionOffset = ParseNumber(this["second_repl_offset"]);
+        var hasNeverReplicated = this["repl_backlog_active"] == "0" && this["total_net_repl_output_bytes"] == "0" && promotionOffset < 0;
         var upstreamIndex = IsPrimary ? (int?)null : FindUpstreamIndex(names, memberIndex, import);
         return new(RunId, upstreamIndex, ParseVersion(this["valkey_version"]))
         {
@@ -51,6 +53,8 @@ internal sealed class ServerInfo(string text)
             Silence = GetTimeSincePrimaryContact(isLinked),
             History = this["master_replid"] ?? RunId,
             Offset = hasOffset ? offset : null,
+            Predecessor = promotionOffset > 0 ? (this["master_replid2"] ?? "", promotionOffset.Value - 1) : null,
+            AwaitsFirstReplica = IsPrimary && hasNeverReplicated,
             Keys = databases.Sum(database => ParseKeyCount(database.Statistics)),
             IsLoading = isLoading,
             IsCopying = this["master_sync_in_progress"] == "1",

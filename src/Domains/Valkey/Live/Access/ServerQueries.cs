@@ -49,7 +49,7 @@ internal sealed class ServerQueries(DomainServices services, KubernetesView view
 
             if (await RunWithDeadlineAsync(reply.WaitAsync, cancellationToken, ReplyDeadline) == 0)
             {
-                throw new EndOfStreamException("the server has closed the connection");
+                throw new EndOfStreamException("the process has exited");
             }
         }
     }

@@ -66,6 +66,8 @@ internal sealed class MemberReader(DomainServices services, KubernetesView view)
                 WritesNoFiles = FindVariable(pod, ValkeyNames.NoFilesVariable) is not null,
                 ForgetsUsers = !StartScriptContains(pod, "stored_users"),
                 ResetsDefaultUser = !StartScriptContains(pod, "default_user"),
+                DiscardsFormerFiles = !StartScriptContains(pod, "former-primary"),
+                LastCrash = Crash.FindLast(pod, serverStatus),
                 IsTerminating = pod.DeletionTimestamp() is not null,
                 IsStranded =
                     PodMessages.IsNodeUnresponsive(pod) || pod.DeletionTimestamp() < services.Time.GetUtcNow().UtcDateTime - DeletionLimit,

@@ -46,6 +46,7 @@ internal sealed class ServerWriter(DomainServices services, ServerQueries querie
                 cancellationToken
             ),
 
+            Write.ConfirmOffset => ConfirmOffsetAsync(write.Index, cancellationToken),
             Write.SetSettings { Settings: var settings } => SetSettingsAsync(write.Index, settings, cancellationToken),
             Write.SetAccess => SetUsersAsync(live.Slots[write.Index], record.Spec, cancellationToken),
             Write.HandOver { Target: var targetIndex } => HandOverAsync(write.Index, targetIndex, cancellationToken),
@@ -83,6 +84,20 @@ internal sealed class ServerWriter(DomainServices services, ServerQueries querie
             [CreateCredentialsCommand("", password ?? ""), ["REPLICAOF", importSource.Host, $"{importSource.Port}"]],
             cancellationToken
         );
+    }
+
+    private async Task ConfirmOffsetAsync(int memberIndex, CancellationToken cancellationToken)
+    {
+        var observed = live.Slots[memberIndex].Server!;
+        var current = (await _connectionByIndex[memberIndex].ReadInfoAsync(cancellationToken)).ToState(
+            live.Names,
+            memberIndex,
+            import: null
+        );
+        if ((current.History, current.Offset) != (observed.History, observed.Offset))
+        {
+            throw new IOException($"the offset of {live.Names.GetMember(memberIndex)} has changed since the observation");
+        }
     }
 
     private async Task SetSettingsAsync(int memberIndex, ServerSettings settings, CancellationToken cancellationToken)
