@@ -65,6 +65,23 @@ public sealed class ClusterRemovalAndLimitTests
     }
 
     [GitHubFact]
+    public async Task Removing_or_correcting_invalid_manifests_of_new_clusters_needs_no_approval()
+    {
+        await using var repository = await ReviewedRepository.StartAsync();
+        repository.Limit = 2;
+        string[] names = ["a", "b", "c"];
+        repository.Clusters.NeverCreated.UnionWith(names.Select(name => new ClusterKey("etcd", "default", name)));
+        repository.Git.Commit("More", [.. names.Select(name => ($"clusters/{name}.yaml", (string?)ReviewedRepository.Document(0, name)))]);
+        await repository.FollowAsync();
+        repository.Propose(7, files: [.. names.Select(name => ($"clusters/{name}.yaml", (string?)ReviewedRepository.Document(3, name)))]);
+        repository.Propose(8, files: [.. names.Select(name => ($"clusters/{name}.yaml", (string?)null))]);
+
+        await repository.PassAsync();
+
+        Assert.Equal(["success", "success"], repository.Forge.Statuses.Select(status => status.State));
+    }
+
+    [GitHubFact]
     public async Task Waves_lift_the_change_limit_and_the_comment_lists_their_order()
     {
         await using var repository = await ReviewedRepository.StartAsync();

@@ -46,6 +46,12 @@ internal sealed class ModeledLiveClusters : ILiveClusters
 
     public ImmutableArray<DriftFact> Drift { get; set; } = [];
 
+    public ImmutableArray<string> NewImages { get; set; } = [];
+
+    public HashSet<ClusterKey> NeverCreated { get; } = [];
+
+    public bool MayHaveExisted(ClusterKey cluster) => !NeverCreated.Contains(cluster);
+
     public int Plans { get; private set; }
 
     /// <summary>The source of the most recently planned manifest.</summary>

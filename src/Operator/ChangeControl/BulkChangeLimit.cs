@@ -21,13 +21,18 @@ internal sealed class BulkChangeLimit(int limit)
     /// <param name="changedManifests">The manifests that would change the spec of an existing cluster.</param>
     /// <param name="removedClusters">The managed clusters that no longer have a manifest.</param>
     /// <param name="approvals">The digests from the approval annotations of all manifests in the revision.</param>
+    /// <param name="mayHaveExisted">
+    /// A cluster that was never created is no removal. The digest still covers it, so that the digest depends on Git alone.
+    /// </param>
     public BulkRefusal? FindRefusal(
         IReadOnlyCollection<ClusterManifest> changedManifests,
         IReadOnlyCollection<ClusterKey> removedClusters,
-        IReadOnlyCollection<string> approvals
+        IReadOnlyCollection<string> approvals,
+        Func<ClusterKey, bool> mayHaveExisted
     )
     {
-        if (limit == 0 || changedManifests.Count + removedClusters.Count <= limit)
+        var removedCount = removedClusters.Count(mayHaveExisted);
+        if (limit == 0 || changedManifests.Count + removedCount <= limit)
         {
             return null;
         }
@@ -39,7 +44,7 @@ internal sealed class BulkChangeLimit(int limit)
         }
 
         return new(
-            $"{DescribeCounts(changedManifests.Count, removedClusters.Count)} at the same time, "
+            $"{DescribeCounts(changedManifests.Count, removedCount)} at the same time, "
                 + $"which exceeds the limit of {limit} (limits.clustersChangedAtOnce)",
             "The operator does not apply these changes without an approval. To approve them, "
                 + $"{ApprovalAdvice.DescribeForRepository(digest)}. "

@@ -130,6 +130,13 @@ internal sealed class ClusterSupervisor(
 
     private bool IsRunning(ClusterKey cluster) => _domains[cluster.Domain].ManagedClusters.ContainsKey(cluster);
 
+    /// <summary>Returns false if neither Kubernetes nor a report shows that the cluster has ever been created.</summary>
+    public bool MayHaveExisted(ClusterKey cluster) =>
+        _domains.GetValueOrDefault(cluster.Domain) is not { StaleView: null } domain
+        || domain is UnreadDomain
+        || domain.KnownOrigins.ContainsKey(cluster)
+        || reports.Find(cluster)?.Report.Uid is not null;
+
     public bool BelongsToAnotherShard(ClusterKey cluster) => !shard.Contains(cluster);
 
     /// <summary>Returns the last manifest that a cluster received from this process, or null if it has received none.</summary>

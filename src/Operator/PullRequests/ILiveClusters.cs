@@ -36,6 +36,9 @@ internal interface ILiveClusters
     /// <exception cref="IOException">The API server does not respond.</exception>
     Task<PlanInput<string>> ReadAdmittedRevisionAsync(CancellationToken cancellationToken);
 
+    /// <inheritdoc cref="ClusterSupervisor.MayHaveExisted"/>
+    bool MayHaveExisted(ClusterKey cluster) => true;
+
     /// <summary>Returns whether another shard manages the cluster. This shard has no status for the clusters of other shards.</summary>
     bool BelongsToAnotherShard(ClusterKey cluster);
 

@@ -43,6 +43,8 @@ internal sealed class LiveClusters(
 
     public bool BelongsToAnotherShard(ClusterKey cluster) => supervisor.BelongsToAnotherShard(cluster);
 
+    public bool MayHaveExisted(ClusterKey cluster) => supervisor.MayHaveExisted(cluster) || manifests?.MayHaveRecordedUid(cluster) == true;
+
     public string? AppliedRevision => state.Repositories[repository].Applied?.Revision;
 
     public async Task<PlanInput<string>> ReadAdmittedRevisionAsync(CancellationToken cancellationToken)

@@ -188,7 +188,8 @@ internal sealed partial class Reviewer(
                 change => change.Cluster,
                 change => change.RemovedEntryPath ?? change.Path
             ),
-            ChangesExistingCluster = manifest => existingClusterChanges.ContainsKey(manifest.Key),
+            ChangesExistingCluster = manifest => existingClusterChanges.ContainsKey(manifest.Key) && clusters.MayHaveExisted(manifest.Key),
+            MayHaveExisted = clusters.MayHaveExisted,
             Limit = limit,
             UsesWaves = waveReviewer.HasWaves,
         };

@@ -128,6 +128,9 @@ internal sealed class RepositoryManifests(
     public bool WasManaged(ClusterKey cluster) =>
         _statuses.Find(cluster) is not null || _statuses.FindReport(cluster) is { Phase: not ClusterPhase.Orphaned };
 
+    /// <summary>The UID on the status branch is the only trace of a cluster whose namespace was deleted.</summary>
+    public bool MayHaveRecordedUid(ClusterKey cluster) => Statuses.AbsenceReason is not null || _statuses.Find(cluster) is not null;
+
     public bool WasOrphaned(ClusterKey cluster) => _statuses.FindReport(cluster) is { Phase: ClusterPhase.Orphaned };
 
     /// <summary>Returns the files of a revision, or null if the revision is unusable.</summary>

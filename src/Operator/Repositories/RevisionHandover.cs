@@ -158,6 +158,7 @@ internal sealed class RevisionHandover(
             ),
             ManagedPaths = managedPaths,
             ChangesExistingCluster = manifest => !assignedKeys.Contains(manifest.Key) && clusters.WouldChangeCluster(manifest),
+            MayHaveExisted = cluster => clusters.MayHaveExisted(cluster) || manifestReader.MayHaveRecordedUid(cluster),
             Limit = limit,
         };
     }

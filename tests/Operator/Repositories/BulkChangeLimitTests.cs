@@ -191,6 +191,50 @@ public sealed partial class BulkChangeLimitTests : IDisposable
         Assert.Equal([false, true, false], ListSuperseded(domain));
     }
 
+    /// <summary>A valid manifest may never get a cluster either, for example because its namespace is missing.</summary>
+    [Theory]
+    [InlineData(0)]
+    [InlineData(3)]
+    [Tier(Tier.Test)]
+    public async Task Removed_manifests_of_clusters_that_never_existed_do_not_count(int size)
+    {
+        await using var world = Open(Running("d"));
+        Commit(("a", size, ""), ("b", size, ""), ("c", size, ""), ("d", 3, ""));
+        await world.PassAsync();
+
+        _repository.Commit("Revert", ("a.yaml", null), ("b.yaml", null), ("c.yaml", null));
+        Commit(("d", 5, ""));
+
+        Assert.Equal(["etcd/a let go", "etcd/b let go", "etcd/c let go", "etcd/d with size 5"], await world.PassAsync());
+        Assert.Empty(world.Errors);
+    }
+
+    [Fact]
+    public async Task Removed_manifests_of_lost_clusters_count()
+    {
+        var statuses = Names.ToImmutableDictionary(name => $"etcd/{name}", _ => new RecordedClusterStatus("uid", null));
+        await using var world = Open(new(), new(statuses));
+        Commit(("a", 3, ""), ("b", 3, ""), ("c", 3, ""), ("d", 3, ""));
+        await world.PassAsync();
+
+        _repository.Commit("A folder goes", ("a.yaml", null), ("b.yaml", null), ("c.yaml", null));
+
+        Assert.Equal(["etcd/a kept", "etcd/b kept", "etcd/c kept", "etcd/d with size 3"], await world.PassAsync());
+    }
+
+    [Fact]
+    public async Task Removed_invalid_manifests_of_running_clusters_count()
+    {
+        await using var world = Open(Running(Names));
+        Commit(("a", 0, ""), ("b", 0, ""), ("c", 0, ""), ("d", 0, ""), ("e", 3, ""));
+        await world.PassAsync();
+
+        _repository.Commit("A folder goes", ("a.yaml", null), ("b.yaml", null), ("c.yaml", null), ("d.yaml", null));
+        await world.PassAsync();
+
+        Assert.StartsWith("3 clusters were removed", world.Errors[0].Message, StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task Bulk_removal_is_held_even_after_a_restart()
     {
@@ -202,7 +246,7 @@ public sealed partial class BulkChangeLimitTests : IDisposable
         }
 
         _repository.Commit("A folder goes", ("a.yaml", null), ("b.yaml", null), ("c.yaml", null));
-        await using var second = Open(new(), records: records.Open());
+        await using var second = Open(Running(Names), records: records.Open());
 
         Assert.Equal(["etcd/a kept", "etcd/b kept", "etcd/c kept", "etcd/d with size 3"], await second.PassAsync());
     }
@@ -310,6 +354,17 @@ public sealed partial class BulkChangeLimitTests : IDisposable
                 ),
             ]
         );
+
+    private RecordingDomain Running(params string[] names)
+    {
+        var domain = new RecordingDomain();
+        foreach (var name in names)
+        {
+            domain.LiveOrigins[new("etcd", "default", name)] = new(_repository.FileUrl, $"{name}.yaml");
+        }
+
+        return domain;
+    }
 
     private FollowedRepository Open(RecordingDomain domain, RecordedClusterStatuses? statuses = null, RepositoryRecords? records = null) =>
         new(

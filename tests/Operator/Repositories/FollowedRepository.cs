@@ -26,6 +26,15 @@ internal sealed class OperatorIncarnation(RecordingDomain domain, params IReadOn
     /// <summary>The shard that this operator manages.</summary>
     public Shard Shard { get; init; } = Shard.Unsharded;
 
+    /// <summary>Simulates that each cluster that has received a manifest is running.</summary>
+    public void CreateClusters(string repositoryUrl)
+    {
+        foreach (var (cluster, manifest) in domain.Followed)
+        {
+            domain.LiveOrigins[cluster] = new(repositoryUrl, manifest.Entry.Path);
+        }
+    }
+
     public ValueTask DisposeAsync() => Clusters.DisposeAsync();
 }
 

@@ -194,6 +194,7 @@ public sealed class RemovedManifestTests : IDisposable
         await using var life = Life();
         await using var repository = new FollowedRepository("platform", _repository, life, limit: 2);
         await repository.PassAsync();
+        life.CreateClusters(_repository.FileUrl);
 
         _repository.Commit("A slip", ("a.yaml", null), ("b.yaml", null), ("c.yaml", null));
         Assert.Equal(["etcd/a kept", "etcd/b kept", "etcd/c kept", "etcd/d with size 1"], await repository.PassAsync());

@@ -87,6 +87,7 @@ public sealed class TruncatedFileTests : IDisposable
         await using var life = new OperatorIncarnation(new(), Scope);
         await using var repository = new FollowedRepository("platform", _git, life, limit: 1);
         await repository.PassAsync();
+        life.CreateClusters(_git.FileUrl);
 
         _git.Commit("Removal", ("fleet.yaml", A));
 

@@ -14,7 +14,7 @@ internal static class RevisionEvaluation
         var definedKeys = ListDefinedKeys(input);
         var pathsByRemovedCluster = FindRemovedClusters(input, definedKeys);
         var changedManifests = ownManifests.RemoveAll(manifest => !CountsTowardLimit(manifest, input));
-        var refusal = input.Limit?.FindRefusal(changedManifests, pathsByRemovedCluster.Keys, input.Approvals);
+        var refusal = input.Limit?.FindRefusal(changedManifests, pathsByRemovedCluster.Keys, input.Approvals, input.MayHaveExisted);
         var heldKeys = refusal is null ? [] : changedManifests.Select(manifest => manifest.Key);
         var bulkErrors = refusal is null ? [] : CreateBulkErrors(refusal, changedManifests, pathsByRemovedCluster);
         return new(

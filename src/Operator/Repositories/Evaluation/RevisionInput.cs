@@ -25,6 +25,9 @@ internal sealed record RevisionInput(ImmutableArray<ClusterManifest> Manifests, 
     /// <summary>Returns whether a manifest whose previous version is unknown changes an existing cluster.</summary>
     public Func<ClusterManifest, bool> ChangesExistingCluster { get; init; } = _ => false;
 
+    /// <inheritdoc cref="ClusterSupervisor.MayHaveExisted"/>
+    public Func<ClusterKey, bool> MayHaveExisted { get; init; } = _ => true;
+
     public BulkChangeLimit? Limit { get; init; }
 
     public bool UsesWaves { get; init; }
