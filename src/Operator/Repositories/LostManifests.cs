@@ -45,7 +45,9 @@ internal static class LostManifests
             var origin = findOrigin(cluster);
             if (revisionPaths.IsFullyRead(file) && !manifestPaths.Contains(file))
             {
-                yield return CreateEmptyFileError(cluster, file);
+                yield return FindWhyFileIsIgnored(file, findings) is { } reason
+                    ? CreateInvalidFileError(cluster, file, reason)
+                    : CreateEmptyFileError(cluster, file);
             }
             else if (FindTruncatedSource(cluster, sources, truncations, isReleased) is { } truncatedFile)
             {
@@ -101,16 +103,29 @@ internal static class LostManifests
         IReadOnlyCollection<string> sources,
         List<Finding> fileErrors,
         ImmutableArray<Finding> findings
-    )
-    {
-        if (fileErrors.Find(error => CoversFile(error, file)) is { } fileError)
-        {
-            return fileError;
-        }
+    ) =>
+        FindMainError(findings.Where(finding => finding.Location.Path == file))
+        ?? fileErrors.Find(error => CoversFile(error, file))
+        ?? FindMainError(findings.Where(finding => sources.Contains(finding.Location.Path)));
 
-        var errors = findings.Where(finding => finding.Severity == FindingSeverity.Error);
-        return errors.FirstOrDefault(error => error.Location.Path == file || sources.Contains(error.Location.Path));
+    /// <summary>A kind or an API group that is far from the correct one causes only a warning.</summary>
+    private static Finding? FindWhyFileIsIgnored(string file, ImmutableArray<Finding> findings)
+    {
+        var fileFindings = findings.Where(finding => finding.Location.Path == file).ToList();
+        return FindMainError(fileFindings)
+            ?? fileFindings.Find(finding => finding.IsOfUnknownManifest || finding.Rule == ManifestRules.OtherOperator.Id);
     }
+
+    /// <summary>An error that hides a manifest's identity comes first, because the other errors concern other clusters.</summary>
+    private static Finding? FindMainError(IEnumerable<Finding> findings) =>
+        findings
+            .Where(finding => finding.Severity == FindingSeverity.Error)
+            .GroupBy(error => error.Subject)
+            .Select(Finding.SelectMainError)
+            .MinBy(error => error.Subject is not null);
+
+    private static string DescribeCause(Finding cause) =>
+        cause.Field.Length == 0 ? $"{cause.Location}: {cause.Message}" : $"{cause.Location}: {cause.Field}: {cause.Message}";
 
     /// <summary>Finds clusters whose manifests may have moved to an unreadable file, for example during a rename.</summary>
     /// <param name="clusters">The previously managed clusters whose manifests this process has never read.</param>
@@ -120,7 +135,7 @@ internal static class LostManifests
         ImmutableArray<Finding> findings
     )
     {
-        if (findings.FirstOrDefault(finding => finding is { Severity: FindingSeverity.Error, Subject: null }) is not { } fileError)
+        if (FindMainError(findings.Where(finding => finding.Subject is null)) is not { } fileError)
         {
             return [];
         }
@@ -145,7 +160,7 @@ internal static class LostManifests
             new(cause.Location.Path, 1, 1),
             "",
             $"the manifest for {cluster} is missing and might be in this file, which cannot be read. "
-                + $"The cluster keeps its last accepted manifest. Correct the error at {cause.Location}: {cause.Message}",
+                + $"The cluster keeps its last accepted manifest. Correct the error at {DescribeCause(cause)}",
             RepositoryValidationRules.NothingDefined.Id,
             cluster
         );
@@ -179,7 +194,7 @@ internal static class LostManifests
             new(file, 1, 1),
             "",
             $"the file that defined {cluster} now has an error, so the cluster keeps its last accepted manifest. Correct the error at "
-                + $"{cause.Location}: {cause.Message}",
+                + DescribeCause(cause),
             RepositoryValidationRules.NothingDefined.Id,
             cluster
         );

@@ -223,11 +223,12 @@ public sealed class ManifestInterpreter(
         }
 
         var likelyKind = kinds.FirstOrDefault(kind => kind.Name == rawKindName) ?? kinds[0];
-        return ReadKind(manifest, allKindNames, versionAdvice: $"Use {likelyKind.ApiVersion}");
+        return ReadKind(manifest, allKindNames, likelyKind);
     }
 
-    private ManifestKind? ReadKind(Fields manifest, string[] allKindNames, string versionAdvice)
+    private ManifestKind? ReadKind(Fields manifest, string[] allKindNames, ManifestKind likelyKind)
     {
+        var versionAdvice = $"Use {likelyKind.ApiVersion}";
         var apiVersion = manifest.ReadText("apiVersion", versionAdvice);
         var suggestedKindNames = SuggestKindNames(apiVersion, allKindNames);
         var kindAdvice = $"Use one of {string.Join(", ", suggestedKindNames)}";
@@ -239,16 +240,17 @@ public sealed class ManifestInterpreter(
 
         if (apiVersion is null && !manifest.Has("apiVersion"))
         {
-            ReportMissingVersion(manifest, versionAdvice);
+            ReportMissingOrMisspelled(manifest, "apiVersion", versionAdvice);
         }
         else if (apiVersion is not null && IsWrongGroup(apiVersion, kindName))
         {
-            var message = $"{DisplayText.Quote(apiVersion)} is not in the API group {ManifestKind.Group}. {versionAdvice}";
+            var message =
+                $"{DisplayText.Quote(apiVersion)} is not in the API group {likelyKind.ApiGroup}. Did you mean \"{likelyKind.ApiVersion}\"?";
             manifest.AddError("apiVersion", message, ManifestRules.ApiGroup);
         }
         else if (kindName is null && !manifest.Has("kind"))
         {
-            manifest.ReportMissing("kind", kindAdvice);
+            ReportMissingOrMisspelled(manifest, "kind", kindAdvice);
         }
         else if (apiVersion is not null && kindName is not null)
         {
@@ -266,17 +268,17 @@ public sealed class ManifestInterpreter(
     }
 
     private bool IsWrongGroup(string apiVersion, string? kindName) =>
-        ManifestRecognizer.IsMisspelledGroup(apiVersion) || recognizer.IsOwnKindInBuiltInGroup(apiVersion, kindName ?? "");
+        ManifestRecognizer.IsMisspelledGroup(apiVersion) || recognizer.IsKindInWrongGroup(apiVersion, kindName ?? "");
 
-    private static void ReportMissingVersion(Fields manifest, string versionAdvice)
+    private static void ReportMissingOrMisspelled(Fields manifest, string name, string advice)
     {
-        manifest.ReportMissing("apiVersion", versionAdvice);
-        if (FindMisspelling(manifest.Mapping, "apiVersion") is { } misspelling)
+        manifest.ReportMissing(name, advice);
+        if (FindMisspelling(manifest.Mapping, name) is { } misspelling)
         {
             manifest.Findings.AddError(
                 misspelling.Key.Location,
                 manifest.GetPath(misspelling.Key.Text),
-                "unknown field. Did you mean \"apiVersion\"?",
+                $"unknown field. Did you mean \"{name}\"?",
                 ManifestRules.UnknownField
             );
         }

@@ -8,6 +8,8 @@ public sealed partial class ManifestRecognizer(ImmutableArray<ManifestKind> kind
 {
     /// <summary>The <c>apiVersion</c> of the Kubernetes core group, which includes the generic <c>List</c> kind.</summary>
     private const string CoreApiVersion = "v1";
+    private const int MaxComparedLength = 59;
+    private const int MaxTypoDistance = 2;
 
     private readonly ImmutableArray<string> _ownKindNames =
     [
@@ -25,7 +27,7 @@ public sealed partial class ManifestRecognizer(ImmutableArray<ManifestKind> kind
     /// </summary>
     public bool NeedsKind(string text) =>
         text.Contains("List", StringComparison.Ordinal)
-        || _ownKindNames.Any(name => text.Contains(name, StringComparison.Ordinal))
+        || kinds.Any(kind => text.Contains(kind.Name, StringComparison.Ordinal))
         || _relatedKinds.Any(related => text.Contains(related.Group, StringComparison.Ordinal));
 
     /// <summary>
@@ -72,7 +74,7 @@ public sealed partial class ManifestRecognizer(ImmutableArray<ManifestKind> kind
 
     private bool ConcernsOperator(string apiVersion, string kindName, IEnumerable<ManifestKind> groupKinds) =>
         IsList(apiVersion, kindName)
-        || IsOwnKindInBuiltInGroup(apiVersion, kindName)
+        || IsKindInWrongGroup(apiVersion, kindName)
         || groupKinds.Any(kind => IsKindNameOrTypo(kind, kindName));
 
     /// <summary>
@@ -143,8 +145,6 @@ public sealed partial class ManifestRecognizer(ImmutableArray<ManifestKind> kind
     /// <summary>If such manifests were ignored, the operator would silently treat the cluster as removed from Git.</summary>
     public static bool IsMisspelledGroup(string apiVersion)
     {
-        const int MaxComparedLength = 59;
-        const int MaxTypoDistance = 2;
         var group = GetGroup(apiVersion);
         if (group.Length > MaxComparedLength || group == ManifestKind.Group)
         {
@@ -160,7 +160,24 @@ public sealed partial class ManifestRecognizer(ImmutableArray<ManifestKind> kind
 
     public static string GetGroup(string apiVersion) => apiVersion.IndexOf('/') is >= 0 and var slash ? apiVersion[..slash] : apiVersion;
 
-    public bool IsOwnKindInBuiltInGroup(string apiVersion, string kind)
+    /// <summary>Returns true if a supported kind has an API group that no other project can have intended.</summary>
+    public bool IsKindInWrongGroup(string apiVersion, string kindName) =>
+        IsOwnKindInBuiltInGroup(apiVersion, kindName) || kinds.Any(kind => kind.Name == kindName && IsTypoOfGroup(apiVersion, kind));
+
+    /// <summary>A prefix is no typo, because Azure defines the same kinds in <c>azmonitoring.coreos.com</c>.</summary>
+    private static bool IsTypoOfGroup(string apiVersion, ManifestKind kind)
+    {
+        var group = GetGroup(apiVersion);
+        if (group.Length > MaxComparedLength || group.EndsWith(kind.ApiGroup, StringComparison.Ordinal))
+        {
+            return false;
+        }
+
+        var lacksGroup = apiVersion == kind.ApiVersion.Split('/')[^1];
+        return lacksGroup || NearestName.ComputeDistance(group.ToLowerInvariant(), kind.ApiGroup) <= MaxTypoDistance;
+    }
+
+    private bool IsOwnKindInBuiltInGroup(string apiVersion, string kind)
     {
         var group = GetGroup(apiVersion);
         var isBuiltInGroup = !group.Contains('.', StringComparison.Ordinal) || group.EndsWith(".k8s.io", StringComparison.Ordinal);
