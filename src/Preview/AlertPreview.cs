@@ -23,6 +23,9 @@ public sealed record AlertPreview(ImmutableArray<RulePreview> Rules, ImmutableAr
     /// <summary>The reason why the preview is incomplete, such as a missing tool or an unreachable server, or null.</summary>
     public string? Failure { get; init; }
 
+    /// <summary>The first reason for an incomplete preview that may end without a person's action, such as a timeout, or null.</summary>
+    public string? TemporaryFailure { get; init; }
+
     public ImmutableArray<(string Metric, string Warning)> RecordingWarnings { get; init; } = [];
 
     /// <summary>True if a search for reasons why a rule cannot fire has ended early.</summary>

@@ -6,6 +6,7 @@ public sealed class PreviewEngine(Func<AlertDestination, IReadOnlyList<RouteChan
     private readonly QueryBudget _budget = new(limits, time);
     private bool _hasSkippedChecks;
     private string? _serverError;
+    private string? _temporaryFailure;
 
     /// <summary>Receives the number of the current rule and the number of all rules.</summary>
     public Action<int, int>? ReportProgress { get; init; }
@@ -50,6 +51,7 @@ public sealed class PreviewEngine(Func<AlertDestination, IReadOnlyList<RouteChan
             History = limits.History,
             ServerError = _serverError,
             Failure = _serverError,
+            TemporaryFailure = _temporaryFailure,
             RecordingWarnings = [.. recordingWarnings],
             HasSkippedChecks = _hasSkippedChecks,
         };
@@ -205,6 +207,7 @@ public sealed class PreviewEngine(Func<AlertDestination, IReadOnlyList<RouteChan
         if (failure is { Kind: ReplayFailureKind.ServerError })
         {
             _serverError ??= failure.Reason;
+            _temporaryFailure ??= failure.IsRejection ? null : failure.Reason;
         }
     }
 

@@ -44,6 +44,9 @@ public sealed record RuleDiagnosis(IReadOnlyList<string> Warnings, IReadOnlyList
 /// <param name="Reason">A clause that can follow "because". It never quotes the server.</param>
 public sealed record ReplayFailure(ReplayFailureKind Kind, string Reason)
 {
+    /// <summary>True if the server has rejected the request, for example because of its credentials or its path.</summary>
+    public bool IsRejection { get; init; }
+
     public bool IsCausedByRule => Kind is ReplayFailureKind.EvaluationError or ReplayFailureKind.InvalidExpression;
 }
 

@@ -102,7 +102,7 @@ public sealed class HelmReviewTests
         Assert.Contains("Unknown", repository.Headline(8));
     }
 
-    private static async Task<ReviewedRepository> StartAsync(string chartUrl)
+    internal static async Task<ReviewedRepository> StartAsync(string chartUrl)
     {
         var repository = await ReviewedRepository.StartAsync();
         var source =
@@ -117,7 +117,7 @@ public sealed class HelmReviewTests
         return repository;
     }
 
-    private static string Release(string chart, string version) =>
+    internal static string Release(string chart, string version) =>
         $$"""
             apiVersion: helm.toolkit.fluxcd.io/v2
             kind: HelmRelease

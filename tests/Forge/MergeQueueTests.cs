@@ -133,7 +133,7 @@ public sealed class MergeQueueTests
     }
 
     /// <summary>Simulates GitHub's merge queue by creating a branch that contains the result of the merge.</summary>
-    private static string Queue(ReviewedRepository repository, int number, params (string Path, string? Content)[] files)
+    internal static string Queue(ReviewedRepository repository, int number, params (string Path, string? Content)[] files)
     {
         var git = repository.Git;
         var name = $"refs/heads/gh-readonly-queue/main/pr-{number}-{git.Git(git.Work, "rev-parse", "main")}";

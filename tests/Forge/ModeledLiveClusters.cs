@@ -79,11 +79,9 @@ internal sealed class ModeledLiveClusters : ILiveClusters
         var revert = EtcdForecast.ComputeRevert(desired, live, (EtcdLive)plan.End!, EtcdTestStates.Hashes);
         VerdictAgreement.Check(plan);
         var drifts = Drift.Select(fact => new DriftEntry(fact, DateTimeOffset.UnixEpoch, ResolvedAt: null, fact.Action, When: null));
+        ImmutableArray<PlanFindings> findings = [PlanFindings.FromRevert(plan, revert), new() { NewImages = NewImages }];
         return Task.FromResult(
-            new PlanDraft(Amend(manifest, plan) with { Skipped = Skipped(manifest) }, [PlanFindings.FromRevert(plan, revert)])
-            {
-                Drifts = [.. drifts],
-            }
+            new PlanDraft(Amend(manifest, plan) with { Skipped = Skipped(manifest) }, findings) { Drifts = [.. drifts] }
         );
     }
 

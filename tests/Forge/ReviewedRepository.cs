@@ -7,6 +7,7 @@ using GitOpsOperator.Operator.PullRequests.Merges;
 using GitOpsOperator.Operator.Rollouts;
 using GitOpsOperator.Operator.State;
 using GitOpsOperator.Specs.Findings;
+using GitOpsOperator.Sync.Charts;
 using GitOpsOperator.Sync.Git;
 using GitOpsOperator.Sync.Git.Mirror;
 using GitOpsOperator.Sync.Git.Network;
@@ -80,6 +81,9 @@ internal sealed class ReviewedRepository : IAsyncDisposable
 
     /// <summary>A change takes effect at the next call to <see cref="Forget"/>.</summary>
     public RepositoryConfiguration ChartSettings => field ??= new() { Url = Url };
+
+    /// <summary>A change takes effect at the next call to <see cref="Forget"/>.</summary>
+    public ImageRegistries? Registries { get; set; }
 
     public string? RolloutRecord { get; set; }
 
@@ -303,7 +307,7 @@ internal sealed class ReviewedRepository : IAsyncDisposable
                 new(Waves, new Proposals(_mirror, Modules.AllKinds, ManifestPolicy.Everything).FindManifests, null),
                 Clusters,
                 new(_mirror, Modules.AllKinds, ManifestPolicy.Everything),
-                new(previewer: null, registries: null, Time),
+                new(previewer: null, Registries, Time),
                 _reviewerLog,
                 NewChartReviewer()
             ),

@@ -1,3 +1,4 @@
+using System.Net;
 using GitOpsOperator.Preview;
 using GitOpsOperator.Reconcile.Decisions;
 using GitOpsOperator.Reconcile.Objects.Writing;
@@ -40,7 +41,13 @@ internal sealed partial class AlertPreviewer(
             var cause = error is StaleViewException or KubernetesCallException or MissingSpecException
                 ? error.Message.TrimEnd('.')
                 : $"internal error ({error.GetType().Name}). See the log for details";
-            return AlertPreview.Empty with { Notes = [$"the preview is not available: {cause}"], Failure = cause };
+            var isTemporary = error is StaleViewException or KubernetesCallException { StatusCode: not HttpStatusCode.Forbidden };
+            return AlertPreview.Empty with
+            {
+                Notes = [$"the preview is not available: {cause}"],
+                Failure = cause,
+                TemporaryFailure = isTemporary ? cause : null,
+            };
         }
     }
 

@@ -26,7 +26,8 @@ internal sealed class MergeQueue(
 
     public string? Error => _tracker.Error;
 
-    public async Task ReviewQueuedMergesAsync(string targetRevision, CancellationToken cancellationToken)
+    /// <param name="pulls">The open pull requests. An entry does not wait again for a check that its pull request has given up.</param>
+    public async Task ReviewQueuedMergesAsync(PullRequestTracker pulls, string targetRevision, CancellationToken cancellationToken)
     {
         IReadOnlyList<QueuedMerge>? queuedMerges = null;
         await _listing.RunWithBackoffAsync(async () => queuedMerges = await forge.ListMergeQueueAsync(settings.Branch, cancellationToken));
@@ -38,7 +39,7 @@ internal sealed class MergeQueue(
         foreach (var merge in queuedMerges)
         {
             await _tracker.RunWithBackoffAsync(merge.Pull.Number, merge.Pull.Head, cache =>
-                ReviewEntryAsync(merge, cache, targetRevision, cancellationToken)
+                ReviewEntryAsync(merge, cache, (pulls.Find(merge.Pull.Number) ?? cache).Retries, targetRevision, cancellationToken)
             );
         }
 
@@ -54,6 +55,7 @@ internal sealed class MergeQueue(
     private async Task ReviewEntryAsync(
         QueuedMerge merge,
         PullRequestCache cache,
+        RetryWindow retries,
         string targetRevision,
         CancellationToken cancellationToken
     )
@@ -81,7 +83,7 @@ internal sealed class MergeQueue(
 
         // The entry does not name its author. Only a user with write access can queue a pull request, so every entry is trusted.
         var pull = await forge.FindPullAsync(merge.Pull.Number, cancellationToken);
-        var options = settings.CreateReviewOptions(pull ?? merge.Pull, offlineReason: null);
+        var options = settings.CreateReviewOptions(pull ?? merge.Pull, offlineReason: null, retries);
         var (fullProposal, review) = await reviewer.ReviewAsync(proposal, options, cancellationToken);
         var plans = PullOutcome.ListReviewedPlans(merge.Pull.Number, fullProposal, review, reviewedPlans.Find);
         reviewedPlans.SetPlans(merge.Pull.Number, plans, isQueued: true);

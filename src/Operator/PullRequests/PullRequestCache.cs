@@ -28,6 +28,8 @@ internal sealed class PullRequestCache
     /// </summary>
     public DateTimeOffset? ReadAgainAt { get; set; }
 
+    public RetryWindow Retries { get; } = new();
+
     public Review? Review { get; set; }
 
     public string? ReviewText { get; set; }

@@ -92,7 +92,7 @@ internal sealed partial class PullRequestPass(
             throw new IOException(conflictError.Message);
         }
 
-        await _queue.ReviewQueuedMergesAsync(targetRevision, cancellationToken);
+        await _queue.ReviewQueuedMergesAsync(_tracker, targetRevision, cancellationToken);
         await _mergedSearch.RunWithBackoffAsync(() => MergedPullUpdater.ResumeTrackingAsync(targetRevision, cancellationToken));
         var pulls = await ListOpenPullsAsync(cancellationToken);
         await Publisher.CheckOldestCommentForEditsAsync(pulls, cancellationToken);

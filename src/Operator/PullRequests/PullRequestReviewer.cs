@@ -48,7 +48,7 @@ internal sealed class PullRequestReviewer(
         }
 
         cache.RecordLockState(pull.IsLocked);
-        var options = settings.CreateReviewOptions(pull, settings.FindUntrustedReason(pull));
+        var options = settings.CreateReviewOptions(pull, settings.FindUntrustedReason(pull), cache.Retries);
         var (fullProposal, review) = await reviewer.ReviewAsync(proposal, options, cancellationToken);
         cache.FullProposal = fullProposal;
         await publisher.PublishAsync(pull, cache, fullProposal, review, cancellationToken);

@@ -29,8 +29,8 @@ internal sealed record PullRequestSettings(string OperatorId, string Repository,
     /// <summary>The name of an applied commit's status. It must not match a required check such as <c>gitops-operator/*</c>.</summary>
     public string RolloutContext => $"gitops-rollout/{Environment}";
 
-    public ReviewOptions CreateReviewOptions(PullRequest pull, string? offlineReason) =>
-        new(Environment, offlineReason, VerdictRule.FindPassingVerdicts(VerdictRules, pull.Author, pull.IsFromBot));
+    public ReviewOptions CreateReviewOptions(PullRequest pull, string? offlineReason, RetryWindow retries) =>
+        new(Environment, offlineReason, VerdictRule.FindPassingVerdicts(VerdictRules, pull.Author, pull.IsFromBot)) { Retries = retries };
 
     /// <summary>
     /// Returns the reason why a pull request must not be planned against the live clusters, or null if the pull request is trusted.

@@ -19,6 +19,13 @@ internal sealed record ReviewOptions(string Environment, string? OfflineReason, 
 
     /// <summary>The service account that the alert preview impersonates, as <c>NAMESPACE/NAME</c>, or null.</summary>
     public string? Account { get; init; }
+
+    /// <summary>Null for a command, which reviews only once.</summary>
+    public RetryWindow? Retries { get; init; }
+
+    /// <summary>Returns true if a check that is skipped for a temporary cause leaves the verdict unknown.</summary>
+    public bool AwaitsChecks(DateTimeOffset now) =>
+        PassingVerdicts is { } names && Reconcile.Reviews.PassingVerdicts.DependOnEveryCheck(names) && Retries?.HasEnded(now) != true;
 }
 
 /// <summary>The facts that only the merge of a branch has.</summary>
@@ -29,6 +36,8 @@ internal sealed record MergeFacts(Proposal Proposal, string? HoldReason, Immutab
 /// <param name="registries">Null if the image lookup is turned off.</param>
 internal sealed class ReviewBuilder(AlertPreviewer? previewer, ImageRegistries? registries, TimeProvider time)
 {
+    private static readonly TimeSpan AwaitedPreviewInterval = TimeSpan.FromMinutes(1);
+
     /// <param name="merge">Null for local files.</param>
     public async Task<Review> BuildAsync(
         IReadOnlyList<ChangeSet> changeSets,
@@ -38,7 +47,11 @@ internal sealed class ReviewBuilder(AlertPreviewer? previewer, ImageRegistries? 
     )
     {
         var noLookupReason = options.OfflineReason ?? (registries is null ? "imageLookup.enabled is false" : null);
-        var images = new ImageCheck(new(noLookupReason is null ? registries : null, noLookupReason), time);
+        var awaitsChecks = options.AwaitsChecks(time.GetUtcNow());
+        var images = new ImageCheck(new(noLookupReason is null ? registries : null, noLookupReason), time)
+        {
+            IsOnlyAttempt = awaitsChecks && options.Retries is null,
+        };
         var changes = await PlanClustersAsync(changeSets, images, cancellationToken);
         var (alerts, skippedAlertChecks) = await PreviewAlertsAsync(changeSets, changes, merge?.Proposal, options, cancellationToken);
         var restrictionPlans = changes.Where(change => change.ChecksOnlyRestrictions).Select(change => change.Review.Plan);
@@ -69,13 +82,22 @@ internal sealed class ReviewBuilder(AlertPreviewer? previewer, ImageRegistries? 
             ExistingErrorCount = merge?.Proposal.ErrorsBefore ?? 0,
             ResolvedWarnings = merge?.Proposal.ResolvedWarnings ?? [],
         };
+        var unavailableChecks = ListUnavailableChecks(review, changes);
+        options.Retries?.RecordReview(hasTemporaryFailure: !unavailableChecks.IsEmpty, time.GetUtcNow());
         return options.PassingVerdicts is { } passingVerdicts
-            ? review with
-            {
-                DisallowedVerdicts = [.. PassingVerdicts.ListRequired(review).Except(passingVerdicts)],
-            }
+            ? PassingVerdicts.Apply(review, passingVerdicts, awaitsChecks ? unavailableChecks : [])
             : review;
     }
+
+    /// <summary>Lists the checks that were skipped for a temporary cause.</summary>
+    private static ImmutableArray<string> ListUnavailableChecks(Review review, List<ClusterChange> changes) =>
+        [
+            .. changes.SelectMany(change => change.Review.Plan?.NotCheckedYet ?? []).Distinct(),
+            .. from release in review.Releases
+            where release.TemporaryFailure is not null
+            select $"{release.Source}: {release.TemporaryFailure}",
+            .. review.Alerts.TemporaryFailure is { } cause ? [$"the effect on alerts: {cause}"] : (string[])[],
+        ];
 
     private static async Task<List<ClusterChange>> PlanClustersAsync(
         IReadOnlyList<ChangeSet> changeSets,
@@ -137,7 +159,9 @@ internal sealed class ReviewBuilder(AlertPreviewer? previewer, ImageRegistries? 
         var (cache, now) = (proposal?.Preview ?? new(), time.GetUtcNow());
         var plannedReleases = changeSets.SelectMany(changeSet => changeSet.Releases).Where(release => release.IsPlanned);
         string[] inputs = [.. servers.Select(server => $"{server.Key} {server.MayChange}"), .. plannedReleases.Select(item => item.Source)];
-        if (cache.Value is not { } cached || now - cached.Time >= previewer.RefreshInterval || !cached.Inputs.SequenceEqual(inputs))
+        var age = now - cache.Value?.Time;
+        var isRetryDue = cache.Value?.Alerts.TemporaryFailure is not null && options.AwaitsChecks(now) && age >= AwaitedPreviewInterval;
+        if (cache.Value is null || isRetryDue || age >= previewer.RefreshInterval || !cache.Value.Inputs.SequenceEqual(inputs))
         {
             var alerts = await Impersonation.RunAsync(options.Account, () => previewer.PreviewAsync(() => servers, cancellationToken));
             cache.Value = new(alerts, inputs, now);

@@ -39,6 +39,7 @@ public sealed record PlanDraft(PlanForecast Simulation, ImmutableArray<PlanFindi
             Summary = runsSteps ? Simulation.Summary : default,
             ChangeEffects = Collect(hasSteps ? Simulation.ChangeEffects : [], findings => findings.Effects),
             NotChecked = Collect(Simulation.NotChecked, findings => findings.NotChecked),
+            NotCheckedYet = Collect(Simulation.NotCheckedYet, findings => findings.NotCheckedYet),
             Warnings = Collect([.. ListStopWarnings(stop), .. Simulation.Warnings], findings => findings.Warnings),
             Notes = Collect(Simulation.Notes, findings => findings.Notes),
             Assumptions = hasSteps ? Collect(Simulation.Assumptions, findings => findings.Assumptions) : [],

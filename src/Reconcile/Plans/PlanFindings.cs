@@ -12,6 +12,8 @@ public sealed record PlanFindings
 
     public ImmutableArray<string> NotChecked { get; init; } = [];
 
+    public ImmutableArray<string> NotCheckedYet { get; init; } = [];
+
     public ImmutableArray<string> Warnings { get; init; } = [];
 
     public ImmutableArray<string> Notes { get; init; } = [];

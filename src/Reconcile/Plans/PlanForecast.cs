@@ -46,6 +46,9 @@ public sealed record PlanForecast(
     /// <summary>The checks that did not run, each as <c>subject: reason</c> without a period.</summary>
     public ImmutableArray<string> NotChecked { get; init; } = [];
 
+    /// <summary>The items of <see cref="NotChecked"/> whose cause is temporary, such as a timeout.</summary>
+    public ImmutableArray<string> NotCheckedYet { get; init; } = [];
+
     /// <summary>
     /// The selected resources, such as monitors, that the operator skips because they are invalid. Each entry contains the resource's
     /// location, name and error, with no trailing period. The entries also appear in <see cref="Warnings"/>.

@@ -18,6 +18,9 @@ public sealed record ReleaseReview(string Source, SourceLocation Location, strin
     /// <summary>False if the release alone is no reason to comment, because the repository has not enabled its chart.</summary>
     public bool IsEnabled { get; init; }
 
+    /// <inheritdoc cref="Specs.Charts.ReleaseChange.TemporaryFailure"/>
+    public string? TemporaryFailure { get; init; }
+
     /// <summary>The effects that neither a plan nor a backtest can predict, as sentences without periods.</summary>
     public ImmutableArray<string> Notes { get; init; } = [];
 

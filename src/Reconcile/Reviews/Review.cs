@@ -33,6 +33,9 @@ public sealed record Review
     /// <summary>The <see cref="PassingVerdicts"/> that the pull request needs, but that are not configured for its author.</summary>
     public ImmutableArray<string> DisallowedVerdicts { get; init; } = [];
 
+    /// <summary>The checks that cannot run for now, and without which the author may not merge. They make the verdict unknown.</summary>
+    public ImmutableArray<string> AwaitedChecks { get; init; } = [];
+
     public MergeAdvice Advice => DisallowedVerdicts.IsEmpty ? Verdict.ToAdvice() : MergeAdvice.DoNotMerge;
 
     /// <summary>The number of validation errors that already exist on the target branch.</summary>
@@ -90,6 +93,11 @@ public sealed record Review
             if (Blocker is not null || Findings.Any(finding => finding.Severity == FindingSeverity.Error))
             {
                 return ReviewVerdict.Invalid;
+            }
+
+            if (!AwaitedChecks.IsEmpty)
+            {
+                return ReviewVerdict.Unknown;
             }
 
             var minVerdict = HoldReason is null ? ReviewVerdict.NothingToDo : ReviewVerdict.NeedsApproval;

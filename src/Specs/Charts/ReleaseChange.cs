@@ -51,6 +51,9 @@ public sealed record ReleaseChange(string Source, string Name, string Namespace,
     /// <summary>Why <see cref="After"/> is null, with the fix and without a period.</summary>
     public string? AfterFailure { get; init; }
 
+    /// <summary>The first failure whose cause is temporary, such as a timeout of the chart's repository, or null.</summary>
+    public string? TemporaryFailure { get; init; }
+
     /// <summary>False if the user has not enabled Helm, or has not permitted the chart's location.</summary>
     public bool IsEnabled { get; init; } = true;
 

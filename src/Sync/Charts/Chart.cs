@@ -20,6 +20,9 @@ public sealed class ChartException(string message) : Exception(message)
 {
     /// <summary>True if the chart's own repository is not permitted. It is false for a refused redirect or dependency.</summary>
     public bool IsNotPermitted { get; init; }
+
+    /// <summary>True if the same request may succeed later, for example after a timeout.</summary>
+    public bool IsTemporary { get; init; }
 }
 
 internal sealed record ChartLimits

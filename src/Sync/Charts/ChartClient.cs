@@ -2,6 +2,8 @@ using System.Collections.Concurrent;
 using System.IO.Compression;
 using System.Net;
 using System.Net.Http.Headers;
+using System.Net.Sockets;
+using System.Security.Authentication;
 using GitOpsOperator.Specs.Values;
 
 namespace GitOpsOperator.Sync.Charts;
@@ -24,6 +26,11 @@ internal sealed record ChartRequest(Uri Url, PermittedPrefix Scope, Authenticati
 internal sealed record ChartResponse(HttpStatusCode Status, HttpResponseHeaders Headers)
 {
     public bool IsChallenge { get; init; }
+
+    /// <summary>The URL after all redirects.</summary>
+    public required Uri Url { get; init; }
+
+    public string? MediaType { get; init; }
 }
 
 /// <summary>
@@ -133,6 +140,11 @@ internal sealed class ChartClient(IReadOnlyList<ChartLocation> locations, string
                 using var message = CreateMessage(request, url, isInScope);
                 using var response = await GetClient(prefix, url).SendAsync(message, HttpCompletionOption.ResponseHeadersRead, any.Token);
                 stall.CancelAfter(StallLimit);
+                var result = new ChartResponse(response.StatusCode, response.Headers)
+                {
+                    Url = url,
+                    MediaType = response.Content.Headers.ContentType?.MediaType,
+                };
                 switch ((int)response.StatusCode)
                 {
                     case 301 or 302 or 303 or 307 or 308:
@@ -140,14 +152,14 @@ internal sealed class ChartClient(IReadOnlyList<ChartLocation> locations, string
                         role = "the redirect to";
                         break;
                     case 401 when request.AcceptsChallenge && isInScope:
-                        return new(response.StatusCode, response.Headers) { IsChallenge = true };
+                        return result with { IsChallenge = true };
                     case var _ when request.IsHead:
-                        return new(response.StatusCode, response.Headers);
+                        return result;
                     case 200:
                         await CopyBodyAsync(request, response.Content, destination, stall, any.Token);
-                        return new(response.StatusCode, response.Headers);
+                        return result;
                     default:
-                        throw Fail(url, DescribeStatus(response.StatusCode));
+                        throw Fail(url, DescribeStatus(response.StatusCode), IsTemporary(response.StatusCode));
                 }
             }
 
@@ -158,7 +170,7 @@ internal sealed class ChartClient(IReadOnlyList<ChartLocation> locations, string
             var cause = deadline.IsCancellationRequested
                 ? $"the download took more than {DownloadLimit.TotalSeconds} s"
                 : $"the server sent no data for {StallLimit.TotalSeconds} s";
-            throw Fail(url, $"{cause}. Check the server and the network");
+            throw Fail(url, $"{cause}. Check the server and the network", isTemporary: true);
         }
         catch (Exception exception) when (exception.GetBaseException() is NotPublicException)
         {
@@ -168,7 +180,7 @@ internal sealed class ChartClient(IReadOnlyList<ChartLocation> locations, string
         }
         catch (Exception exception) when (exception is HttpRequestException or IOException or InvalidDataException)
         {
-            throw Fail(url, DescribeNetworkError(exception));
+            throw Fail(url, DescribeNetworkError(exception), IsTemporary(exception));
         }
     }
 
@@ -216,7 +228,19 @@ internal sealed class ChartClient(IReadOnlyList<ChartLocation> locations, string
         }
     }
 
-    private static ChartException Fail(Uri url, string causeAndFix) => new($"cannot download {ChartUrl.Describe(url)}: {causeAndFix}");
+    private static ChartException Fail(Uri url, string causeAndFix, bool isTemporary = false) =>
+        new($"cannot download {ChartUrl.Describe(url)}: {causeAndFix}") { IsTemporary = isTemporary };
+
+    public static bool IsTemporary(HttpStatusCode status) => (int)status is 408 or 429 or (>= 500 and not 501);
+
+    /// <summary>An untrusted certificate, an unknown host and a proxy's denial last until a person changes a setting.</summary>
+    private static bool IsTemporary(Exception exception) =>
+        exception switch
+        {
+            HttpRequestException { StatusCode: { } status } => IsTemporary(status),
+            { InnerException: AuthenticationException or SocketException { SocketErrorCode: SocketError.HostNotFound } } => false,
+            _ => exception is not InvalidDataException,
+        };
 
     private static string DescribeStatus(HttpStatusCode status) =>
         $"the server returned HTTP {(int)status}. "

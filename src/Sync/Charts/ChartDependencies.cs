@@ -140,6 +140,7 @@ internal sealed class ChartDependencies(
             throw new ChartException($"missing dependency {subject} of {Redaction.Sanitize(root)}Chart.yaml: {exception.Message}")
             {
                 IsNotPermitted = exception.IsNotPermitted,
+                IsTemporary = exception.IsTemporary,
             };
         }
     }

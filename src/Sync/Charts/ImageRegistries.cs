@@ -4,7 +4,11 @@ namespace GitOpsOperator.Sync.Charts;
 
 /// <param name="Exists">Null if the lookup has failed.</param>
 /// <param name="Reason">Why the image is missing or the lookup has failed, without a period.</param>
-public sealed record ImageLookup(bool? Exists, string Reason = "");
+public sealed record ImageLookup(bool? Exists, string Reason = "")
+{
+    /// <inheritdoc cref="ChartException.IsTemporary"/>
+    public bool IsTemporary { get; init; }
+}
 
 /// <summary>Looks up whether images exist. It remembers the results, because every poll reviews the open pull requests again.</summary>
 /// <param name="mirrors">Maps a registry to the host and path that serve its images.</param>
@@ -23,8 +27,8 @@ public sealed partial class ImageRegistries(IReadOnlyList<ChartLocation> locatio
     private readonly ChartClient _client = new(locations, Setting, proxy: "", time) { Network = new() };
 
     /// <summary>
-    /// The lookup continues if the caller stops waiting, so that the next review has the result of a slow registry. A definite result stays
-    /// valid until another replaces it, because an unchecked image passes a bot's check, whereas a missing one does not.
+    /// The lookup continues if the caller stops waiting, so that the next review has the result of a slow registry. A result stays valid
+    /// until an equally certain one replaces it, so that an outage or a slow retry does not change a pull request's check.
     /// </summary>
     public Task<ImageLookup> LookUpAsync(string image)
     {
@@ -36,7 +40,7 @@ public sealed partial class ImageRegistries(IReadOnlyList<ChartLocation> locatio
             }
 
             var (started, result, earlierResult) = _lookups.GetValueOrDefault(image);
-            var known = result is { IsCompletedSuccessfully: true, Result.Exists: not null } ? result : earlierResult;
+            var known = result?.IsCompletedSuccessfully == true && Replaces(result.Result, earlierResult?.Result) ? result : earlierResult;
             var lifetime = known is { Result.Exists: true } ? FoundLifetime : RetryInterval;
             if (result is null || (result.IsCompleted && time.GetElapsedTime(started) > lifetime))
             {
@@ -53,6 +57,9 @@ public sealed partial class ImageRegistries(IReadOnlyList<ChartLocation> locatio
         _disposal.Cancel();
         _client.Dispose();
     }
+
+    private static bool Replaces(ImageLookup lookup, ImageLookup? earlier) =>
+        lookup.Exists is not null || (!lookup.IsTemporary && earlier?.Exists is null);
 
     private async Task<ImageLookup> RequestAsync(string image, CancellationToken cancellationToken)
     {
@@ -84,12 +91,12 @@ public sealed partial class ImageRegistries(IReadOnlyList<ChartLocation> locatio
                     Exists: null,
                     $"{server} denies access. Check the image's name, or add credentials to {Setting}"
                 ),
-                var status => new(Exists: null, $"{server} returned HTTP {(int)status}"),
+                var status => new(Exists: null, $"{server} returned HTTP {(int)status}") { IsTemporary = ChartClient.IsTemporary(status) },
             };
         }
         catch (ChartException exception)
         {
-            return exception.IsNotPermitted ? notPermitted : new(Exists: null, exception.Message);
+            return exception.IsNotPermitted ? notPermitted : new(Exists: null, exception.Message) { IsTemporary = exception.IsTemporary };
         }
         finally
         {

@@ -51,23 +51,33 @@ internal sealed partial class OciRepository(ChartClient client, Uri url, Permitt
     }
 
     /// <param name="reference">A valid tag or digest.</param>
+    /// <exception cref="ChartException">The request failed, or another server, such as a proxy's login page, has responded.</exception>
     public async Task<HttpStatusCode> ProbeImageAsync(string reference, CancellationToken cancellationToken)
     {
         var request = CreateJsonRequest(new(url, $"manifests/{reference}"), ImageTypes) with { IsHead = true };
-        return (await SendAsync(request, cancellationToken)).Status;
+        var (_, response) = await SendAsync(request, cancellationToken);
+        var isFromRegistry = response.Status switch
+        {
+            HttpStatusCode.OK => FindDigest(response.Headers) is not null || ImageTypes.Split(", ").Contains(response.MediaType),
+            HttpStatusCode.NotFound => response.Url.AbsolutePath.Contains("/manifests/", StringComparison.Ordinal),
+            _ => true,
+        };
+        return isFromRegistry
+            ? response.Status
+            : throw Fail("the response is not an image manifest. Check whether a proxy redirects the request to a login page");
     }
 
     /// <summary>Docker Hub counts each GET of a manifest against its quota, but no HEAD request.</summary>
     private async Task<byte[]> ReadManifestAsync(string reference, string? digest, ChartCache cache, CancellationToken cancellationToken)
     {
         var request = CreateJsonRequest(new(url, $"manifests/{reference}"), ManifestType);
-        var currentDigest = digest ?? FindDigest((await SendAsync(request with { IsHead = true }, cancellationToken)).Headers);
+        var currentDigest = digest ?? FindDigest((await SendAsync(request with { IsHead = true }, cancellationToken)).Response.Headers);
         if (currentDigest is not null && cache.Read($"manifest {url} {currentDigest}") is { } cached)
         {
             return cached;
         }
 
-        var (manifest, headers, _) = await SendAsync(request, cancellationToken);
+        var (manifest, (_, headers)) = await SendAsync(request, cancellationToken);
         digest ??= FindDigest(headers);
         if (digest is not null)
         {
@@ -96,7 +106,7 @@ internal sealed partial class OciRepository(ChartClient client, Uri url, Permitt
         var page = new Uri(url, "tags/list?n=1000");
         for (var count = 0; count < MaxTagPages && versions.Count < MaxTagPages * 1000; count++)
         {
-            var (body, headers, _) = await SendAsync(CreateJsonRequest(page, "application/json"), cancellationToken);
+            var (body, (_, headers)) = await SendAsync(CreateJsonRequest(page, "application/json"), cancellationToken);
             var tags = ListItems(ParseJson(body), "tags").Select(tag => tag.ToString()).Where(tag => TagPattern().IsMatch(tag));
             versions.AddRange(tags.Select(tag => tag.Replace('_', '+')));
             var next = NextPagePattern().Match(headers.TryGetValues("Link", out var links) ? string.Join(',', links) : "");
@@ -112,10 +122,7 @@ internal sealed partial class OciRepository(ChartClient client, Uri url, Permitt
         throw Fail("the repository has too many tags. Specify an exact version");
     }
 
-    private async Task<(byte[] Body, HttpResponseHeaders Headers, HttpStatusCode Status)> SendAsync(
-        ChartRequest request,
-        CancellationToken cancellationToken
-    )
+    private async Task<(byte[] Body, ChartResponse Response)> SendAsync(ChartRequest request, CancellationToken cancellationToken)
     {
         using var body = new MemoryStream();
         request = request with { Authorization = _authorization };
@@ -128,7 +135,7 @@ internal sealed partial class OciRepository(ChartClient client, Uri url, Permitt
             response = await client.DownloadAsync(request with { Authorization = _authorization }, body, cancellationToken);
         }
 
-        return (body.ToArray(), response.Headers, response.Status);
+        return (body.ToArray(), response);
     }
 
     private async Task<AuthenticationHeaderValue> RequestTokenAsync(

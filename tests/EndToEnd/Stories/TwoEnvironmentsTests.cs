@@ -28,7 +28,7 @@ public sealed class TwoEnvironmentsTests
         Assert.SkipUnless(GiteaServer.IsInstalled, GiteaServer.Skipped);
         await using var gitea = _gitea = await LocalGitea.StartAsync(maxRows: 50, Token);
         await using var registry = await ChartRepositoryServer.StartAsync();
-        registry.Serve($"/v2/etcd-development/etcd/manifests/v{Binaries.Etcd(Binaries.Newest)}", "");
+        registry.ServeImage($"/v2/etcd-development/etcd/manifests/v{Binaries.Etcd(Binaries.Newest)}");
         var registryPort = new Uri(registry.Origin).Port;
         await using var run = _run = await StartSandboxAsync(registryPort);
         await run.EnableImageLookupAsync(registryPort, Token);

@@ -14,6 +14,7 @@ public sealed partial class EverydayChangeTests
         await using var forge = await FakeGitHub.StartAsync();
         await using var registry = await ChartRepositoryServer.StartAsync();
         registry.DefaultStatus = 200;
+        registry.DefaultContentType = ChartRepositoryServer.ImageType;
         await using var run = await VerdictRun.StartAsync(forge, new Uri(registry.Origin).Port);
         var changes = EverydayChanges.ListAll();
         Assert.True(changes.Count >= 30, $"The list has only {changes.Count} changes");

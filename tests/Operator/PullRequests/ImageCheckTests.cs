@@ -20,7 +20,11 @@ public sealed class ImageCheckTests
     {
         await using var server = await ChartRepositoryServer.StartAsync();
         var response = new TaskCompletionSource();
-        server.Routes["/v2/app/manifests/1"] = server.Routes["/v2/app/manifests/2"] = _ => response.Task;
+        server.Routes["/v2/app/manifests/1"] = server.Routes["/v2/app/manifests/2"] = context =>
+        {
+            context.Response.ContentType = ChartRepositoryServer.ImageType;
+            return response.Task;
+        };
         var app = $"{new Uri(server.Origin).Authority}/app";
         using var registries = new ImageRegistries([new($"oci+{server.Origin}")], new Dictionary<string, string>(), _time);
         await registries.LookUpAsync($"{app}:typo");

@@ -18,7 +18,7 @@ public sealed class ImageLookupTests : ChartTestBase
     [InlineData($"valkey/valkey:9.1.0@{Digest}", $"valkey/valkey/manifests/{Digest}")]
     public async Task Name_is_resolved_like_a_container_runtime_resolves_it(string image, string path)
     {
-        Server.Serve($"/v2/hub/{path}", "");
+        Server.ServeImage($"/v2/hub/{path}");
         var mirrors = new Dictionary<string, string> { ["docker.io"] = $"{Host}/hub" };
         using var registries = new ImageRegistries([new($"oci+{Server.Origin}")], mirrors, Time);
 
@@ -45,12 +45,37 @@ public sealed class ImageLookupTests : ChartTestBase
         Assert.Contains(reason, lookup.Reason, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("/login", null)]
+    [InlineData("/login-without-head", null)]
+    [InlineData("/v2/mirror/app/manifests/1.0", true)]
+    [InlineData("/v2/empty/app/manifests/1.0", false)]
+    public async Task Redirect_is_followed_but_only_a_registry_decides(string target, bool? exists)
+    {
+        Server.Redirect(Manifest, target);
+        Server.Serve("/login", "<html>Sign in</html>");
+        Server.ServeImage("/v2/mirror/app/manifests/1.0");
+        using var registries = Open(new($"oci+{Server.Origin}"), new ChartLocation(Server.Origin));
+
+        Assert.Equal(exists, (await registries.LookUpAsync(Image)).Exists);
+    }
+
+    [Fact]
+    public async Task Page_in_place_of_a_manifest_is_no_image()
+    {
+        Server.Serve(Manifest, "<html>Sign in</html>");
+        using var registries = Open(new($"oci+{Server.Origin}"));
+
+        Assert.Null((await registries.LookUpAsync(Image)).Exists);
+    }
+
     [Fact]
     public async Task Credentials_of_the_location_obtain_a_token()
     {
         Server.Serve("/token", """{"token":"pull"}""");
         Server.Routes[Manifest] = context =>
         {
+            context.Response.ContentType = ChartRepositoryServer.ImageType;
             context.Response.Headers.WWWAuthenticate = $"Bearer realm=\"{Server.Origin}/token\"";
             context.Response.StatusCode = context.Request.Headers.Authorization == "Bearer pull" ? 200 : StatusCodes.Status401Unauthorized;
             return Task.CompletedTask;
@@ -78,7 +103,7 @@ public sealed class ImageLookupTests : ChartTestBase
     {
         using var registries = Open(new($"oci+{Server.Origin}"));
         await registries.LookUpAsync(Image);
-        Server.Serve(Manifest, "");
+        Server.ServeImage(Manifest);
         Assert.False((await registries.LookUpAsync(Image)).Exists);
 
         Time.Advance(TimeSpan.FromSeconds(61));
@@ -94,5 +119,6 @@ public sealed class ImageLookupTests : ChartTestBase
         Assert.Equal(2, Server.Requests.Count);
     }
 
-    private ImageRegistries Open(ChartLocation location) => new([location], new Dictionary<string, string>(), Time);
+    private ImageRegistries Open(ChartLocation location, params ChartLocation[] others) =>
+        new([location, .. others], new Dictionary<string, string>(), Time);
 }

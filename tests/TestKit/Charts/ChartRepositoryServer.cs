@@ -14,6 +14,8 @@ public sealed record ChartServerRequest(string Path, string Query, string Author
 /// <summary>An HTTP chart repository on the loopback interface.</summary>
 public sealed class ChartRepositoryServer : IAsyncDisposable
 {
+    public const string ImageType = "application/vnd.oci.image.index.v1+json";
+
     private readonly WebApplication _app;
     private readonly ConcurrentQueue<(string Name, string Yaml)> _entries = [];
 
@@ -41,6 +43,8 @@ public sealed class ChartRepositoryServer : IAsyncDisposable
 
     public int DefaultStatus { get; set; } = StatusCodes.Status404NotFound;
 
+    public string? DefaultContentType { get; set; }
+
     public static async Task<ChartRepositoryServer> StartAsync(X509Certificate2? certificate = null)
     {
         var server = new ChartRepositoryServer(certificate);
@@ -65,6 +69,13 @@ public sealed class ChartRepositoryServer : IAsyncDisposable
     public void Serve(string path, byte[] content) => Routes[path] = context => context.Response.Body.WriteAsync(content).AsTask();
 
     public void Serve(string path, string content) => Serve(path, Encoding.UTF8.GetBytes(content));
+
+    public void ServeImage(string path) =>
+        Routes[path] = context =>
+        {
+            context.Response.ContentType = ImageType;
+            return Task.CompletedTask;
+        };
 
     public void Redirect(string path, string target) =>
         Routes[path] = context =>
@@ -91,6 +102,7 @@ public sealed class ChartRepositoryServer : IAsyncDisposable
         }
 
         context.Response.StatusCode = DefaultStatus;
+        context.Response.ContentType = DefaultContentType;
         return Task.CompletedTask;
     }
 }

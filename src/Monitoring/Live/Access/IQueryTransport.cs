@@ -16,7 +16,7 @@ public interface IQueryTransport
 /// <param name="reason">See <see cref="ReplayFailure.Reason"/>.</param>
 public sealed class QueryException(ReplayFailureKind kind, string reason) : Exception(reason)
 {
-    public ReplayFailure Failure => new(kind, Message);
+    public ReplayFailure Failure => new(kind, Message) { IsRejection = (int?)Status is < 500 and not (408 or 429) };
 
     public HttpStatusCode? Status { get; private init; }
 

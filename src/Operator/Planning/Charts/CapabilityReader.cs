@@ -36,7 +36,7 @@ internal sealed class CapabilityReader(IKubernetes client, TimeProvider time)
         }
         catch (Exception error) when (error is HttpOperationException or HttpRequestException)
         {
-            throw new ChartException($"cannot list the APIs of Kubernetes: {error.Message.TrimEnd('.')}");
+            throw new ChartException($"cannot list the APIs of Kubernetes: {error.Message.TrimEnd('.')}") { IsTemporary = true };
         }
     }
 

@@ -59,6 +59,7 @@ internal sealed record ChartReview(ImmutableArray<ReleaseChange> Releases, Immut
         {
             IsPlanned = isPlanned,
             IsEnabled = release.IsEnabled,
+            TemporaryFailure = release.TemporaryFailure,
             Notes = [.. unselectedObjects, .. ChartNotes.List(release, includesSettings: false), .. ChartNotes.ListNewVersions(release)],
         };
     }

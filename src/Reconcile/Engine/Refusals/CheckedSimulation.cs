@@ -154,6 +154,7 @@ internal sealed class CheckedSimulation<TDesired, TLive, TStep>(
             [
                 .. surroundings.Gaps.Select(gap => gap.SkippedCheck ?? gap.Reason).Append(observed.PodCheck?.Warning).OfType<string>(),
             ],
+            NotCheckedYet = [.. surroundings.Gaps.Where(gap => gap.Verdict == PodVerdict.Pending).Select(gap => gap.Reason)],
             Assumptions =
             [
                 .. surroundings.Assumed.Select(item => $"another tool, such as Flux or Argo CD, applies {item} from this change"),

@@ -73,6 +73,11 @@ public static class ReviewMarkdown
             text.Append($"\nThe check fails, because `pullRequests.passingVerdicts` does not list {names} for this author. ");
             text.Append("Remove the cause, or let a permitted author propose the change from their own branch.\n");
         }
+        else if (!review.AwaitedChecks.IsEmpty)
+        {
+            text.Append("\nA check that cannot run right now may find a harm that this author is not allowed to merge. ");
+            text.Append("The operator retries it for up to an hour. If this plan comes from a CI job, run the job again.\n");
+        }
     }
 
     private static void WriteResolvedWarnings(StringBuilder text, ImmutableArray<Finding> warnings, int maxLength)

@@ -48,6 +48,8 @@ public static class ReviewMessages
             ReviewVerdict.Refused when review.Clusters.Any(cluster => cluster.IsForbidden) =>
                 $"Refused: the change is not allowed for {review.Clusters.Count(cluster => cluster.IsForbidden)} of {changedClustersText}",
             ReviewVerdict.Refused => $"Refused: {DescribeSkippedManifests(review.Skipped.Length)}",
+            ReviewVerdict.Unknown when !review.AwaitedChecks.IsEmpty =>
+                $"Unknown: not checked yet: {Summarize(review.AwaitedChecks, "more item")}",
             ReviewVerdict.Unknown => $"Unknown: cannot compute the plan for {affectedCount} of {changedClustersText}",
             ReviewVerdict.Waits => $"Waiting: {affectedCount} of {changedClustersText} cannot be fully updated yet",
             ReviewVerdict.ReportOnly => $"Report only: no steps are planned, and drift remains on {affectedCount} of {changedClustersText}",

@@ -60,6 +60,7 @@ internal sealed class PairRenderer(
             After = after.Rendering,
             BeforeFailure = before.Failure?.Message,
             AfterFailure = after.Failure?.Message,
+            TemporaryFailure = new[] { after.Failure, before.Failure }.FirstOrDefault(failure => failure is { IsTemporary: true })?.Message,
             IsEnabled =
                 (after.Failure is not { IsNotPermitted: true } || before.Rendering is { Version.Length: > 0 }) && !pair.Latest.IsDoubtful,
             IsFixable = pair.After is { IsUnsupported: false } && !isOldOrUncertain,
