@@ -165,6 +165,9 @@ public sealed record ClusterReport
     /// <summary>The progress of the current change, or null if no change is in progress.</summary>
     public StepProgress? Progress { get; init; }
 
+    /// <summary>The progress from which a change continues after a blocker or a failed pass. Not serialized.</summary>
+    internal StepProgress? InterruptedProgress { get; init; }
+
     /// <summary>The reason why the desired state is not being applied, or null if the cluster is not blocked.</summary>
     public Blocker? Blocker { get; init; }
 

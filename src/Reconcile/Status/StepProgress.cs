@@ -16,17 +16,32 @@ public sealed record StepProgress(int Done, int Total)
             return null;
         }
 
-        var doneCount = 0;
-        if (previousReport is { Phase: ClusterPhase.Progressing, Progress: { } previousProgress })
+        if (FindSameChange(previousReport, report) is { } progress)
         {
-            if (previousReport.Revision == report.Revision && report.Remaining.Length < previousProgress.Total)
-            {
-                return previousProgress with { Done = Math.Max(previousProgress.Done, previousProgress.Total - report.Remaining.Length) };
-            }
-
-            var newlyDoneCount = Math.Max(0, previousReport.Remaining.Length - report.Remaining.Length);
-            doneCount = previousProgress.Done + newlyDoneCount;
+            return report.Remaining.Length <= progress.Total
+                ? progress with
+                {
+                    Done = Math.Max(progress.Done, progress.Total - report.Remaining.Length),
+                }
+                : progress with
+                {
+                    Total = progress.Done + report.Remaining.Length,
+                };
         }
+
+        // A commit that arrives during a change continues its count.
+        var doneCount = previousReport?.Progress is { } previousProgress
+            ? previousProgress.Done + Math.Max(0, previousReport.Remaining.Length - report.Remaining.Length)
+            : 0;
         return new(doneCount, doneCount + report.Remaining.Length);
+    }
+
+    /// <summary>Returns the progress that the previous report has reached in the same unfinished change, or null.</summary>
+    internal static StepProgress? FindSameChange(ClusterReport? previousReport, ClusterReport report)
+    {
+        var isFinished = report.IsAtRest || report.Blocker is { RefusesManifest: true };
+        return isFinished || previousReport?.Revision != report.Revision
+            ? null
+            : previousReport?.Progress ?? previousReport?.InterruptedProgress;
     }
 }

@@ -124,10 +124,31 @@ public sealed class ReportTimesTests
     {
         var started = At(0, ReportWithSteps("add", "promote", "settle"), Report());
         var next = At(10, ReportWithSteps("promote", "settle"), started);
-        var more = At(20, ReportWithSteps("promote", "settle", "replace"), next);
+        var more = At(20, ReportWithSteps("promote", "settle", "replace", "move"), next);
 
-        Assert.Equal(["step 1 of 3", "step 2 of 3", "step 2 of 4"], [$"{started.Progress}", $"{next.Progress}", $"{more.Progress}"]);
+        Assert.Equal(["step 1 of 3", "step 2 of 3", "step 2 of 5"], [$"{started.Progress}", $"{next.Progress}", $"{more.Progress}"]);
         Assert.Null(At(30, Report(), more).Progress);
+    }
+
+    [Theory]
+    [InlineData("blocked")]
+    [InlineData("no plan")]
+    [InlineData("extra step")]
+    public void Step_total_survives_an_interruption(string interruption)
+    {
+        var started = At(0, ReportWithSteps("a", "b", "c", "d"), Report());
+        var second = At(10, ReportWithSteps("b", "c", "d"), started);
+        var interruptedReport = interruption switch
+        {
+            "blocked" => Blocked("a member is starting"),
+            "no plan" => ReportWithSteps(),
+            _ => ReportWithSteps("move", "b", "c", "d"),
+        };
+        var interrupted = At(30, interruptedReport, At(20, interruptedReport, second));
+        var third = At(40, ReportWithSteps("c", "d"), interrupted);
+
+        Assert.Equal("step 3 of 4", $"{third.Progress}");
+        Assert.Equal("step 1 of 1", $"{At(60, ReportWithSteps("e"), At(50, Report(), third)).Progress}");
     }
 
     private static ClusterReport At(int seconds, ClusterReport report, ClusterReport? before = null) =>

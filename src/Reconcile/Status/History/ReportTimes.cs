@@ -30,6 +30,7 @@ public static class ReportTimes
         var isConverged = report.Phase == ClusterPhase.Converged;
         var reportWithBlocker = CarryOverBlocker(report, previousReport, stabilizer, nowInWholeSeconds);
         var reportWithStep = CarryOverStep(reportWithBlocker, previousReport, stabilizer, nowInWholeSeconds);
+        var progress = StepProgress.Compute(previousReport, report);
         return reportWithStep with
         {
             Since = phaseSince ?? nowInWholeSeconds,
@@ -38,7 +39,8 @@ public static class ReportTimes
                 .. report.Conditions.Select(condition => CarryOverCondition(condition, previousReport, stabilizer, nowInWholeSeconds)),
             ],
             Members = members,
-            Progress = StepProgress.Compute(previousReport, report),
+            Progress = progress,
+            InterruptedProgress = progress is null ? StepProgress.FindSameChange(previousReport, report) : null,
             LastIncident = Incident.OpenOrCloseIfNeeded(previousReport?.LastIncident, members, isConverged, nowInWholeSeconds),
         };
     }
