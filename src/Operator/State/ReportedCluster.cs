@@ -13,6 +13,9 @@ public sealed record ReportedCluster(string Repository, ForgeLinks? Links, Clust
     /// <summary>The repository's current commit, or null if it has none.</summary>
     public string? RepositoryRevision { get; init; }
 
+    /// <summary>The number of manual edits that were reverted within the last day. Only the web UI sets it.</summary>
+    public int RevertedEditCount { get; init; }
+
     public bool HasInvalidManifest => Report.FindingDetails.Any(finding => finding.Severity == FindingSeverity.Error);
 
     /// <summary>Returns the commit in effect, and a newer one that is refused or not accepted yet. Each is null if there is none.</summary>

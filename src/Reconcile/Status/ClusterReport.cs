@@ -9,7 +9,7 @@ using GitOpsOperator.Specs.Text;
 namespace GitOpsOperator.Reconcile.Status;
 
 /// <summary>
-/// The status of one cluster. The status contains transition times but no counters or observation times. An unchanged cluster therefore
+/// The status of one cluster. Its file contains transition times but no counters or observation times. An unchanged cluster therefore
 /// produces an identical status file and no new commit.
 /// </summary>
 public sealed record ClusterReport
@@ -101,6 +101,9 @@ public sealed record ClusterReport
     public DateTimeOffset? PhaseTextSince => (Outage ?? Degradation)?.Since ?? Since;
 
     public ImmutableArray<MemberReport> Members { get; init; } = [];
+
+    /// <summary>When <see cref="Members"/> were last observed. Not serialized, and null until this process has observed them.</summary>
+    public DateTimeOffset? ObservedAt { get; init; }
 
     /// <summary>The resources that the cluster selects, such as monitors and rules, and whether each resource is active.</summary>
     public ImmutableArray<SelectedResourceReport> SelectedResources { get; init; } = [];
@@ -278,6 +281,7 @@ public sealed record ClusterReport
         {
             Conditions = other.Conditions,
             Members = other.Members,
+            ObservedAt = other.ObservedAt,
             Health = other.Health,
             Volumes = other.Volumes,
             SelectedResources = other.SelectedResources,

@@ -103,7 +103,12 @@ internal sealed class HttpEndpoint(
         }
 
         _metricsRoutes.Map(web);
-        _page?.Map(web);
+        if (_page is not null)
+        {
+            _page.Map(web);
+            mirrors.ToList().ForEach(mirror => mirror.ManualEditsChanged += _page.RecordDrift);
+        }
+
         foreach (var routes in additionalRoutes)
         {
             routes.Map(web);

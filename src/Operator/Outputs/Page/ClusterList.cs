@@ -53,6 +53,7 @@ public sealed record ClusterList(
             cluster.Report.Desired,
             ClusterRow.DescribeActivity(cluster.Report),
             cluster.Report.CountDrift(),
+            cluster.RevertedEditCount,
             cluster.Report.Findings.Length
         );
 
@@ -63,6 +64,7 @@ public sealed record ClusterList(
         string Desired,
         string Activity,
         int? DriftCount,
+        int RevertedEditCount,
         int FindingCount
     );
 }

@@ -82,18 +82,28 @@ internal sealed class PageRoutes(
         );
     }
 
-    /// <summary>Starts recording the measurements for the charts. Recording continues until this object is disposed.</summary>
-    private void StartSampling() => _sampleTimer = time.CreateTimer(_ => RecordSamples(), null, TimeSpan.Zero, FigureHistory.Interval);
-
-    private void RecordSamples()
+    /// <summary>Starts recording the drift history and the measurements for the charts.</summary>
+    private void StartSampling()
     {
-        var reports = state.Clusters.All;
-        _figures.RecordSamples(reports);
-        drifts.Record(reports);
+        state.Clusters.Changed += RecordDrift;
+        _sampleTimer = time.CreateTimer(_ => _figures.RecordSamples(state.Clusters.All), null, TimeSpan.Zero, FigureHistory.Interval);
+    }
+
+    public void RecordDrift(ClusterChangeNotice notice)
+    {
+        if (state.Clusters.Find(notice.Cluster) is var (_, report))
+        {
+            drifts.Record(report, time.GetUtcNow());
+        }
+        else
+        {
+            drifts.Forget(notice.Cluster);
+        }
     }
 
     public void Dispose()
     {
+        state.Clusters.Changed -= RecordDrift;
         _sampleTimer?.Dispose();
         _leaderClient.Dispose();
     }
@@ -134,7 +144,7 @@ internal sealed class PageRoutes(
             {
                 [nameof(ClusterPage.Cluster)] = cluster,
                 [nameof(ClusterPage.Charts)] = _figures.GetSeries(cluster.Report),
-                [nameof(ClusterPage.Drifts)] = drifts.List(cluster.Report),
+                [nameof(ClusterPage.Drifts)] = drifts.List(cluster.Report, time.GetUtcNow()),
             },
             cluster.Repository
         );
@@ -170,7 +180,14 @@ internal sealed class PageRoutes(
     }
 
     private IEnumerable<ReportedCluster> ListClusters(HttpContext context) =>
-        ReportedCluster.ListAll(state).Where(cluster => CanView(context, cluster));
+        ReportedCluster.ListAll(state).Where(cluster => CanView(context, cluster)).Select(CountRevertedEdits);
+
+    private ReportedCluster CountRevertedEdits(ReportedCluster cluster)
+    {
+        var now = time.GetUtcNow();
+        var recentEdits = drifts.ListResolved(cluster.Report, now).Where(edit => now - edit.ResolvedAt < TimeSpan.FromDays(1));
+        return cluster with { RevertedEditCount = recentEdits.Count() };
+    }
 
     private ImmutableArray<PullReport> ListPulls(HttpContext context, string repository) =>
         ViewerFilter.GetViewer(context).CanViewPulls(repository) ? state.PullRequests.List(repository) : [];

@@ -184,6 +184,7 @@ internal static class DriftFiles
         drifts
             .OrderBy(drift => drift.Fact.Target, StringComparer.Ordinal)
             .ThenBy(drift => drift.Fact.Path, StringComparer.Ordinal)
+            .ThenBy(drift => drift.FirstSeen)
             .ThenBy(drift => drift.ChangedBy, StringComparer.Ordinal);
 
     private static string FormatClass(DriftFact fact) => JsonNamingPolicy.KebabCaseLower.ConvertName(fact.Class.ToString());

@@ -30,7 +30,7 @@ internal sealed class PassReporter<TDesired, TLive, TStep>(
     public ClusterReport ReportPass(Pass<TDesired, TLive, TStep> pass)
     {
         _decisionReporter.Report(pass.Decision, step => step.Describe(pass.Live), pass.IncompleteReason, pass.Target.Desired.Commit);
-        var report = domain.Report(pass.Target.Desired, pass.Live, pass.Decision, pass.IncompleteReason) with { Drifts = ListDrifts(pass) };
+        var report = AddObservation(domain.Report(pass.Target.Desired, pass.Live, pass.Decision, pass.IncompleteReason), pass);
         report = report with { Conditions = report.Conditions.AddRange(domain.ConnectionSecrets.CreateConditions(cluster)) };
         report = report with
         {
@@ -70,7 +70,7 @@ internal sealed class PassReporter<TDesired, TLive, TStep>(
         var newReport = domain.Report(pass.Target.Desired, pass.Live, pass.Decision, note: null);
         if (SummarizeHealth(newReport) != SummarizeHealth(status.Report))
         {
-            status.Publish(newReport with { Drifts = ListDrifts(pass) });
+            status.Publish(AddObservation(newReport, pass));
         }
     }
 
@@ -143,6 +143,12 @@ internal sealed class PassReporter<TDesired, TLive, TStep>(
             (pass.Decision as Decision<TStep>.Progress)?.Kind,
             domain.Services.Time.GetUtcNow().UtcDateTime
         );
+
+    private ClusterReport AddObservation(ClusterReport report, Pass<TDesired, TLive, TStep> pass)
+    {
+        var time = domain.Services.Time;
+        return report with { Drifts = ListDrifts(pass), ObservedAt = time.GetUtcNow() - time.GetElapsedTime(pass.ObservedAt) };
+    }
 
     private ImmutableArray<DriftEntry> ListDrifts(Pass<TDesired, TLive, TStep> pass)
     {

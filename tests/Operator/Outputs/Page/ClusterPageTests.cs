@@ -68,6 +68,7 @@ public sealed class ClusterPageTests
         await UntilShownAsync(">refused</dt>");
         AssertCommits(html, running, refused: world.Head);
         Assert.Matches("the latest manifest is invalid[^<]*Did you mean &quot;size", html);
+        Assert.Matches(@"(?s)<h2>Members.*observed\s*<time[^>]*>\d+s</time>\s*ago", html);
 
         Task UntilShownAsync(string text) =>
             OperatorWorld.UntilAsync(

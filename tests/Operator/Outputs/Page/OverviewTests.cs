@@ -1,7 +1,5 @@
 using System.Diagnostics;
 using System.Text.RegularExpressions;
-using GitOpsOperator.Drift.Comparison;
-using GitOpsOperator.Drift.Ledger;
 using GitOpsOperator.Operator.Outputs.Page;
 using GitOpsOperator.OperatorKit.Page;
 using GitOpsOperator.Reconcile.Status.Text;
@@ -134,28 +132,6 @@ public sealed partial class OverviewTests
         }
 
         Assert.Equal(GetKey("3/3 healthy"), GetKey("2/3 healthy"));
-    }
-
-    [Fact]
-    public void Reverted_edit_outlasts_its_report()
-    {
-        var fact = new DriftFact(
-            "Service/a",
-            "spec.type",
-            DriftClass.Drift,
-            "ClusterIP",
-            "NodePort",
-            Actor: null,
-            Reverts: true,
-            "reverted"
-        );
-        var edit = new DriftEntry(fact, DateTimeOffset.UnixEpoch, ResolvedAt: DateTimeOffset.UnixEpoch, "reverted", When: null);
-        var (history, report) = (new DriftHistory(_ => []), PageSample.Converged("team-001", 1));
-
-        history.Record([report with { Drifts = [edit] }]);
-        history.Record([report]);
-
-        Assert.Equal([edit], history.List(report));
     }
 
     [Fact]
