@@ -133,6 +133,7 @@ public abstract class ServerDomain<TDesired, TLive, TContext>(
         var effectiveManifest = previousDesired is null ? manifest : manifest.WithLastKnownGood(previousDesired.Source);
         return CreateDesired(effectiveManifest, manifestRevision) with
         {
+            ResourceCommits = manifestRevision.ResourceCommits,
             Reviewed = manifestRevision.ReviewedPlan,
             Proposed = manifestRevision.ProposedObjects,
         };

@@ -108,6 +108,12 @@ internal static class StatusText
         var sourceSuffix = report.Path is null ? "" : $", {report.Path}{revisionSuffix}";
         AppendRow(text, "desired", report.Desired + sourceSuffix);
         AppendRow(text, isApplied ? "source" : "repository", isApplied ? "applied object" : DescribeRepository(repository));
+        foreach (var resource in report.SelectedResources.Where(resource => resource.RefusedCommit is not null))
+        {
+            var runningSuffix = resource.RunningCommit is { } commit ? $", running {ShortenCommit(commit)}" : "";
+            AppendRow(text, "refused", $"{resource.Name} at {ShortenCommit(resource.RefusedCommit!)}{runningSuffix}");
+        }
+
         var isUnblocked = report.Blocker is null;
         if (isUnblocked && !string.IsNullOrEmpty(report.Activity))
         {

@@ -115,10 +115,7 @@ public sealed class PrometheusDomain : ServerDomain<PrometheusDesired, Prometheu
             manifestRevision.Commit,
             (PrometheusManifest)manifest,
             manifestRevision.Mode
-        )
-        {
-            ResourceCommits = manifestRevision.ResourceCommits,
-        };
+        );
 
     protected override ServerNames GetNames(ClusterKey cluster) => new PrometheusNames(cluster);
 

@@ -27,6 +27,9 @@ public abstract record ServersDesired(ClusterKey Cluster, OwnerId Owner, string 
 
     public abstract ServersDesired WithManifest(ClusterManifest manifest);
 
+    /// <summary>The last commit that changed each file with selected resources, keyed by path.</summary>
+    public ImmutableDictionary<string, string> ResourceCommits { get; init; } = ImmutableDictionary<string, string>.Empty;
+
     /// <summary>The plan that a reviewer saw before the merge. Null if the change was not reviewed.</summary>
     public ReviewedPlan? Reviewed { get; init; }
 

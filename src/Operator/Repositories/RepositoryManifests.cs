@@ -81,17 +81,21 @@ internal sealed class RepositoryManifests(
     {
         var desiredState = reader.Read(files.Files, files.Refused, files.Skipped, meter);
         var manifestFiles = desiredState.Manifests.Concat(desiredState.Resources).Select(manifest => manifest.Files);
-        var commitsByFiles = mirror.FindLastChanges(revision, manifestFiles);
+        var invalidFiles = ListInvalidResourceFiles(files, desiredState);
+        var commitsByFiles = mirror.FindLastChanges(revision, manifestFiles.Concat(invalidFiles));
         var commitsByResourcePath = desiredState
-            .Resources.Where(resource => commitsByFiles.ContainsKey(resource.Files))
-            .DistinctBy(resource => resource.Location.Path)
-            .ToDictionary(resource => resource.Location.Path, resource => commitsByFiles[resource.Files]);
+            .Resources.Select(resource => resource.Files)
+            .Concat(invalidFiles)
+            .Where(commitsByFiles.ContainsKey)
+            .DistinctBy(resourceFiles => resourceFiles.Path)
+            .ToDictionary(resourceFiles => resourceFiles.Path, resourceFiles => commitsByFiles[resourceFiles]);
 
         List<SourcedManifest> manifests = [];
         foreach (var manifest in desiredState.Manifests)
         {
             var commit = commitsByFiles.GetValueOrDefault(manifest.Files, revision);
-            var resourcePaths = manifest.ResourceFiles.Distinct().Where(commitsByResourcePath.ContainsKey);
+            var invalidPaths = ChangeSet.IsServer(manifest.Key) ? invalidFiles.Select(file => file.Path) : [];
+            var resourcePaths = manifest.ResourceFiles.Union(invalidPaths).Where(commitsByResourcePath.ContainsKey);
             var manifestRevision = CreateManifestRevision(manifest.Key, commit, desiredState.Approvals) with
             {
                 ReviewedPlan = reviewedPlans.Find(manifest),
@@ -102,6 +106,22 @@ internal sealed class RepositoryManifests(
         }
 
         return new([.. manifests], files.Findings.AddRange(desiredState.Findings));
+    }
+
+    /// <summary>Lists the files that may contain an invalid monitor or rule, so that a status can name the refused commit.</summary>
+    private static List<ManifestFiles> ListInvalidResourceFiles(RevisionFiles.Read files, DesiredState desiredState)
+    {
+        var paths = desiredState
+            .Findings.Where(finding =>
+                finding.IsOfUnknownManifest
+                || (finding is { Severity: FindingSeverity.Error, Subject: { } key } && ReportedCluster.IsSelectedResource(key))
+            )
+            .Select(finding => finding.Location.Path)
+            .ToHashSet();
+        return
+        [
+            .. from file in files.Files where paths.Contains(file.Path) select new ManifestFiles(file.Path, file.Rendering?.Origin?.Inputs),
+        ];
     }
 
     /// <param name="commit">The last commit that changed the manifest.</param>

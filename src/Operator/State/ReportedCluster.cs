@@ -91,7 +91,7 @@ public sealed record ReportedCluster(string Repository, ForgeLinks? Links, Clust
     /// Returns true if the key identifies a resource that clusters select, such as a monitor or rule. Errors in such a resource are
     /// reported on the clusters that select it.
     /// </summary>
-    private static bool IsSelectedResource(ClusterKey key) =>
+    internal static bool IsSelectedResource(ClusterKey key) =>
         Modules.AllKinds.Any(kind => !kind.DefinesCluster && kind.Domain == key.Domain);
 
     /// <summary>Builds the report of a cluster that was never created or observed because its manifest is invalid.</summary>

@@ -76,14 +76,22 @@ public sealed record ClusterReport
 
     public IEnumerable<(HealthCheck Check, Condition Condition)> FailedChecks => Checks.Where(outcome => outcome.Condition.Status == false);
 
-    /// <summary>The condition of a failed check that is not advisory. Null if there is none, or if the cluster has not converged.</summary>
+    /// <summary>
+    /// The condition of a failed check that is not advisory, or of a refused selected resource. Null if there is none, or if the cluster
+    /// has not converged.
+    /// </summary>
     public Condition? Degradation =>
-        Phase == ClusterPhase.Converged ? FailedChecks.FirstOrDefault(failure => !failure.Check.IsAdvisory).Condition : null;
+        Phase == ClusterPhase.Converged
+            ? FailedChecks.FirstOrDefault(failure => !failure.Check.IsAdvisory).Condition ?? ResourceRefusal
+            : null;
+
+    private Condition? ResourceRefusal =>
+        Skipped.IsEmpty ? null : Conditions.FirstOrDefault(condition => condition is { Type: "Degraded", Status: true });
 
     /// <summary>The condition of a cluster that should be serving and is not, or null if no outage is known.</summary>
     public Condition? Outage => Conditions.FirstOrDefault(condition => condition is { Type: Condition.Unavailable, Status: true });
 
-    /// <summary>The phase as it is shown to people. An outage or a failed health check takes precedence.</summary>
+    /// <summary>The phase as it is shown to people. An outage or a degradation takes precedence.</summary>
     public string PhaseText
     {
         get

@@ -15,6 +15,9 @@ internal sealed class ClusterStatus(ClusterKey cluster, Action<ClusterEvent> not
     private volatile ClusterReport? _report;
     private Blocker? _lastHoldReason;
 
+    /// <summary>The selected resources of the last report that listed any. A stored report lists only the refused ones.</summary>
+    private ImmutableArray<SelectedResourceReport> _resources = [];
+
     /// <summary>The last report that a previous operator process wrote to Git.</summary>
     private volatile ClusterReport? _storedReport;
 
@@ -44,7 +47,8 @@ internal sealed class ClusterStatus(ClusterKey cluster, Action<ClusterEvent> not
         HealthFailures.Restore(storedReport);
 
         // Drop the old validation findings, because this process validates the manifests again.
-        _storedReport = storedReport with { Findings = [], FindingDetails = [] };
+        _storedReport = storedReport with { Findings = [], FindingDetails = [], SelectedResources = [] };
+        _resources = storedReport.SelectedResources;
         if (storedReport.Phase == ClusterPhase.Progressing)
         {
             // The previous operator process was in the middle of a change and may have stopped any member.
@@ -92,7 +96,9 @@ internal sealed class ClusterStatus(ClusterKey cluster, Action<ClusterEvent> not
         var reportWithFailures = HealthFailures.TrackFailures(report);
         var reportWithTimes = ReportTimes.CarryOver(reportWithFailures, previousReport, _disruptedMemberNames, time.GetUtcNow());
         AddIncidentAndDataRiskEvents(reportWithTimes, previousReport);
-        _report = reportWithTimes with { History = _history.Entries };
+        var resources = SelectedResourceReport.CarryOverCommits(report.SelectedResources, _resources);
+        _resources = resources.IsEmpty ? _resources : resources;
+        _report = reportWithTimes with { History = _history.Entries, SelectedResources = resources };
         onChanged();
     }
 

@@ -4,7 +4,7 @@ using static GitOpsOperator.EndToEnd.Tests.Prometheus.PrometheusManifests;
 
 namespace GitOpsOperator.EndToEnd.Tests.Prometheus;
 
-/// <summary>Tests rule files that become invalid while the operator is down.</summary>
+/// <summary>Tests rule files that become invalid, also while the operator is down.</summary>
 public sealed class PrometheusInvalidRuleTests
 {
     [Fact]
@@ -45,6 +45,41 @@ public sealed class PrometheusInvalidRuleTests
                 && parts.Contains("| PrometheusRule default/other | active since ", StringComparison.Ordinal),
             cancellationToken
         );
+    }
+
+    [Fact]
+    [Tier(Tier.Long)]
+    public async Task Misspelled_resources_show_their_running_and_refused_commits_also_after_a_restart()
+    {
+        var cancellationToken = TestContext.Current.CancellationToken;
+        await using var run = await PrometheusRun.StartAsync(cancellationToken);
+        await run.CommitAsync("main.yaml", WritePrometheus(Binaries.Prometheus(Binaries.Newest)), cancellationToken);
+        var rule = await run.CommitAsync("rule.yaml", Rule("pay", "vector(1)"), cancellationToken);
+        var monitor = await run.CommitAsync("monitor.yaml", OwnMonitor, cancellationToken);
+        await UntilRowAsync("ServiceMonitor default/itself", monitor, refused: null);
+
+        var badRule = await run.CommitAsync("rule.yaml", Rule("pay", "vector(1)").Replace("groups", "gruops"), cancellationToken);
+        var badMonitor = await run.CommitAsync("monitor.yaml", OwnMonitor.Replace("ServiceMonitor", "ServiceMonitr"), cancellationToken);
+
+        await UntilRowAsync("PrometheusRule default/pay", rule, badRule);
+        await UntilRowAsync("ServiceMonitor default/itself", monitor, badMonitor);
+        await run.UntilFileAsync("README.md", "a degraded server", text => text.Contains("| Degraded |"), cancellationToken);
+
+        await run.KillOperatorAsync();
+        var worseRule = await run.CommitAsync("rule.yaml", Rule("pay", "vector(1"), cancellationToken);
+        run.StartOperator();
+
+        await UntilRowAsync("PrometheusRule default/pay", rule, worseRule);
+        await UntilRowAsync("ServiceMonitor default/itself", monitor, badMonitor);
+
+        Task UntilRowAsync(string name, string running, string? refused) =>
+            run.UntilFileAsync(
+                "status/default/prometheus-main-parts.md",
+                $"{name} runs {running} and refuses {refused}",
+                parts =>
+                    parts.Split('\n').Any(row => row.StartsWith($"| {name} ") && row.EndsWith($"| {running[..8]} | {refused?[..8]} |")),
+                cancellationToken
+            );
     }
 
     /// <summary>A recording rule must not have the field <c>for</c>.</summary>

@@ -12,9 +12,6 @@ public sealed record PrometheusDesired(
     DriftMode RepositoryMode
 ) : ServersDesired(Cluster, Owner, Repository, Commit, RepositoryMode)
 {
-    /// <summary>The last commit that changed each monitor or rule file, keyed by path.</summary>
-    public ImmutableDictionary<string, string> ResourceCommits { get; init; } = ImmutableDictionary<string, string>.Empty;
-
     /// <summary>
     /// The Prometheus version that was last rolled out. This version is used if the manifest specifies no version. Null for a new
     /// Prometheus.

@@ -1,4 +1,5 @@
 using GitOpsOperator.Domains.Prometheus.Configuration.Rules;
+using GitOpsOperator.Monitoring.Reporting;
 using GitOpsOperator.Reconcile.Status;
 
 namespace GitOpsOperator.Domains.Prometheus.Reporting;
@@ -6,17 +7,10 @@ namespace GitOpsOperator.Domains.Prometheus.Reporting;
 /// <summary>Reports the state of each monitor and rule, so that authors can see whether Prometheus has loaded their resources.</summary>
 internal static partial class SelectedResourceReports
 {
-    private const int ShortCommitLength = 8;
-
     public static IEnumerable<SelectedResourceReport> CreateReports(PrometheusDesired desired, PrometheusLive live)
     {
         var isResourceLoaded = CreateLoadedPredicate(live);
-        foreach (var resource in live.Rendered.Selection)
-        {
-            var isLoaded = isResourceLoaded(resource);
-            var isActive = isLoaded && resource is { IsIncluded: true, Error: null };
-            yield return new(resource.Name, resource.Location, isActive, DescribeState(desired, resource, isLoaded));
-        }
+        return live.Rendered.Selection.Select(resource => ResourceState.CreateReport(desired, resource, isResourceLoaded(resource)));
     }
 
     private static Func<SelectedObject, bool> CreateLoadedPredicate(PrometheusLive live)
@@ -61,31 +55,6 @@ internal static partial class SelectedResourceReports
         var mayBeInActiveFiles = activeFiles.Sources is null || activeFiles.Sources.ContainsKey(resource.Name);
         return isInUnchangedJobFile && mayBeInActiveFiles;
     }
-
-    private static string DescribeState(PrometheusDesired desired, SelectedObject resource, bool isLoaded)
-    {
-        if (!resource.IsIncluded)
-        {
-            return resource.Error is null ? $"not selected: {resource.Reason}" : $"skipped: {resource.Reason}";
-        }
-
-        if (resource.Error is not null)
-        {
-            return resource.Reason;
-        }
-
-        if (!isLoaded)
-        {
-            return "not loaded yet";
-        }
-
-        return desired.ResourceCommits.GetValueOrDefault(GetPath(resource.Location)) is { } commit
-            ? $"active since {commit[..Math.Min(ShortCommitLength, commit.Length)]}"
-            : "active";
-    }
-
-    /// <summary>Removes the line number from a <c>path:line</c> location.</summary>
-    private static string GetPath(string location) => location[..Math.Max(0, location.LastIndexOf(':'))];
 
     /// <summary>
     /// Returns the rendered text of a monitor or rule. A rule file gets a different name if its normal name collides with another file, so

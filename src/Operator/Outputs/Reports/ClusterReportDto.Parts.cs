@@ -83,6 +83,15 @@ internal sealed class CertificateReportDto
     public string? Expires { get; set; }
 }
 
+internal sealed class RefusedResourceDto
+{
+    public string? Name { get; set; }
+
+    public string? Running { get; set; }
+
+    public string? Refused { get; set; }
+}
+
 internal sealed class StepProgressDto
 {
     public int Done { get; set; }

@@ -12,6 +12,8 @@ namespace GitOpsOperator.Operator.Outputs.Reports;
 /// </summary>
 internal sealed class ClusterReportDto
 {
+    private const int MaxRefusedResources = 100;
+
     public string? Cluster { get; set; }
 
     public string? Uid { get; set; }
@@ -45,6 +47,8 @@ internal sealed class ClusterReportDto
     public StepProgressDto? Progress { get; set; }
 
     public BlockerDto? Blocked { get; set; }
+
+    public List<RefusedResourceDto>? RefusedResources { get; set; }
 
     public List<string>? Findings { get; set; }
 
@@ -92,6 +96,7 @@ internal sealed class ClusterReportDto
             Remaining = [.. report.Remaining],
             Progress = report.Progress is { } progress ? new() { Done = progress.Done, Total = progress.Total } : null,
             Blocked = report.Blocker is null ? null : ToBlockerDto(report.Blocker, report.BlockedSince),
+            RefusedResources = ListRefusedResources(report) is [_, ..] resources ? resources : null,
             Findings = [.. report.Findings],
             LastIncident = report.LastIncident is null ? null : ToIncidentDto(report.LastIncident),
             History = [.. report.History.Select(ToHistoryEntryDto)],
@@ -155,6 +160,7 @@ internal sealed class ClusterReportDto
             Blocker = Blocked is null ? null : ReadBlocker(Blocked),
             BlockedSince = DriftTime.Parse(Blocked?.Since),
             Findings = [.. Findings ?? []],
+            SelectedResources = [.. (RefusedResources ?? []).Select(ReadRefusedResource)],
             Skipped = [.. (LeftOut ?? []).Select(message => new SkippedResource(message))],
             LastIncident = ReadIncident(LastIncident),
             History = [.. (History ?? []).Select(ReadHistoryEntry).OfType<HistoryEntry>()],
@@ -163,6 +169,27 @@ internal sealed class ClusterReportDto
 
     /// <summary>Returns the severity of an entry in <see cref="Findings"/>, or null for a note.</summary>
     public FindingSeverity? FindSeverity(string finding) => FindingDetails?.Find(detail => detail.Text == finding)?.ToFinding().Severity;
+
+    private static List<RefusedResourceDto> ListRefusedResources(ClusterReport report) =>
+        [
+            .. report
+                .SelectedResources.Where(resource => resource.IsRefused && (resource.Commit ?? resource.RunningCommit) is not null)
+                .Take(MaxRefusedResources)
+                .Select(resource => new RefusedResourceDto
+                {
+                    Name = resource.Name,
+                    Running = resource.RunningCommit,
+                    Refused = resource.RefusedCommit,
+                }),
+        ];
+
+    private static SelectedResourceReport ReadRefusedResource(RefusedResourceDto resource) =>
+        new(resource.Name ?? "", Location: "", IsActive: false, State: "")
+        {
+            IsRefused = true,
+            Commit = resource.Refused,
+            RunningCommit = resource.Running,
+        };
 
     private static ConditionDto ToConditionDto(Condition condition) =>
         new()

@@ -1,6 +1,7 @@
 using System.Runtime.InteropServices;
 using System.Text;
 using GitOpsOperator.Reconcile.Objects.Caching;
+using GitOpsOperator.Reconcile.Plans.Text;
 using static GitOpsOperator.Specs.Text.MarkdownText;
 
 namespace GitOpsOperator.Operator.Outputs.StatusBranch;
@@ -36,13 +37,14 @@ internal static class SelectedResourceFiles
         var activeCount = report.SelectedResources.Count(resource => resource.IsActive);
         var text = new StringBuilder($"# Resources selected by {Escape(report.Cluster.ToString())}\n\n")
             .Append($"Active and up to date with Git: {activeCount} of {report.SelectedResources.Length}.\n\n")
-            .Append("| resource | state | manifest |\n|---|---|---|\n");
+            .Append("| resource | state | manifest | running | refused |\n|---|---|---|---|---|\n");
         var inactiveFirst = report
             .SelectedResources.OrderBy(resource => resource.IsActive)
             .ThenBy(resource => resource.Name, StringComparer.Ordinal);
         foreach (var resource in inactiveFirst.Take(MaxRows))
         {
-            text.Append($"| {Escape(resource.Name)} | {Escape(resource.State)} | {Escape(resource.Location)} |\n");
+            text.Append($"| {Escape(resource.Name)} | {Escape(resource.State)} | {Escape(resource.Location)} ");
+            text.Append($"| {FormatCommit(resource.RunningCommit)} | {FormatCommit(resource.RefusedCommit)} |\n");
         }
 
         var omittedCount = report.SelectedResources.Length - MaxRows;
@@ -53,4 +55,6 @@ internal static class SelectedResourceFiles
 
         return text.ToString();
     }
+
+    private static string FormatCommit(string? commit) => Escape(PlanText.ShortenCommit(commit ?? ""));
 }

@@ -1,5 +1,4 @@
 using GitOpsOperator.Domains.Prometheus.Reporting;
-using GitOpsOperator.Reconcile.Status;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Reporting;
 
@@ -22,11 +21,11 @@ public sealed class SelectedResourceStatusTests
 
         Assert.Equal(
             [
-                new("PrometheusRule monitoring/pay", "objects.yaml:11", true, "active since 0123abcd"),
-                new SelectedResourceReport("ServiceMonitor monitoring/api", "objects.yaml:1", true, "active since 0123abcd"),
-                new("ServiceMonitor monitoring/web", "objects.yaml:6", true, "active since 0123abcd"),
+                ("PrometheusRule monitoring/pay", "objects.yaml:11", "0123abcd4567", "active since 0123abcd"),
+                ("ServiceMonitor monitoring/api", "objects.yaml:1", "0123abcd4567", "active since 0123abcd"),
+                ("ServiceMonitor monitoring/web", "objects.yaml:6", "0123abcd4567", "active since 0123abcd"),
             ],
-            SelectedResourceReports.CreateReports(Before, live)
+            SelectedResourceReports.CreateReports(Before, live).Select(row => (row.Name, row.Location, row.RunningCommit!, row.State))
         );
     }
 
@@ -77,6 +76,7 @@ public sealed class SelectedResourceStatusTests
 
         Assert.Equal("using the last known good version: a slip", SelectedResourceReports.CreateReports(Before, live).First().State);
         var report = PrometheusReport.Create(Before, live, PrometheusPlanner.DecideNext(Before, live), null);
+        Assert.Equal("Degraded", report.PhaseText);
         foreach (var (type, status) in (ImmutableArray<(string, bool)>)[("Selected", false), ("Degraded", true), ("Ready", true)])
         {
             var condition = Assert.Single(report.Conditions, item => item.Type == type);

@@ -103,6 +103,26 @@ public sealed class ClusterPageTests
         Assert.Matches("""(?s)3 errors in manifests.*class="bad">1 selected resource rejected""", await page.GetAsync("/"));
     }
 
+    [Fact]
+    public async Task Selected_resources_show_their_commits_with_the_refused_ones_first()
+    {
+        var sample = new PageSample(healthy: 0);
+        var active = new SelectedResourceReport("PodMonitor default/api", "api.yaml:1", IsActive: true, "active")
+        {
+            IsIncluded = true,
+            RunningCommit = "aaaaaaaaaa",
+        };
+        var refused = active with { Name = "PodMonitor default/web", IsActive = false, IsRefused = true, Commit = "bbbbbbbbbb" };
+        var unselected = new SelectedResourceReport("PodMonitor other/db", "db.yaml:1", IsActive: false, "not selected");
+        sample.Add("platform", PageSample.Converged("main", 3) with { SelectedResources = [active, refused, unselected] });
+        await using var page = await ServedPage.StartAsync(sample);
+
+        var html = await page.GetAsync("/clusters/prometheus/default/main");
+
+        Assert.Matches("(?s)default/web.*>aaaaaaaa<.*>bbbbbbbb<.*default/api.*>aaaaaaaa<", html);
+        Assert.DoesNotContain("other/db", html, StringComparison.Ordinal);
+    }
+
     private static void AssertCommits(string html, string running, string refused) =>
         Assert.Matches($"(?s)>running</dt>.*{running}.*>refused</dt>.*{refused}.*</dl>", html);
 }

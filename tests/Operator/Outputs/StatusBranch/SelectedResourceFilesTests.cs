@@ -29,7 +29,7 @@ public sealed class SelectedResourceFilesTests
 
         Assert.Equal("status/monitoring/prometheus-main-parts.md", path);
         Assert.Equal(1000, text.Split('\n').Count(line => line.StartsWith("| ServiceMonitor", StringComparison.Ordinal)));
-        Assert.Contains("|---|---|---|\n| ServiceMonitor a/4321 | left out: a\\|b | m.yaml:4321 |\n", text, StringComparison.Ordinal);
+        Assert.Contains("|---|---|---|\n| ServiceMonitor a/4321 | left out: a\\|b | m.yaml:4321 |", text, StringComparison.Ordinal);
         Assert.EndsWith("And 4000 more.\n", text, StringComparison.Ordinal);
     }
 
