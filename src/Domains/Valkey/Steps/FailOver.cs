@@ -25,7 +25,7 @@ internal sealed record FailOver(int Index) : ValkeyStep
         return [new Write.SetFence(Index, live.Record!.IsFenced), .. serviceWriteCheck, .. detachments, .. Promotion.ListWrites(live)];
     }
 
-    /// <summary>Afterwards, a process that has outlived the primary's pod reaches at most the new primary, which gets its last writes.</summary>
+    /// <summary>Afterwards, a process that has outlived its pod reaches at most the new primary, which gets its last writes.</summary>
     private IEnumerable<Write> ListRivalDetachments(ValkeyLive live) =>
         live
             .Replicas.Where(member => member.Index != Index && member.Server is { HasContact: true })

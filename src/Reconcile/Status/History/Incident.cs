@@ -69,7 +69,7 @@ public sealed record Incident(string Member, DateTimeOffset Lost, string Because
             _ => crash.At > (lastIncident.Ended ?? lastIncident.Lost),
         };
 
-    /// <summary>A failover can precede the kubelet's report of the crash, so an open incident learns its cause or its successor later.</summary>
+    /// <summary>A failover can precede the kubelet's report of the crash, so an open incident can get its cause later.</summary>
     private static Incident OpenOrUpdate(Incident? lastIncident, MemberReport member, bool hasCrashed, DateTimeOffset now)
     {
         var crash = hasCrashed ? member.LastCrash : null;

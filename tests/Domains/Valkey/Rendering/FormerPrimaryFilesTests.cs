@@ -24,7 +24,7 @@ public sealed class FormerPrimaryFilesTests : IDisposable
         var script = $$"""
             {{ManifestTemplate.ReadResource(typeof(ValkeyPod), "files.sh").Replace("/data", _volume.FullName, StringComparison.Ordinal)}}
             df() { echo "volume 0 0 ${free:-900000} 1% /"; }
-            rewrite() { rm -rf appendonlydir; mkdir appendonlydir; echo "$1" | tee appendonlydir/appendonly.aof.manifest >appendonlydir/1.aof; }
+            rewrite() { rm -rf appendonlydir; mkdir appendonlydir; echo "$1" | (cd appendonlydir; tee appendonly.aof.manifest >1.aof); }
             : >valkey.conf; rewrite old; keep_primary_files; echo appended >>appendonlydir/1.aof
             {{events}}
             find . -path './former-primary/*/1.aof' -exec cat {} + | xargs
