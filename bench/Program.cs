@@ -24,6 +24,7 @@ if (args is [GitServerProcess.Command, var root])
     ("fleet", FleetBench.RunAsync),
     ("calibration", CalibrationBench.RunAsync),
     ("applied", AppliedBench.RunAsync),
+    ("neighbors", SharedNamespaceBench.RunAsync),
     ("commit", CommitBench.RunAsync),
     ("change", ChangeBench.RunAsync),
     ("switchover", SwitchoverBench.RunAsync),

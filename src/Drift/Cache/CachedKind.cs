@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using GitOpsOperator.Drift.Cache.Watching;
 
 namespace GitOpsOperator.Drift.Cache;
@@ -23,6 +24,9 @@ public sealed class CachedKind<T> : ICachedKind
     /// can change thousands of clusters, and with a single signal, every changed object would wake all waiting tasks.
     /// </summary>
     private readonly ImmutableArray<ChangeSignal> _signals = [.. Enumerable.Range(0, 256).Select(_ => new ChangeSignal())];
+
+    /// <summary>The objects by namespace and cluster label, so that a cluster's cost does not depend on its neighbors.</summary>
+    private readonly ConcurrentDictionary<ObjectKey, ObjectsByName<T>> _objectsByCluster = [];
 
     private readonly Func<Action<ObjectKey, T?, T>, IEnumerable<IObjectSource>> _openSources;
     private readonly TimeProvider _time;
@@ -52,6 +56,12 @@ public sealed class CachedKind<T> : ICachedKind
     public ObjectsByName<T> Objects => _objects;
 
     public T? Find(string @namespace, string name) => _objects.GetValueOrDefault(new(@namespace, name));
+
+    /// <summary>Lists the objects whose cluster label has this value, sorted by name. Clusters of different kinds can share a name.</summary>
+    public IEnumerable<T> ListByCluster(string @namespace, string clusterName) =>
+        _objectsByCluster.GetValueOrDefault(new(@namespace, clusterName))?.Values ?? [];
+
+    public IEnumerable<T> ListWithoutCluster(string @namespace) => ListByCluster(@namespace, "");
 
     /// <summary>Keeps the watch running until the returned handle is disposed of.</summary>
     public IDisposable AcquireWatchHandle()
@@ -169,6 +179,7 @@ public sealed class CachedKind<T> : ICachedKind
             _sources = null;
             _synced = new(TaskCreationOptions.RunContinuationsAsynchronously);
             _objects = ObjectsByName<T>.Empty;
+            _objectsByCluster.Clear();
         }
 
         foreach (var evictedObject in evictedObjects.Values)
@@ -212,10 +223,32 @@ public sealed class CachedKind<T> : ICachedKind
                 return;
             }
 
+            UpdateClusterIndex(key, currentObject);
             _objects = currentObject is null ? _objects.Without(key) : _objects.With(key, currentObject);
         }
 
         NotifySubscribers(currentObject ?? lastKnownObject);
+    }
+
+    /// <summary>Adds before it removes, because readers take no lock and must never miss an object that exists.</summary>
+    private void UpdateClusterIndex(ObjectKey key, T? currentObject)
+    {
+        ObjectKey? FindCluster(T? item) => item is null ? null : new(key.Namespace, item.GetLabel(ObjectLabels.Cluster) ?? "");
+
+        var (previousCluster, currentCluster) = (FindCluster(_objects.GetValueOrDefault(key)), FindCluster(currentObject));
+        if (currentCluster is { } current)
+        {
+            _objectsByCluster[current] = _objectsByCluster.GetValueOrDefault(current, ObjectsByName<T>.Empty).With(key, currentObject!);
+        }
+
+        if (previousCluster is { } previous && previous != currentCluster)
+        {
+            var remainingObjects = _objectsByCluster[previous] = _objectsByCluster[previous].Without(key);
+            if (remainingObjects.Count == 0)
+            {
+                _objectsByCluster.TryRemove(previous, out _);
+            }
+        }
     }
 
     private void NotifySubscribers(T changedObject)

@@ -124,9 +124,8 @@ public sealed class KubernetesView
     }
 
     public IEnumerable<V1Pod> ListPods(string @namespace, string clusterName, string application) =>
-        Pods
-            .Objects.ListByPrefix(@namespace, "")
-            .Select(entry => entry.Value)
+        Pods.ListByCluster(@namespace, clusterName)
+            .Concat(Pods.ListWithoutCluster(@namespace))
             .Where(pod => FindClusterName(pod) == clusterName && pod.GetLabel(ObjectLabels.Application) == application);
 
     public Task WaitSyncedAsync(CancellationToken cancellationToken) => _kinds.WaitSyncedAsync(cancellationToken);

@@ -55,10 +55,9 @@ public static class SetReader
 
         var claimPrefix = template.GetClaimName(podPrefix);
         var replicaClaims = new List<ReplicaClaimLive>();
-        foreach (var claim in view.Claims.Objects.Values)
+        foreach (var (_, claim) in view.Claims.Objects.ListByPrefix(@namespace, claimPrefix))
         {
-            var isCandidate = claim.Metadata.NamespaceProperty == @namespace && claim.Metadata.DeletionTimestamp is null;
-            if (isCandidate && ParseOrdinal(claim.Metadata.Name, claimPrefix) is { } ordinal)
+            if (claim.Metadata.DeletionTimestamp is null && ParseOrdinal(claim.Metadata.Name, claimPrefix) is { } ordinal)
             {
                 replicaClaims.Add(ReadClaim(claim, ordinal));
             }

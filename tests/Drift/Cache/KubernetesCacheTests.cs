@@ -35,6 +35,38 @@ public sealed class KubernetesCacheTests
     }
 
     [Fact]
+    public async Task Objects_are_listed_by_their_current_cluster_label()
+    {
+        await using var server = await ApiServer.StartAsync(new(), Token);
+        using var admin = new Kubernetes(server.ClientConfiguration());
+        await CreateAsync(admin, "ours", Owner.Label, ObjectLabels.FieldManager);
+        await using var world = World.Start(server);
+        var maps = world.Request();
+        await world.RunAsync();
+        string Count() =>
+            string.Join(' ', ((string[])["", "orders", "carts"]).Select(cluster => maps.ListByCluster("default", cluster).Count()));
+        async Task<string> CountAfterLabelingAsync(string cluster)
+        {
+            var patch = new { metadata = new { labels = new Dictionary<string, string> { [ObjectLabels.Cluster] = cluster } } };
+            await admin.CoreV1.PatchNamespacedConfigMapAsync(
+                new(patch, V1Patch.PatchType.MergePatch),
+                "ours",
+                "default",
+                cancellationToken: Token
+            );
+            await maps.WaitAsync(new("default", "ours"), map => map?.GetLabel(ObjectLabels.Cluster) == cluster, Token);
+            return Count();
+        }
+
+        Assert.Equal("1 0 0", Count());
+        Assert.Equal("0 1 0", await CountAfterLabelingAsync("orders"));
+        Assert.Equal("0 0 1", await CountAfterLabelingAsync("carts"));
+        await admin.CoreV1.DeleteNamespacedConfigMapAsync("ours", "default", cancellationToken: Token);
+        await maps.WaitAsync(new("default", "ours"), map => map is null, Token);
+        Assert.Equal("0 0 0", Count());
+    }
+
+    [Fact]
     public async Task Object_stays_cached_while_its_owner_label_is_removed_and_restored()
     {
         await using var server = await ApiServer.StartAsync(new(), Token);

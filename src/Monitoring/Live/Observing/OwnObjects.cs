@@ -26,5 +26,5 @@ public sealed class OwnObjects(KubernetesView view, ServersDesired desired)
 
     private Dictionary<string, T> IndexOwnedObjects<T>(CachedKind<T> kind)
         where T : class, IKubernetesObject<V1ObjectMeta> =>
-        kind.Objects.Values.Where(IsOwned).ToDictionary(resource => resource.Metadata.Name);
+        kind.ListByCluster(desired.Cluster.Namespace, desired.Cluster.Name).Where(IsOwned).ToDictionary(resource => resource.Metadata.Name);
 }

@@ -62,8 +62,8 @@ public sealed record FailedCheck(
 
     internal static IEnumerable<IKubernetesObject<V1ObjectMeta>> ListWorkloads(KubernetesView view, ClusterKey cluster) =>
         [
-            .. view.StatefulSets.Objects.ListByPrefix(cluster.Namespace, "").Select(entry => entry.Value),
-            .. view.DaemonSets?.Objects.ListByPrefix(cluster.Namespace, "").Select(entry => entry.Value) ?? [],
+            .. view.StatefulSets.ListByCluster(cluster.Namespace, cluster.Name),
+            .. view.DaemonSets?.ListByCluster(cluster.Namespace, cluster.Name) ?? [],
         ];
 
     internal static FailedCheck? Parse(string? annotation)

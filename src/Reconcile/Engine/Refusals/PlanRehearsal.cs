@@ -131,8 +131,8 @@ internal sealed class PlanRehearsal
     public async Task<PodProblem?> FindReturnProblemAsync(string application, string? securityLevel, bool changesLimits)
     {
         var pods = _writes
-            .Objects.Pods.Where(pod => pod.GetLabel(ObjectLabels.Application) == application && pod.GetController() is not null)
-            .Where(pod => pod.GetLabel(ObjectLabels.Cluster) == Plan.Cluster.Name)
+            .Objects.ListPods(Plan.Cluster.Name)
+            .Where(pod => pod.GetLabel(ObjectLabels.Application) == application && pod.GetController() is not null)
             .DistinctBy(pod => pod.GetController().Name)
             .ToList();
         var violation = pods.SelectMany(pod => PodSecurity.ListViolations(securityLevel, pod)).FirstOrDefault();
@@ -187,7 +187,7 @@ internal sealed class PlanRehearsal
     /// <summary>Lists the cluster's pods after the steps so far. The list is empty if those steps start no server.</summary>
     public List<V1Pod> ListPods() =>
         _writes.Objects.NewPods.FirstOrDefault(pod => pod.Spec.RestartPolicy != "Never") is { } newPod
-            ? [.. _writes.Objects.Pods.Where(pod => WriteRehearsal.BelongToSameCluster(newPod, pod))]
+            ? [.. _writes.ListSiblings(newPod)]
             : [];
 
     private bool IsTrial(ObjectWrite write) => _trialWrites.Exists(trialWrite => ReferenceEquals(trialWrite, write));
@@ -211,7 +211,8 @@ internal sealed class PlanRehearsal
     /// <summary>A trial ends before the restart that it protects, so its share of the quotas is available.</summary>
     private async Task ReleaseRunningTrialsAsync()
     {
-        foreach (var pod in _writes.Objects.LivePods.Where(pod => pod.GetAnnotation(TrialPod.ClusterAnnotation) == $"{Plan.Cluster}"))
+        var podsWithoutCluster = _writes.Objects.ListLivePods(clusterName: null);
+        foreach (var pod in podsWithoutCluster.Where(pod => pod.GetAnnotation(TrialPod.ClusterAnnotation) == $"{Plan.Cluster}"))
         {
             await _writes.RunAsync(new ObjectWrite.Delete(V1Pod.KubeKind, pod.Name()));
         }

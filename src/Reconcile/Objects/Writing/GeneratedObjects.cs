@@ -4,22 +4,24 @@ namespace GitOpsOperator.Reconcile.Objects.Writing;
 /// <param name="isOwnApplication">Recognizes the values of the <c>app.kubernetes.io/name</c> label that the cluster's domain uses.</param>
 internal sealed class GeneratedObjects(KubernetesView view, OwnerId owner, ClusterKey cluster, Predicate<string?> isOwnApplication)
 {
-    private List<V1StatefulSet> Sets => field ??= [.. ListInNamespace(view.StatefulSets).Where(HasClusterLabels)];
+    private List<V1StatefulSet> Sets => field ??= [.. ListLabeled(view.StatefulSets)];
 
     /// <summary>A PVC gets its labels from a template, so it may lack those of the operator.</summary>
     public IEnumerable<V1PersistentVolumeClaim> Claims =>
-        ListInNamespace(view.Claims).Where(claim => HasClusterLabels(claim) || Sets.Exists(set => IsClaimOf(set, claim.Name())));
+        ListLabeled(view.Claims)
+            .UnionBy(Sets.SelectMany(ListClaims), claim => claim.Name())
+            .OrderBy(claim => claim.Name(), StringComparer.Ordinal);
 
     public IEnumerable<IKubernetesObject<V1ObjectMeta>> All =>
         [
             .. Sets,
             .. Claims,
-            .. ListInNamespace(view.DaemonSets).Where(HasClusterLabels),
-            .. ListInNamespace(view.ConfigMaps).Where(HasClusterLabels),
-            .. ListInNamespace(view.Secrets).Where(HasClusterLabels),
-            .. ListInNamespace(view.Services).Where(service => HasClusterLabels(service) || IsSharedService(service)),
-            .. ListInNamespace(view.DisruptionBudgets).Where(HasClusterLabels),
-            .. ListInNamespace(view.NetworkPolicies).Where(HasClusterLabels),
+            .. ListLabeled(view.DaemonSets),
+            .. ListLabeled(view.ConfigMaps),
+            .. ListLabeled(view.Secrets),
+            .. ListLabeled(view.Services).UnionBy(GoverningServices, service => service.Name()),
+            .. ListLabeled(view.DisruptionBudgets),
+            .. ListLabeled(view.NetworkPolicies),
         ];
 
     /// <summary>The PVCs that the StatefulSet controller is about to create for its missing pods.</summary>
@@ -57,19 +59,23 @@ internal sealed class GeneratedObjects(KubernetesView view, OwnerId owner, Clust
         return claim;
     }
 
-    private static bool IsClaimOf(V1StatefulSet set, string name) =>
-        set.Spec?.VolumeClaimTemplates?.Any(template => $"{template.Name()}-{set.Name()}-" == name.TrimEnd([.. "0123456789"])) == true;
+    private IEnumerable<V1PersistentVolumeClaim> ListClaims(V1StatefulSet set) =>
+        from template in set.Spec?.VolumeClaimTemplates ?? []
+        let prefix = $"{template.Name()}-{set.Name()}-"
+        from entry in view.Claims.Objects.ListByPrefix(cluster.Namespace, prefix)
+        where entry.Key.Name[prefix.Length..].All(char.IsAsciiDigit) && entry.Value.DeletionTimestamp() is null
+        select entry.Value;
 
-    private bool IsSharedService(V1Service service) =>
-        Ownership.IsOwned(service.Metadata, owner) && Sets.Exists(set => set.Spec?.ServiceName == service.Name());
+    /// <summary>Several clusters can share the Service of their StatefulSets, so it may lack this cluster's labels.</summary>
+    private IEnumerable<V1Service> GoverningServices =>
+        Sets.Select(set => view.Services.Find(cluster.Namespace, set.Spec?.ServiceName ?? "")).OfType<V1Service>().Where(IsOwnedAndLasting);
 
-    private bool HasClusterLabels(IKubernetesObject<V1ObjectMeta> item) =>
-        item.GetLabel(ObjectLabels.Cluster) == cluster.Name
-        && isOwnApplication(item.GetLabel(ObjectLabels.Application))
-        && Ownership.IsOwned(item.Metadata, owner);
-
-    private IEnumerable<T> ListInNamespace<T>(CachedKind<T>? kind)
+    private IEnumerable<T> ListLabeled<T>(CachedKind<T>? kind)
         where T : class, IKubernetesObject<V1ObjectMeta> =>
-        kind?.Objects.ListByPrefix(cluster.Namespace, "").Select(entry => entry.Value).Where(item => item.DeletionTimestamp() is null)
-        ?? [];
+        (kind?.ListByCluster(cluster.Namespace, cluster.Name) ?? []).Where(item =>
+            isOwnApplication(item.GetLabel(ObjectLabels.Application)) && IsOwnedAndLasting(item)
+        );
+
+    private bool IsOwnedAndLasting(IKubernetesObject<V1ObjectMeta> item) =>
+        item.DeletionTimestamp() is null && Ownership.IsOwned(item.Metadata, owner);
 }

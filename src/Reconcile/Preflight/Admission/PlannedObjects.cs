@@ -11,14 +11,22 @@ internal sealed class PlannedObjects(KubernetesView view, Surroundings surroundi
 
     public IEnumerable<V1Pod> NewPods => _written.Values.OfType<V1Pod>().Where(pod => pod.Uid() is null);
 
-    public IEnumerable<V1Pod> LivePods => view.Pods.Objects.ListByPrefix(surroundings.Namespace, "").Select(entry => entry.Value);
-
     /// <summary>The pods and PVCs of the namespace that the operator knows.</summary>
     public IEnumerable<IKubernetesObject<V1ObjectMeta>> LiveObjects =>
-        [.. LivePods, .. view.Claims.Objects.ListByPrefix(surroundings.Namespace, "").Select(entry => entry.Value)];
+        view
+            .Pods.Objects.ListByPrefix(surroundings.Namespace, "")
+            .Select(IKubernetesObject<V1ObjectMeta> (entry) => entry.Value)
+            .Concat(view.Claims.Objects.ListByPrefix(surroundings.Namespace, "").Select(entry => entry.Value));
 
-    public IEnumerable<V1Pod> Pods =>
-        _written.Values.OfType<V1Pod>().Concat(LivePods.Where(pod => !_written.ContainsKey((V1Pod.KubeKind, pod.Name()))));
+    /// <param name="clusterName">The value of the cluster label, or null for the pods without one, such as trial pods.</param>
+    public IEnumerable<V1Pod> ListLivePods(string? clusterName) => view.Pods.ListByCluster(surroundings.Namespace, clusterName ?? "");
+
+    /// <inheritdoc cref="ListLivePods"/>
+    public IEnumerable<V1Pod> ListPods(string? clusterName) =>
+        _written
+            .Values.OfType<V1Pod>()
+            .Where(pod => pod.GetLabel(ObjectLabels.Cluster) == clusterName)
+            .Concat(ListLivePods(clusterName).Where(pod => !_written.ContainsKey((V1Pod.KubeKind, pod.Name()))));
 
     public IKubernetesObject<V1ObjectMeta>? Find(string kind, string name) =>
         _written.TryGetValue((kind, name), out var item) ? item : FindLive(kind, name);

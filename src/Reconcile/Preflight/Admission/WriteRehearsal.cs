@@ -183,7 +183,7 @@ internal sealed class WriteRehearsal(KubernetesView view, Surroundings surroundi
         var pod = NewPod.Render(NewPod.ToStatefulSet(daemonSet));
         var nodes = await surroundings.ListAsync<V1Node>("nodes");
         var nodeCount = nodes?.Count(node => NodeFit.FindWarning([pod], [node]) is null) ?? 1;
-        for (var index = Objects.Pods.Count(other => BelongToSameCluster(pod, other)); index < nodeCount; index++)
+        for (var index = ListSiblings(pod).Count(); index < nodeCount; index++)
         {
             await CreatePodAsync(cause, $"{cause.Name}-{index}", pod);
         }
@@ -266,7 +266,7 @@ internal sealed class WriteRehearsal(KubernetesView view, Surroundings surroundi
     {
         var pod = ObjectCopy.Rename(rendered, name);
         var ranges = await surroundings.ListAfterChangeAsync<V1LimitRange>("the defaults of LimitRanges");
-        var sibling = Objects.LivePods.FirstOrDefault(other => BelongToSameCluster(pod, other));
+        var sibling = Objects.ListLivePods(pod.GetLabel(ObjectLabels.Cluster)).FirstOrDefault(other => RunSameServer(pod, other));
         var workload = sibling?.GetController() is { Kind: V1StatefulSet.KubeKind or V1DaemonSet.KubeKind } owner
             ? Objects.FindLive(owner.Kind, owner.Name)
             : null;
@@ -279,10 +279,13 @@ internal sealed class WriteRehearsal(KubernetesView view, Surroundings surroundi
         return pod;
     }
 
-    /// <summary>Returns true for two servers of one cluster. Pods that run once, such as those of backups, do not count.</summary>
-    public static bool BelongToSameCluster(V1Pod pod, V1Pod other) =>
+    /// <summary>Lists the servers of the pod's cluster after the writes so far.</summary>
+    public IEnumerable<V1Pod> ListSiblings(V1Pod pod) =>
+        Objects.ListPods(pod.GetLabel(ObjectLabels.Cluster)).Where(other => RunSameServer(pod, other));
+
+    /// <summary>Pods that run once, such as those of backups, do not count.</summary>
+    private static bool RunSameServer(V1Pod pod, V1Pod other) =>
         (pod.Spec.RestartPolicy, other.Spec.RestartPolicy) is (not "Never", not "Never")
-        && pod.GetLabel(ObjectLabels.Cluster) == other.GetLabel(ObjectLabels.Cluster)
         && pod.GetLabel(ObjectLabels.Application) == other.GetLabel(ObjectLabels.Application);
 
     private async Task RecordViolationsAsync(ObjectWrite cause, IKubernetesObject<V1ObjectMeta> item)

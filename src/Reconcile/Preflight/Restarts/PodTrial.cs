@@ -96,7 +96,7 @@ internal sealed class PodTrial(IKubernetes client, KubernetesView view, OwnedObj
     public async Task DeleteAllAsync(ClusterKey cluster, CancellationToken cancellationToken)
     {
         var clusterId = $"{cluster}";
-        var pods = view.Pods.Objects.ListByPrefix(cluster.Namespace, "").Select(entry => entry.Value);
+        var pods = view.Pods.ListWithoutCluster(cluster.Namespace);
         foreach (var pod in pods.Where(pod => pod.GetAnnotation(TrialPod.ClusterAnnotation) == clusterId))
         {
             await DeleteTrialPodAsync(pod, cancellationToken);
