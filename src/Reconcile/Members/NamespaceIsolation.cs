@@ -5,8 +5,8 @@ using GitOpsOperator.Specs.Values;
 namespace GitOpsOperator.Reconcile.Members;
 
 /// <summary>
-/// Determines whether other NetworkPolicies restrict access to a cluster's members. Kubernetes admits a client if any policy does, so a
-/// rule without sources in the cluster's own policy would overrule them.
+/// Determines which sources a cluster's NetworkPolicy admits if the manifest lists none. Kubernetes admits a client if any policy does, so
+/// a rule without sources would overrule the other policies that select the members.
 /// </summary>
 /// <param name="Selectors">The pod selectors of the namespace's other ingress policies, as JSON.</param>
 /// <param name="OwnLabels">The labels that the operator sets on every member, as JSON.</param>
@@ -15,6 +15,7 @@ public sealed record NamespaceIsolation(ValueList<string> Selectors, string OwnL
     internal const string Annotation = "gitops-operator.dev/follows-namespace";
     internal const string MetricsOnly = "metrics";
     private const string AllPorts = "true";
+    private const string OwnNamespace = """[{"podSelector":{}}]""";
 
     public static readonly NamespaceIsolation None = new([], PodSettings.EmptyJson);
 
@@ -27,18 +28,40 @@ public sealed record NamespaceIsolation(ValueList<string> Selectors, string OwnL
     /// <summary>True if a user has exempted the metrics port from <see cref="KeepsPortsOpen"/>.</summary>
     public bool ClosesMetrics { get; init; }
 
-    public static NamespaceIsolation Observe(ObjectsByName<V1NetworkPolicy> policies, ObjectKey ownKey, Dictionary<string, string> labels)
+    /// <summary>
+    /// True if the cluster was created without a credential, until its members require one. A running cluster never gains this limit,
+    /// because it may have clients in other namespaces. As with <see cref="KeepsPortsOpen"/>, the record overrides the observed value.
+    /// </summary>
+    public bool IsNamespaceOnly { get; init; }
+
+    /// <summary>Skips the policies of other clusters, which select only their own members.</summary>
+    public static NamespaceIsolation Observe(CachedKind<V1NetworkPolicy> policies, ObjectKey ownKey, Dictionary<string, string> labels)
+    {
+        var otherPolicies = policies
+            .ListWithoutCluster(ownKey.Namespace)
+            .Concat(policies.ListByCluster(ownKey.Namespace, labels[ObjectLabels.Cluster]))
+            .Where(policy => policy.Name() != ownKey.Name);
+        return Observe(otherPolicies, policies.Objects.GetValueOrDefault(ownKey), labels);
+    }
+
+    public static NamespaceIsolation Observe(
+        IEnumerable<V1NetworkPolicy> otherPolicies,
+        V1NetworkPolicy? ownPolicy,
+        Dictionary<string, string> labels
+    )
     {
         var selectors =
-            from entry in policies.ListByPrefix(ownKey.Namespace, "")
-            where entry.Key != ownKey && entry.Value.Spec?.PolicyTypes is not ["Egress"]
-            select KubernetesJson.Serialize(entry.Value.Spec?.PodSelector ?? new());
-        var ownPolicy = policies.GetValueOrDefault(ownKey);
+            from policy in otherPolicies
+            let selector = policy.Spec?.PodSelector ?? new()
+            where policy.Spec?.PolicyTypes is not ["Egress"]
+            where selector.MatchLabels?.All(label => labels.GetValueOrDefault(label.Key, label.Value) == label.Value) != false
+            select KubernetesJson.Serialize(selector);
         var scope = ownPolicy?.GetAnnotation(Annotation);
-        return new([.. selectors], KubernetesJson.Serialize(labels))
+        return new([.. selectors.Distinct()], KubernetesJson.Serialize(labels))
         {
             KeepsPortsOpen = ownPolicy is not null && scope != AllPorts,
             ClosesMetrics = scope == MetricsOnly,
+            IsNamespaceOnly = (ownPolicy?.Spec?.Ingress ?? []).SelectMany(rule => rule.FromProperty ?? []).Any(SelectsOwnNamespace),
         };
     }
 
@@ -47,11 +70,16 @@ public sealed record NamespaceIsolation(ValueList<string> Selectors, string OwnL
     public bool RestrictsMetrics(PodSettings pods) => (!KeepsPortsOpen || ClosesMetrics) && SelectsMembers(pods);
 
     /// <summary>Returns the peers that the cluster's policy admits to a client port, or null if it admits all sources.</summary>
-    public string? ResolveClients(string? listedClients, PodSettings pods) => listedClients ?? (Restricts(pods) ? "[]" : null);
+    /// <param name="service">Publishing a cluster without a credential has needed an approval, which also admits the outside clients.</param>
+    public string? ResolveClients(string? listedClients, PodSettings pods, ClientServiceSettings? service)
+    {
+        var defaultClients = IsNamespaceOnly && service is not { HasNodePorts: true } ? OwnNamespace : null;
+        return listedClients ?? (Restricts(pods) ? "[]" : defaultClients);
+    }
 
     public IEnumerable<string> ListCreationWarnings(string? listedClients, PodSettings pods)
     {
-        if (ResolveClients(listedClients, pods) is "[]")
+        if (ResolveClients(listedClients, pods, service: null) is "[]")
         {
             yield return "the cluster's NetworkPolicy admits no client or scraper. Unless your own policies admit them, "
                 + "list the clients in spec.networkPolicy.clients, and add a NetworkPolicy for the metrics port";
@@ -65,8 +93,16 @@ public sealed record NamespaceIsolation(ValueList<string> Selectors, string OwnL
         return policy;
     }
 
+    private static bool SelectsOwnNamespace(V1NetworkPolicyPeer peer) =>
+        peer is { NamespaceSelector: null, PodSelector: { MatchLabels: null or { Count: 0 }, MatchExpressions: null or [] } };
+
     internal bool SelectsMembers(PodSettings pods)
     {
+        if (Selectors.Count == 0)
+        {
+            return false;
+        }
+
         var labels = ((string[])[OwnLabels, pods.Labels])
             .SelectMany(json => KubernetesJson.Deserialize<Dictionary<string, string>>(json))
             .DistinctBy(label => label.Key);

@@ -8,26 +8,27 @@ public static class IsolationConditions
     public static IEnumerable<Condition> ReportOpenPorts(
         this NamespaceIsolation isolation,
         string policyName,
-        string? listedClients,
+        Protections protections,
         PodSettings pods,
         bool hasMetrics
     )
     {
-        if (!isolation.KeepsPortsOpen || !isolation.SelectsMembers(pods))
-        {
-            yield break;
-        }
-
+        var overrulesOthers = isolation.KeepsPortsOpen && isolation.SelectsMembers(pods);
         const string ClientFix = " To close the client port, list your clients in spec.networkPolicy.clients.";
         const string MetricsFix =
             " To close the metrics port, admit your scrapers to it in a separate NetworkPolicy, and then add the annotation "
             + $"{NamespaceIsolation.Annotation}={NamespaceIsolation.MetricsOnly} to this one.";
-        var clientFix = listedClients is null ? ClientFix : "";
-        var metricsFix = hasMetrics && !isolation.ClosesMetrics ? MetricsFix : "";
+        var clientFix = protections.Clients is null && (overrulesOthers || !protections.RequiresCredential) ? ClientFix : "";
+        var metricsFix = overrulesOthers && hasMetrics && !isolation.ClosesMetrics ? MetricsFix : "";
         if (clientFix + metricsFix is { Length: > 0 } fixes)
         {
-            var cause = $"NetworkPolicy {policyName} admits all sources, although other policies restrict the members.";
-            yield return new("Isolated", false, "KeptOpen", cause + fixes.TrimEnd('.'));
+            var concern = overrulesOthers ? "other policies restrict the members" : "clients need no credential";
+            yield return new(
+                "Isolated",
+                false,
+                "KeptOpen",
+                $"NetworkPolicy {policyName} admits all sources, although {concern}.{fixes.TrimEnd('.')}"
+            );
         }
     }
 }

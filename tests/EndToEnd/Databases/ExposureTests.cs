@@ -9,7 +9,7 @@ namespace GitOpsOperator.EndToEnd.Tests.Databases;
 public sealed class ExposureTests
 {
     [Theory]
-    [InlineData("etcd", "2379 2381")]
+    [InlineData("etcd", "2381")]
     [InlineData("valkey", "6379")]
     public async Task Network_policy_follows_the_namespace_unless_an_earlier_release_opened_it(string domain, string ports)
     {
@@ -28,10 +28,11 @@ public sealed class ExposureTests
         await database.KubectlAsync("delete", "networkpolicy", "deny");
         await WaitForOpenPortsAsync(ports);
 
-        // Earlier releases wrote the same record without this field.
+        // Earlier releases wrote the same record without these fields.
+        ports = database.IsEtcd ? "2379 2381" : ports;
         var recordName = $"{database.Prefix}-record";
         var record = await database.KubectlAsync("get", "configmap", recordName, "-o", @"jsonpath={.data.record\.json}");
-        var releasedRecord = Regex.Replace(record, @",\s*""FollowsNamespace"":\s*true", "");
+        var releasedRecord = Regex.Replace(record, @",\s*""(FollowsNamespace|NamespaceOnly)"":\s*true", "");
         var patch = new JsonObject { ["data"] = new JsonObject { ["record.json"] = releasedRecord } };
         await database.KubectlAsync("patch", "configmap", recordName, "--type", "merge", "-p", patch.ToJsonString());
         await DenyAsync();

@@ -124,6 +124,8 @@ internal abstract class StoreFieldPairs<TDesired, TState>(string baseFields) : F
 
     protected abstract bool Serves(TState state);
 
+    protected virtual bool RequiresCredential(JsonNode spec, string tlsMode) => tlsMode == "Required";
+
     /// <summary>Lists the kinds of clients that a spec serves.</summary>
     protected virtual IEnumerable<string> ListClients(JsonNode spec)
     {
@@ -135,7 +137,7 @@ internal abstract class StoreFieldPairs<TDesired, TState>(string baseFields) : F
             (spec["tls"]?["subjectAltNames"] is not null, "clients of an additional name"),
             (tlsMode != "Disabled", $"TLS clients in {(string?)spec["tls"]?["clusterDomain"] ?? "cluster.local"}"),
             ((string?)spec["clientService"]?["type"] == "NodePort", "clients outside Kubernetes"),
-            (spec["networkPolicy"] is null, "clients in other namespaces"),
+            (spec["networkPolicy"] is null && RequiresCredential(spec, tlsMode), "clients in other namespaces"),
         ];
         return clients.Where(client => client.IsServed).Select(client => client.Name);
     }

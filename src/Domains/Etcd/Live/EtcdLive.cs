@@ -55,7 +55,7 @@ public sealed record EtcdLive : LiveState
 
     public NamespaceIsolation Isolation
     {
-        get => Record is null ? field : field with { KeepsPortsOpen = !Record.FollowsNamespace };
+        get => Record is null ? field : field with { KeepsPortsOpen = !Record.FollowsNamespace, IsNamespaceOnly = Record.IsNamespaceOnly };
         init;
     } = NamespaceIsolation.None;
 

@@ -166,6 +166,7 @@ internal static class PlannerRules
         new("certificate-of-nobody", CertificateRules.DecideOrphanedCertificateDeletion, Routine),
         new("certificate-not-shown", CertificateRules.DecideCertificateReloadWait),
         new("retire-authority", AuthorityRules.DecidePreviousAuthorityRetirement, Routine),
+        new("open-to-certificates", ExposureRules.DecideOpeningToOtherNamespaces, RollsOut),
         new("reached", DriftRules.DecideConvergenceRecording, RollsOut),
         // These rules only report or wait. They come last, so that a problem that needs a user delays no repair and no renewal.
         new("no-space", QuotaRules.DecideFullQuotaBlocker),

@@ -25,7 +25,7 @@ public static partial class EtcdRendering
             clusterPods,
             CreateOperatorPeer(desired.OperatorNamespace),
             .. ListSnapshotPeers(desired),
-            .. ParsePeers(desired.Spec.Clients ?? "[]"),
+            .. ParsePeers(desired.AdmittedClients ?? "[]"),
         ];
         var importSources = desired.Isolation.Restricts(desired.Spec.Pods) ? knownSources : null;
 

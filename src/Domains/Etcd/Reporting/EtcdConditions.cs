@@ -2,6 +2,7 @@ using GitOpsOperator.Domains.Etcd.Planning;
 using GitOpsOperator.Domains.Etcd.Planning.Import;
 using GitOpsOperator.Domains.Etcd.Planning.Lifecycle;
 using GitOpsOperator.Domains.Etcd.Planning.Rollout;
+using GitOpsOperator.Domains.Etcd.Planning.Security;
 using GitOpsOperator.Reconcile.Backups.Catalog;
 using GitOpsOperator.Reconcile.Decisions;
 using GitOpsOperator.Reconcile.Status;
@@ -30,7 +31,7 @@ internal static class EtcdConditions
                 ? []
                 : context.Live.Isolation.ReportOpenPorts(
                     context.Names.NetworkPolicy,
-                    context.Accepted.Spec.Clients,
+                    ExposureRules.GetProtections(context.Accepted.Spec, context.Live),
                     context.Accepted.Spec.Pods,
                     hasMetrics: true
                 ),

@@ -113,7 +113,8 @@ internal readonly record struct ObjectId(ObjectType Type, int Index = 0)
                     record.HeldMaxMemory,
                     record.AdditionalService,
                     record.ReplicaService,
-                    record.ReadsForeignFiles
+                    record.ReadsForeignFiles,
+                    record.IsNamespaceOnly
                 ),
                 inputs: null,
                 () => ContentDigest.Compute([.. ListHashedSettings(type, record, restore).OfType<string>()])
@@ -126,6 +127,7 @@ internal readonly record struct ObjectId(ObjectType Type, int Index = 0)
         var spec = record.Spec;
         var tlsMode = spec.Tls is null ? null : $"{spec.TlsMode}";
         var metricsMarker = spec.Metrics is null ? null : "metrics";
+        var namespaceMarker = record.IsNamespaceOnly && spec.ClientService is not { HasNodePorts: true } ? "namespace" : null;
         return type switch
         {
             ObjectType.Secret => [metricsMarker],
@@ -138,7 +140,7 @@ internal readonly record struct ObjectId(ObjectType Type, int Index = 0)
             ObjectType.Settings => [record.Settings.Text, spec.DefaultUser is null ? null : JsonSerializer.Serialize(spec.DefaultUser)],
             ObjectType.PeerService or ObjectType.AdditionalService or ObjectType.ReplicaService => [tlsMode],
             ObjectType.ClientService => [tlsMode, spec.ClientService?.Type, spec.ClientService?.Annotations],
-            ObjectType.NetworkPolicy => [spec.Clients ?? "", tlsMode, metricsMarker],
+            ObjectType.NetworkPolicy => [spec.Clients ?? "", tlsMode, metricsMarker, namespaceMarker],
             ObjectType.DisruptionBudget => [$"{record.Size}"],
             ObjectType.StatefulSet =>
             [

@@ -46,6 +46,8 @@ internal sealed record ValkeyDesired(ValkeyManifest Manifest, ManifestRevision M
             Size = 1,
             Primary = 0,
             FollowsNamespace = true,
+            // An import takes over the clients of a running server.
+            IsNamespaceOnly = Spec is { RequiresPassword: false, Import: null },
             AdditionalService = Spec.AdditionalService,
             ReplicaService = Spec.ReplicaService,
             Operation = new Operation.Bootstrap(Spec.Import),

@@ -26,7 +26,7 @@ internal sealed record ValkeyLive(ClusterKey Cluster) : LiveState
 
     public NamespaceIsolation Isolation
     {
-        get => Record is null ? field : field with { KeepsPortsOpen = !Record.FollowsNamespace };
+        get => Record is null ? field : field with { KeepsPortsOpen = !Record.FollowsNamespace, IsNamespaceOnly = Record.IsNamespaceOnly };
         init;
     } = NamespaceIsolation.None;
 
@@ -35,9 +35,9 @@ internal sealed record ValkeyLive(ClusterKey Cluster) : LiveState
     public Protections GetProtections(ValkeySpec spec) =>
         new(
             spec.ClientService ?? ClientServiceSettings.Default,
-            Isolation.ResolveClients(spec.Clients, spec.Pods),
+            Isolation.ResolveClients(spec.Clients, spec.Pods, spec.ClientService),
             spec.TlsMode,
-            RequiresCredential: spec.DefaultUser?.Mode != LoginMode.NoPassword
+            spec.RequiresPassword
         )
         {
             ListsClients = spec.Clients is not null,

@@ -150,6 +150,11 @@ internal sealed record ValkeyRecord
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool FollowsNamespace { get; init; }
 
+    /// <inheritdoc cref="Reconcile.Members.NamespaceIsolation.IsNamespaceOnly"/>
+    [JsonPropertyName("NamespaceOnly")]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsNamespaceOnly { get; init; }
+
     /// <summary>The settings that all members run and start with.</summary>
     [JsonIgnore]
     public ServerSettings Settings

@@ -222,6 +222,7 @@ internal static class LifecycleRules
             Primary = member.Index,
             Operation = null,
             IsResuming = true,
+            IsNamespaceOnly = context.Live.Isolation.IsNamespaceOnly,
         };
         var claim = context.Live.Names.GetClaim(member.Index);
         var loss = $"the record is missing. Resuming from PVC {claim} discards PVCs that are restored later, and may evict keys";
@@ -257,6 +258,7 @@ internal static class LifecycleRules
                     {
                         IsApplied = true,
                         AppliedCount = context.Record.AppliedCount + 1,
+                        IsNamespaceOnly = context.Record is { IsNamespaceOnly: true, Spec.RequiresPassword: false },
                     },
                     "the manifest is applied"
                 )

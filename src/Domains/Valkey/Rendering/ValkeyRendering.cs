@@ -181,14 +181,15 @@ internal sealed class ValkeyRendering(ValkeyDesired desired, ValkeyRecord record
 
     private V1NetworkPolicy RenderNetworkPolicy()
     {
+        var clients = Isolation.ResolveClients(record.Spec.Clients, record.Spec.Pods, record.Spec.ClientService);
         V1NetworkPolicyPeer[] knownSources =
         [
             IngressRules.SelectPods(Selector),
             IngressRules.SelectPods(Names.BackupSelector),
             IngressRules.CreateOperatorPeer(desired.OperatorNamespace),
-            .. IngressRules.ParsePeers(record.Spec.Clients ?? "[]"),
+            .. IngressRules.ParsePeers(clients ?? "[]"),
         ];
-        var sources = Isolation.ResolveClients(record.Spec.Clients, record.Spec.Pods) is null ? null : knownSources;
+        var sources = clients is null ? null : knownSources;
 
         // The members still replicate over TLS during the rollout that disables it.
         var tlsSources = record.Spec.Tls is null ? [IngressRules.SelectPods(Selector)] : sources;

@@ -71,7 +71,7 @@ internal static class ValkeyReport
                 .. live.Record is { IsDeleted: false, Spec: var accepted }
                     ? live.Isolation.ReportOpenPorts(
                         live.Names.ClientService,
-                        accepted.Clients,
+                        live.GetProtections(accepted),
                         accepted.Pods,
                         accepted.Metrics is not null
                     )

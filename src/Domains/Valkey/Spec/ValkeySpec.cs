@@ -106,6 +106,9 @@ internal sealed record ValkeySpec
     public bool WritesNoFiles { get; init; }
 
     [JsonIgnore]
+    public bool RequiresPassword => DefaultUser?.Mode != LoginMode.NoPassword;
+
+    [JsonIgnore]
     public TlsMode TlsMode =>
         Tls switch
         {

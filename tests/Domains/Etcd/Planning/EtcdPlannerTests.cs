@@ -888,6 +888,7 @@ public sealed class EtcdPlannerTests
                 "certificate-of-nobody",
                 "certificate-not-shown",
                 "retire-authority",
+                "open-to-certificates",
                 "authority-unusable",
                 "authority-spoilt",
                 "password-unusable",

@@ -131,6 +131,9 @@ public sealed class ValkeyFieldPairTests
         protected override IEnumerable<string> ListHarm(JsonNode specBefore, JsonNode specAfter, IReadOnlyList<ValkeyLive> states) =>
             base.ListHarm(specBefore, specAfter, states).Concat(LosesKeys(states) ? ["keys are lost"] : []);
 
+        protected override bool RequiresCredential(JsonNode spec, string tlsMode) =>
+            (string?)spec["auth"]?["defaultUser"]?["mode"] != "NoPassword";
+
         protected override IEnumerable<string> ListClients(JsonNode spec)
         {
             var defaultUser = spec["auth"]?["defaultUser"];

@@ -1,3 +1,6 @@
+using GitOpsOperator.Domains.Valkey.Rendering;
+using GitOpsOperator.TestKit.Pods;
+using k8s.Models;
 using static GitOpsOperator.Domains.Valkey.Planning.ValkeyForecast;
 using static GitOpsOperator.Domains.Valkey.Tests.ValkeyTestStates;
 
@@ -19,6 +22,46 @@ public sealed class ExposureTests
     [InlineData(Listed, Plain, "the NetworkPolicy admits all sources")]
     public void Removed_protection_is_at_risk(string before, string after, string exposure) =>
         Assert.Equal([exposure], ComputePlan(Desire(after), Converge(Desire(before))).ListTexts(EffectKind.AtRisk));
+
+    [Theory]
+    [InlineData(NoPassword, Plain, false)]
+    [InlineData(NoPassword, "networkPolicy: {clients: [{podSelector: {}}, {namespaceSelector: {}}]}", true)]
+    [InlineData(NoPassword, Balancer, true)]
+    [InlineData("auth: {}", Plain, true)]
+    public void New_cluster_admits_other_namespaces_only_with_a_password_or_on_request(string auth, string field, bool admitsOthers)
+    {
+        var desired = Desire(auth, field, "metrics: {}").Approve(PublicationApproval.Compute(Published.Cluster, "LoadBalancer"));
+
+        var policy = RenderPolicy(Converge(desired));
+
+        Assert.Equal(admitsOthers, policy.Admits(6379, "other"));
+        Assert.True(policy.Admits(6379, policy.Namespace()));
+        Assert.True(policy.Admits(6379, "operator", ("app.kubernetes.io/name", "gitops-operator")));
+        Assert.True(policy.Admits(9121, "monitoring"));
+    }
+
+    [Fact]
+    public void Other_namespaces_are_admitted_only_after_every_member_requires_the_password()
+    {
+        var plan = ComputePlan(Desire(), Converge(Desire(NoPassword)));
+        var statesUntilLastUpdate = plan.Trace.Reverse().SkipWhile(entry => entry.Step is not ApplyAccess).ToList();
+
+        Assert.NotEmpty(statesUntilLastUpdate);
+        Assert.All(statesUntilLastUpdate, entry => Assert.False(RenderPolicy((ValkeyLive)entry.Before).Admits(6379, "other")));
+        Assert.True(RenderPolicy((ValkeyLive)plan.End!).Admits(6379, "other"));
+        Assert.Empty(plan.ListTexts(EffectKind.AtRisk));
+    }
+
+    [Fact]
+    public void Running_cluster_keeps_its_clients_without_a_password_and_reports_it()
+    {
+        var live = Converge(Desire(NoPassword), Converge(Desire()));
+
+        Assert.True(RenderPolicy(live).Admits(6379, "other"));
+        Assert.True(IsReportedOpen(live));
+        Assert.False(IsReportedOpen(Converge(Desire(NoPassword))));
+        Assert.False(IsReportedOpen(Converge(Desire())));
+    }
 
     [Fact]
     public void Publishing_with_a_password_has_no_effect()
@@ -83,4 +126,13 @@ public sealed class ExposureTests
 
         Assert.Equal("outage: these clients lose access: all pods in the cluster's namespace", $"{effect}");
     }
+
+    private static V1NetworkPolicy RenderPolicy(ValkeyLive live) =>
+        (V1NetworkPolicy)
+            new ValkeyRendering(Desire(), live.Record!, live.Isolation).Render(new(ObjectType.NetworkPolicy), live.Routed, null);
+
+    private static bool IsReportedOpen(ValkeyLive live) =>
+        ValkeyReport
+            .Create(Desire(), live, new Decision<ValkeyStep>.Converged(), null)
+            .Conditions.Any(condition => condition.Type == "Isolated");
 }

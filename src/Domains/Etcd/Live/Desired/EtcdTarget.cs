@@ -33,7 +33,7 @@ public sealed record EtcdTarget(ClusterKey Cluster, OwnerId Owner, string Reposi
 
     public NamespaceIsolation Isolation { get; init; } = NamespaceIsolation.None;
 
-    public string? AdmittedClients => Isolation.ResolveClients(Spec.Clients, Spec.Pods);
+    public string? AdmittedClients => Isolation.ResolveClients(Spec.Clients, Spec.Pods, Spec.ClientService);
 
     /// <summary>
     /// True while an import is in progress, so the imported cluster's original members must be able to reach the operator's members.

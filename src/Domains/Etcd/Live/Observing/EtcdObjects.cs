@@ -38,11 +38,13 @@ internal sealed class EtcdObjects(KubernetesView view, ClusterKey cluster, Owner
     }
 
     public NamespaceIsolation Isolation =>
-        NamespaceIsolation.Observe(
-            _policies ?? ObjectsByName<V1NetworkPolicy>.Empty,
-            new(cluster.Namespace, _names.NetworkPolicy),
-            new(EtcdLabels.CreateClusterLabels(cluster.Name, _ownerLabel)) { [ObjectLabels.Role] = EtcdNames.VoterRole }
-        );
+        view.NetworkPolicies is null
+            ? NamespaceIsolation.None
+            : NamespaceIsolation.Observe(
+                view.NetworkPolicies,
+                new(cluster.Namespace, _names.NetworkPolicy),
+                new(EtcdLabels.CreateClusterLabels(cluster.Name, _ownerLabel)) { [ObjectLabels.Role] = EtcdNames.VoterRole }
+            );
 
     private static string? FindOperatorNamespace(V1NetworkPolicy? policy)
     {

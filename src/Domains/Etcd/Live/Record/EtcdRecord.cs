@@ -62,6 +62,10 @@ public sealed record EtcdRecord
     [JsonPropertyName("FollowsNamespace")]
     public bool FollowsNamespace { get; init; }
 
+    /// <inheritdoc cref="Reconcile.Members.NamespaceIsolation.IsNamespaceOnly"/>
+    [JsonPropertyName("NamespaceOnly")]
+    public bool IsNamespaceOnly { get; init; }
+
     [AlwaysStored]
     [JsonPropertyName("Accepted")]
     public AcceptedSpec? Accepted { get; init; }

@@ -76,6 +76,7 @@ internal static class BootstrapRules
             Accepted = accepted,
             FitsQuota = fitsQuota,
             FollowsNamespace = !context.Live.Isolation.KeepsPortsOpen,
+            IsNamespaceOnly = ExposureRules.IsCreatedForOwnNamespace(accepted.Spec, context.Live),
             Intent = bootstrap,
             IsPartlyApplied = context.Desired.Mode == DriftMode.Report,
             Snapshot = isNewestSnapshotAvailable ? oldRecord?.Snapshot : null,

@@ -116,6 +116,7 @@ internal static class LostRecordRules
                 Accepted = context.Desired.Source.WithPartialSpec(RunningSpec.InferFromMembers(context, members)),
                 FitsQuota = MemberDefaults.WasAnyRenderedWithFittedQuota(context.Accepted, members, context.Hashes),
                 FollowsNamespace = context.Live is { NetworkPolicy: not { Hash: null }, Isolation.KeepsPortsOpen: false },
+                IsNamespaceOnly = context.Live.Isolation.IsNamespaceOnly,
                 IsPartlyApplied = context.Desired.Mode == DriftMode.Report,
 
                 // From now on the manifest controls authentication, even if a user enabled it manually.

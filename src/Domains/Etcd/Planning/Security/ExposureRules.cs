@@ -10,6 +10,27 @@ internal static class ExposureRules
         GetProtections(context.Desired.Spec, context.Live)
             .FindApprovalBlocker(FindAccepted(context.Live), context.Live.Cluster, context.Desired.Approvals, context.Desired.Source.Path);
 
+    /// <summary>
+    /// A restore keeps the clients of the cluster that it replaces, and an import those of its source. A cluster that starts without a
+    /// NetworkPolicy can gain clients anywhere, which a later policy must admit.
+    /// </summary>
+    public static bool IsCreatedForOwnNamespace(EtcdSpec spec, EtcdLive live) =>
+        live.Record is { Deleted: null or { IsRecreated: true } } predecessor
+            ? predecessor.IsNamespaceOnly
+            : live.NetworkPolicy is not null && spec.ImportFrom is null && !GetProtections(spec, live).RequiresCredential;
+
+    public static Decision<EtcdStep>? DecideOpeningToOtherNamespaces(EtcdPlanningContext context) =>
+        context.Record.IsNamespaceOnly && FindAccepted(context.Live) is { RequiresCredential: true, HasUnprotectedMember: false }
+            ? CommonDecisions.DecideRecordWrite(
+                context,
+                context.Record with
+                {
+                    IsNamespaceOnly = false,
+                },
+                "all members require a client certificate, so other namespaces may connect"
+            )
+            : null;
+
     public static IEnumerable<PlanEffect> ListEffects(EtcdSpec desired, EtcdLive live)
     {
         var accepted = live.Record?.Accepted?.Spec;
@@ -26,7 +47,7 @@ internal static class ExposureRules
     public static Protections GetProtections(EtcdSpec spec, EtcdLive live) =>
         new(
             spec.ClientService ?? ClientServiceSettings.Default,
-            live.Isolation.ResolveClients(spec.Clients, spec.Pods),
+            live.Isolation.ResolveClients(spec.Clients, spec.Pods, spec.ClientService),
             spec.Tls?.Clients ?? TlsMode.Disabled,
             RequiresCredential: spec.Tls?.Clients == TlsMode.Required
         )

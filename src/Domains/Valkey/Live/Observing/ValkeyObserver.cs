@@ -184,7 +184,7 @@ internal sealed class ValkeyObserver(DomainServices services, KubernetesView vie
             ),
             Terminating = [.. objectById.Keys.Where(id => objectById[id].DeletionTimestamp() is not null)],
             Isolation = NamespaceIsolation.Observe(
-                view.NetworkPolicies!.Objects,
+                view.NetworkPolicies!,
                 new(cluster.Namespace, names.ClientService),
                 names.CreateLabels(services.Owner)
             ),

@@ -100,7 +100,8 @@ public sealed class ClientEffectsTests
             .Select(step => step.ClientImpact.Split("; ")[^1])
             .SingleOrDefault();
 
-    private static Func<EtcdSpec, EtcdSpec> Allowing(string? peers) => spec => spec with { Clients = peers is null ? null : $"[{peers}]" };
+    private static Func<EtcdSpec, EtcdSpec> Allowing(string? peers) =>
+        spec => spec with { Tls = new(), Clients = peers is null ? null : $"[{peers}]" };
 
     private static ImmutableArray<PlannedStep> Plan(Func<EtcdSpec, EtcdSpec> was, Func<EtcdSpec, EtcdSpec> becomes) =>
         Forecast(was, becomes).Steps;

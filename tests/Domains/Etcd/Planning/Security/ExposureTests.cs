@@ -1,9 +1,12 @@
 using GitOpsOperator.Domains.Etcd.Planning.Lifecycle;
 using GitOpsOperator.Domains.Etcd.Planning.Security;
-using GitOpsOperator.Drift.Cache;
+using GitOpsOperator.Domains.Etcd.Reporting;
+using GitOpsOperator.Reconcile.Decisions;
 using GitOpsOperator.Reconcile.Members;
+using GitOpsOperator.Reconcile.Members.Certificates;
 using GitOpsOperator.Reconcile.Reviews;
 using GitOpsOperator.Reconcile.Status;
+using GitOpsOperator.TestKit.Pods;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Planning.Security;
 
@@ -25,7 +28,7 @@ public sealed class ExposureTests
     [InlineData(Tls + ", auth: {users: [{name: client, roles: [root]}]}", Tls, "without authentication")]
     [InlineData(Tls, EitherTls, "without a credential")]
     [InlineData(Tls, "tls: {peer: {mode: Allowed}}", "replicate the data unencrypted")]
-    [InlineData(Listed, "", "admits all sources")]
+    [InlineData(Tls + ", " + Listed, Tls, "admits all sources")]
     [InlineData(Listed, "networkPolicy: {clients: [{namespaceSelector: {}}]}", "admits all pods in all namespaces")]
     [InlineData(Tls + ", " + Ranges, Tls + ", " + Balancer, "from other networks")]
     [InlineData(Tls + ", " + Internal, Tls + ", " + Balancer, "from other networks")]
@@ -41,6 +44,8 @@ public sealed class ExposureTests
     [InlineData(Tls, Tls + ", " + Balancer)]
     [InlineData(Listed, "networkPolicy: {clients: [{podSelector: {}}, {ipBlock: {cidr: 10.0.0.0/8}}]}")]
     [InlineData(Balancer, Balancer + ", grace: 30s")]
+    [InlineData(Listed, "")]
+    [InlineData("", Listed)]
     public void Harmless_change_is_safe(string before, string after) =>
         Assert.Equal(ReviewVerdict.Safe, GetVerdict(EtcdForecast.ComputePlan(Desire(after), Run(before))));
 
@@ -133,7 +138,10 @@ public sealed class ExposureTests
         var live = released with { Isolation = Observe(isDeleted ? null : edited) };
 
         Assert.Equal(ports, ListOpenPorts(live));
-        var condition = Assert.Single(live.Isolation.ReportOpenPorts("orders-members", null, Desire("").Spec.Pods, hasMetrics: true));
+        var spec = Desire("").Spec;
+        var condition = Assert.Single(
+            live.Isolation.ReportOpenPorts("orders-members", ExposureRules.GetProtections(spec, live), spec.Pods, hasMetrics: true)
+        );
         Assert.Equal(scope != "metrics", condition.Message.Contains("separate NetworkPolicy", StringComparison.Ordinal));
     }
 
@@ -183,6 +191,73 @@ public sealed class ExposureTests
         Assert.False(Warns("grace: 30s", Run("", Denied)));
     }
 
+    [Theory]
+    [InlineData("", false)]
+    [InlineData(EitherTls, false)]
+    [InlineData(Tls, true)]
+    [InlineData(NodePort, true)]
+    [InlineData("networkPolicy: {clients: [{podSelector: {}}, {namespaceSelector: {}}]}", true)]
+    public void New_cluster_admits_other_namespaces_only_with_a_credential_or_on_request(string fields, bool admitsOthers)
+    {
+        var policy = Render(Run(fields));
+
+        Assert.Equal(admitsOthers, policy.Admits(2379, "other"));
+        Assert.True(policy.Admits(2379, policy.Namespace()));
+        Assert.True(policy.Admits(2379, "operator", ("app.kubernetes.io/name", "gitops-operator")));
+        Assert.True(policy.Admits(2381, "monitoring"));
+        Assert.False(policy.Admits(2380, policy.Namespace()));
+    }
+
+    [Fact]
+    public void Other_namespaces_are_admitted_only_after_every_member_requires_a_certificate()
+    {
+        var plan = EtcdForecast.ComputePlan(Desire(Tls), Run(EitherTls));
+        var unprotectedStates = plan
+            .Trace.Select(entry => (EtcdLive)entry.Before)
+            .Where(live => live.Members.Any(member => member.StatefulSet is { ClientTlsMode: not TlsMode.Required }))
+            .ToList();
+
+        Assert.NotEmpty(unprotectedStates);
+        Assert.All(unprotectedStates, live => Assert.False(Render(live).Admits(2379, "other")));
+        Assert.True(Render((EtcdLive)plan.End!).Admits(2379, "other"));
+        Assert.Empty(plan.ListTexts(EffectKind.AtRisk));
+    }
+
+    [Fact]
+    public void Running_cluster_keeps_its_clients_without_a_credential_and_reports_it()
+    {
+        var live = Run(EitherTls, Run(Tls));
+
+        Assert.True(Render(live).Admits(2379, "other"));
+        Assert.Contains("spec.networkPolicy.clients", FindIsolated(EitherTls, live)?.Message, StringComparison.Ordinal);
+        Assert.Null(FindIsolated(Listed, Run(Listed, Run(EitherTls, live))));
+        Assert.Null(FindIsolated("", Run("")));
+        Assert.Null(FindIsolated(Tls, Run(Tls)));
+    }
+
+    [Fact]
+    public void Enabling_network_policies_cuts_off_no_client_of_a_running_cluster()
+    {
+        var live = Run("", Empty with { NetworkPolicy = null });
+
+        Assert.True(Render(Run("", live with { NetworkPolicy = new(null) })).Admits(2379, "other"));
+    }
+
+    [Fact]
+    public void Restored_or_rebuilt_record_keeps_other_namespaces_out()
+    {
+        var live = Run("");
+        var members = live.Members.Select(member => member with { Boot = member.Boot! with { Token = live.Record!.Incarnation } });
+        var isolation = NamespaceIsolation.Observe([], Render(live), []);
+        var withoutRecord = live with { Record = null, Auth = AuthLive.Untouched, Members = [.. members], Isolation = isolation };
+        var context = EtcdPlanner.CreateContext(Desire(""), live);
+
+        var successor = BootstrapRules.CreateInitialRecord(context, Desire("").Source, "successor", new(3), formerVolumes: null);
+
+        Assert.Equal("2381", ListOpenPorts(live with { Record = successor }));
+        Assert.Equal("2381", ListOpenPorts(Run("", withoutRecord)));
+    }
+
     [Fact]
     public void Import_opens_no_port_in_a_denying_namespace()
     {
@@ -191,18 +266,19 @@ public sealed class ExposureTests
         Assert.All(EtcdRendering.RenderNetworkPolicy(target).Spec.Ingress, rule => Assert.NotEmpty(rule.FromProperty));
     }
 
+    private static Condition? FindIsolated(string fields, EtcdLive live) =>
+        EtcdReport
+            .Create(Desire(fields), live, new Decision<EtcdStep>.Converged(), note: null)
+            .Conditions.SingleOrDefault(condition => condition.Type == "Isolated");
+
     private static EtcdLive RunReleased()
     {
         var live = Run("");
-        return live with { Record = live.Record! with { FollowsNamespace = false }, Isolation = Denied.Isolation };
+        var record = live.Record! with { FollowsNamespace = false, IsNamespaceOnly = false };
+        return Run("", live with { Record = record, Isolation = Denied.Isolation });
     }
 
-    private static NamespaceIsolation Observe(V1NetworkPolicy? ownPolicy)
-    {
-        var ownKey = new ObjectKey("default", "orders-members");
-        var policies = ObjectsByName<V1NetworkPolicy>.Empty.With(new("default", "deny"), new());
-        return NamespaceIsolation.Observe(ownPolicy is null ? policies : policies.With(ownKey, ownPolicy), ownKey, []);
-    }
+    private static NamespaceIsolation Observe(V1NetworkPolicy? ownPolicy) => NamespaceIsolation.Observe([new()], ownPolicy, []);
 
     private static V1NetworkPolicy Render(EtcdLive live) => EtcdRendering.RenderNetworkPolicy(Desire("").GetEffectiveTarget(live));
 

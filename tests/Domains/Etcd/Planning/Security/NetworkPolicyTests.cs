@@ -14,7 +14,7 @@ public sealed class NetworkPolicyTests
     public void Policy_is_created_before_the_first_member_and_follows_the_manifest()
     {
         var first = EtcdTestStates.Until(EtcdTestStates.Desired(3), Managed, live => live.Members.Length > 0);
-        Assert.Equal(EtcdRendering.HashNetworkPolicy(EtcdTestStates.Desired(3).ToTarget()), first.NetworkPolicy!.Hash);
+        Assert.Equal(EtcdRendering.HashNetworkPolicy(EtcdTestStates.Desired(3).GetEffectiveTarget(first)), first.NetworkPolicy!.Hash);
 
         var end = EtcdTestStates.AtRest(For(Shop), EtcdTestStates.AtRest(EtcdTestStates.Desired(3), Managed));
         Assert.Equal(EtcdRendering.HashNetworkPolicy(For(Shop).ToTarget()), end.NetworkPolicy!.Hash);
