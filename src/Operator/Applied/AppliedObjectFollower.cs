@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Net;
 using GitOpsOperator.Operator.Records;
 using GitOpsOperator.Reconcile.Decisions;
@@ -9,8 +10,8 @@ using k8s.Autorest;
 namespace GitOpsOperator.Operator.Applied;
 
 /// <summary>
-/// Makes applied objects a source of manifests beside the repositories. After every change, it evaluates all objects, publishes the result
-/// like the poll of a repository, and writes the objects' statuses. Only the active replica runs it.
+/// Makes applied objects a source of manifests beside the repositories. It evaluates the objects that have changed, publishes the result
+/// like the poll of a repository, and writes their statuses. Only the active replica runs it.
 /// </summary>
 /// <param name="changes">Signals a change of an applied object.</param>
 internal sealed partial class AppliedObjectFollower(
@@ -33,6 +34,15 @@ internal sealed partial class AppliedObjectFollower(
 
     private readonly Dictionary<ClusterKey, Tracker> _trackers = [];
 
+    private readonly ConcurrentQueue<ClusterKey> _changedReports = [];
+
+    /// <summary>Signals a poll or a request, which can affect every object.</summary>
+    private readonly ChangeSignal _resyncRequests = new();
+
+    private (long RequestCount, long StartedAt)? _lastResync;
+
+    private OwnershipSnapshot? _ownership;
+
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         while (await TryAsync(LoadEnabledTimesAsync, cancellationToken) is { } error)
@@ -53,7 +63,7 @@ internal sealed partial class AppliedObjectFollower(
             // A kind that cannot be listed becomes stale, so it delays the other kinds only for a limited time.
             if (context.State.Leadership.IsLeader && kinds.All(kind => kind.Cache.Synced.IsCompleted || kind.AgeIfStale is not null))
             {
-                await EvaluateAllAsync(cancellationToken);
+                await EvaluateChangesAsync(cancellationToken);
             }
 
             await Task.Delay(MinInterval, context.Time, cancellationToken);
@@ -112,9 +122,16 @@ internal sealed partial class AppliedObjectFollower(
 
     private void StartWatches()
     {
-        context.Hints.Requested += source => NotifyIf(source == AppliedSource.Name);
-        context.State.Repositories.Polled += source => NotifyIf(source != AppliedSource.Name);
-        context.State.Clusters.Changed += change => NotifyIf(change.Repository == AppliedSource.Name);
+        context.Hints.Requested += source => RequestResyncIf(source == AppliedSource.Name);
+        context.State.Repositories.Polled += source => RequestResyncIf(source != AppliedSource.Name);
+        context.State.Clusters.Changed += change =>
+        {
+            if (change.Repository == AppliedSource.Name)
+            {
+                _changedReports.Enqueue(change.Cluster);
+                changes.Notify();
+            }
+        };
         foreach (var kind in kinds)
         {
             // The handle is never disposed of, so the kind is watched for as long as the cache runs.
@@ -123,15 +140,16 @@ internal sealed partial class AppliedObjectFollower(
         }
     }
 
-    private void NotifyIf(bool isRelevant)
+    private void RequestResyncIf(bool isRelevant)
     {
         if (isRelevant)
         {
+            _resyncRequests.Notify();
             changes.Notify();
         }
     }
 
-    private async Task EvaluateAllAsync(CancellationToken cancellationToken)
+    private async Task EvaluateChangesAsync(CancellationToken cancellationToken)
     {
         // Without this list, a lost cluster would count as new.
         ImmutableSortedDictionary<string, string>? uids = null;
@@ -143,12 +161,19 @@ internal sealed partial class AppliedObjectFollower(
 
         var startedAt = context.Time.GetTimestamp();
         var records = context.Records.ReadAll();
-        var owners = context.Supervisor.Owners;
-        var runningClusters = context.Supervisor.ListRunningClusters(AppliedSource.Name).Select(cluster => cluster.Key).ToHashSet();
-        AddTrackers([.. records.Keys, .. runningClusters]);
+        var isResync = StartResyncIfDue(startedAt);
+        AddTrackers([.. records.Keys, .. kinds.SelectMany(kind => kind.Cache.Objects.Values.Select(kind.GetKey))]);
+        var changedClusters = TakeChangedClusters();
+
+        // An edit of a running cluster changes no ownership, so its cost need not depend on the number of clusters.
+        var keepsOwnership = !isResync && changedClusters.All(key => records.ContainsKey(key) && IsRunningFromObject(key));
+        var (owners, runningClusters) = _ownership = keepsOwnership ? _ownership! : ReadOwnership();
+        AddTrackers(runningClusters);
+        var trackers = _trackers.Where(entry => isResync || changedClusters.Contains(entry.Key)).ToList();
         var staleKinds = kinds.ToDictionary(kind => kind, FindStaleness);
-        foreach (var (key, tracker) in _trackers)
+        foreach (var (key, tracker) in trackers)
         {
+            var published = tracker.Published;
             var resource = tracker.Kind.Cache.Find(key.Namespace, key.Name);
             var facts = new AppliedFacts(resource, records.GetValueOrDefault(key), owners, runningClusters.Contains(key))
             {
@@ -156,15 +181,55 @@ internal sealed partial class AppliedObjectFollower(
                 BackedUpUid = uids?.GetValueOrDefault($"{key}"),
             };
             await EvaluateAsync(key, tracker, facts, cancellationToken);
+            keepsOwnership &= tracker.Published == published;
         }
 
-        var managedTrackers = _trackers.Where(entry => entry.Value.Cluster.IsManaged).ToDictionary();
-        context.Supervisor.OfferedToGit = [.. managedTrackers.Where(entry => entry.Value.IsOfferedToGit).Select(entry => entry.Key)];
-        await context.Supervisor.ReleaseUndefinedClustersAsync(AppliedSource.Name, managedTrackers.Keys.ToHashSet());
-        PublishSnapshot(startedAt, staleKinds.Values.OfType<Blocker>().FirstOrDefault()?.Reason);
-        await WriteStatusesAsync(cancellationToken);
+        if (!keepsOwnership)
+        {
+            var managedTrackers = _trackers.Where(entry => entry.Value.Cluster.IsManaged).ToDictionary();
+            context.Supervisor.OfferedToGit = [.. managedTrackers.Where(entry => entry.Value.IsOfferedToGit).Select(entry => entry.Key)];
+            await context.Supervisor.ReleaseUndefinedClustersAsync(AppliedSource.Name, managedTrackers.Keys.ToHashSet());
+            PublishSnapshot(startedAt, staleKinds.Values.OfType<Blocker>().FirstOrDefault()?.Reason);
+        }
+
+        await WriteStatusesAsync(trackers, cancellationToken);
         RemoveUnusedTrackers();
     }
+
+    private bool StartResyncIfDue(long now)
+    {
+        var requestCount = _resyncRequests.Count;
+        var isDue =
+            _lastResync is not { } last
+            || last.RequestCount != requestCount
+            || context.Time.GetElapsedTime(last.StartedAt, now) >= ResyncInterval;
+        _lastResync = isDue ? (requestCount, now) : _lastResync;
+        return isDue;
+    }
+
+    /// <summary>Returns the clusters whose object or report has changed since their last evaluation.</summary>
+    private HashSet<ClusterKey> TakeChangedClusters()
+    {
+        var clusters = _trackers
+            .Keys.Where(key => _trackers[key].Kind.Cache.Find(key.Namespace, key.Name) != _trackers[key].Evaluated)
+            .ToHashSet();
+        while (_changedReports.TryDequeue(out var cluster))
+        {
+            clusters.Add(cluster);
+        }
+
+        return clusters;
+    }
+
+    private bool IsRunningFromObject(ClusterKey key) =>
+        _trackers.GetValueOrDefault(key) is { Cluster: { IsManaged: true, Hold: null }, IsOfferedToGit: false } tracker
+        && tracker.Kind.Cache.Find(key.Namespace, key.Name) is not null
+        && _ownership!.Running.Contains(key)
+        && _ownership.Owners.FindManager(key) == AppliedSource.Name
+        && context.State.Clusters.FindRepository(key) == AppliedSource.Name;
+
+    private OwnershipSnapshot ReadOwnership() =>
+        new(context.Supervisor.Owners, [.. context.Supervisor.ListRunningClusters(AppliedSource.Name).Select(cluster => cluster.Key)]);
 
     /// <summary>The reason omits the age, because each new text would end the backoff of the loops.</summary>
     private Blocker? FindStaleness(AppliedKind kind) =>
@@ -176,11 +241,11 @@ internal sealed partial class AppliedObjectFollower(
             )
             : null;
 
-    private void AddTrackers(List<ClusterKey> recordedClusters)
+    private void AddTrackers(IReadOnlyCollection<ClusterKey> clusters)
     {
         foreach (var kind in kinds)
         {
-            var keys = kind.Cache.Objects.Values.Select(kind.GetKey).Concat(recordedClusters.Where(key => key.Domain == kind.Kind.Domain));
+            var keys = clusters.Where(key => key.Domain == kind.Kind.Domain);
             foreach (var key in keys.Where(key => !_trackers.ContainsKey(key) && !context.Supervisor.BelongsToAnotherShard(key)))
             {
                 _trackers[key] = new(kind, new(kind, key, context), new(kind, key, context.Time));
@@ -237,18 +302,15 @@ internal sealed partial class AppliedObjectFollower(
         );
     }
 
-    private async Task WriteStatusesAsync(CancellationToken cancellationToken)
+    private async Task WriteStatusesAsync(List<KeyValuePair<ClusterKey, Tracker>> trackers, CancellationToken cancellationToken)
     {
-        // A pending report describes an earlier generation.
-        var currentReports = context
-            .State.Clusters.TakeSnapshot(AppliedSource.Name)
-            .Where(entry => !entry.IsPending)
-            .ToDictionary(entry => entry.Cluster, entry => entry.Report);
-        foreach (var (key, tracker) in _trackers)
+        foreach (var (key, tracker) in trackers)
         {
             if (tracker is { Evaluated: { } resource, Cluster.Claim: not Claim.Foreign } && context.State.Leadership.IsLeader)
             {
-                var report = tracker.Cluster.IsManaged ? currentReports.GetValueOrDefault(key) : null;
+                // A pending report describes an earlier generation. A pass can end between the two reads, so their order matters.
+                var hasReport = tracker.Cluster.IsManaged && !context.State.Clusters.IsPending(key);
+                var report = hasReport ? context.State.Clusters.Find(AppliedSource.Name, key) : null;
                 var error = await TryAsync(token => tracker.Status.WriteAsync(resource, tracker.Cluster, report, token), cancellationToken);
                 if (error is not null && !IsOutdated(error))
                 {
@@ -306,12 +368,17 @@ internal sealed partial class AppliedObjectFollower(
     [LoggerMessage(Level = LogLevel.Warning, Message = "{Subject}: {Reason}")]
     private partial void LogFailed(string subject, string reason);
 
+    private sealed record OwnershipSnapshot(ClusterOwners Owners, HashSet<ClusterKey> Running);
+
     private sealed record Tracker(AppliedKind Kind, AppliedCluster Cluster, AppliedStatus Status)
     {
         /// <summary>The version of the object that the last evaluation used, or null if it has used none.</summary>
         public CustomObject? Evaluated { get; set; }
 
         public bool IsOfferedToGit { get; set; }
+
+        /// <summary>The facts about this cluster that the supervisor and the source's snapshot receive.</summary>
+        public (bool, bool, ValueList<Finding>) Published => (Cluster.IsManaged, IsOfferedToGit, [.. Cluster.Findings]);
 
         public string? LoggedError { get; set; }
     }
