@@ -71,20 +71,48 @@ public sealed record PrometheusLive : ServersLive
     public PrometheusVersion? EffectiveVersion => KeptHistory?.Version ?? Version;
 
     /// <summary>
-    /// The old Prometheus version that is still serving while no pod with the newest template can start. The operator renders the
-    /// configuration for this old version. As soon as a new pod starts, this property becomes null and the operator renders the
-    /// configuration for the new version. The old pods keep the configuration that they have already loaded.
+    /// The old version for which the operator renders the configuration during a rollout, or null if it renders it for the new version.
+    /// It is also null if the files would have no retention, although a pod depends on it.
     /// </summary>
-    public PrometheusVersion? VersionStillServing => VersionWithoutFiles is null ? OldestVersionInStuckRollout : null;
+    public PrometheusVersion? VersionStillServing =>
+        (OldestVersionInStuckRollout ?? SharedVersionWithoutRetention) is { } version
+        && (ReadsRetentionFromConfiguration(version) || !HasPodsThatNeedRetentionInFiles)
+            ? version
+            : null;
+
+    private bool HasPodsThatNeedRetentionInFiles =>
+        Shards.Any(shard => NeedsRetentionInFiles(shard) || shard.Replicas.Any(NeedsRetentionInFiles));
 
     /// <summary>
-    /// The old Prometheus version that is still serving during a stuck upgrade. This property is null unless rendering a configuration for
-    /// that version is unsafe. Rendering is unsafe if the old version reads retention from flags and the new version reads retention from
-    /// the configuration. A configuration for the old version would have no retention setting, and a new pod could start with that
-    /// configuration at any time.
+    /// The version whose files all pods can start with during an upgrade to 3.11 or later, or null outside such an upgrade. Older releases
+    /// reject a retention in the configuration, and Prometheus 3 rejects some fields of Prometheus 2.
     /// </summary>
-    public PrometheusVersion? VersionWithoutFiles =>
-        HasRetentionInFiles && OldestVersionInStuckRollout is { } version && !ReadsRetentionFromConfiguration(version) ? version : null;
+    private PrometheusVersion? SharedVersionWithoutRetention
+    {
+        get
+        {
+            var oldestVersion = Shards.SelectMany(shard => shard.Replicas.Select(replica => FindVersion(shard, replica))).Min();
+            if (
+                oldestVersion is not { } version
+                || ReadsRetentionFromConfiguration(version)
+                || !Shards.Any(ReadsRetentionFromConfiguration)
+            )
+            {
+                return null;
+            }
+
+            return version.Major < 3 ? PrometheusVersion.Parse("3.0.0") : version;
+        }
+    }
+
+    /// <summary>A replica whose container is restarting reports no version.</summary>
+    private PrometheusVersion? FindVersion(ShardLive shard, ReplicaLive replica) =>
+        replica.GetProcess()?.Release
+        ?? (
+            replica.TemplateHash == shard.Set?.TemplateHash && PrometheusVersion.TryParse(shard.Set?.Version, out var version)
+                ? version
+                : KeptHistory?.Version
+        );
 
     /// <summary>
     /// The oldest version that is still serving during a stuck rollout, or null if the rollout is not stuck. A rollout is stuck if no pod
@@ -107,16 +135,21 @@ public sealed record PrometheusLive : ServersLive
         }
     }
 
-    /// <summary>Returns true if a replica runs a version that gets its retention only from the configuration file.</summary>
+    /// <summary>Returns true if a replica has no retention flags, or has loaded a longer retention since its start.</summary>
     public bool NeedsRetentionInFiles(ReplicaLive replica) =>
-        !Names.Mode.IsAgent && replica.GetProcess()?.Release is { } release && ReadsRetentionFromConfiguration(release);
-
-    /// <summary>True if newly created pods read their retention only from the configuration file.</summary>
-    public bool HasRetentionInFiles =>
         !Names.Mode.IsAgent
-        && Shards.Any(shard => PrometheusVersion.TryParse(shard.Set?.Version, out var version) && ReadsRetentionFromConfiguration(version));
+        && replica.GetProcess() is { Release: { } release } process
+        && ReadsRetentionFromConfiguration(release)
+        && (Retention.FromArguments(replica.Arguments) is null || process.Retention?.ExceedsFlags(replica.Arguments) == true);
 
-    /// <summary>Returns true if a version gets its retention from the configuration file instead of a flag.</summary>
+    /// <summary>Returns true if a shard's template has no retention flags, as in earlier releases of the operator.</summary>
+    public bool NeedsRetentionInFiles(ShardLive shard) =>
+        ReadsRetentionFromConfiguration(shard) && Retention.FromArguments(shard.Set!.Arguments) is null;
+
+    public bool ReadsRetentionFromConfiguration(ShardLive shard) =>
+        !Names.Mode.IsAgent && PrometheusVersion.TryParse(shard.Set?.Version, out var version) && ReadsRetentionFromConfiguration(version);
+
+    /// <summary>Returns true if the operator writes the retention to the configuration of a version.</summary>
     public static bool ReadsRetentionFromConfiguration(PrometheusVersion release) => (release.Major, release.Minor).CompareTo((3, 11)) >= 0;
 
     /// <summary>

@@ -9,6 +9,11 @@ public sealed record Retention(TimeSpan? Time, long? Bytes, string Text)
     /// <summary>prometheus-operator's default for a manifest that specifies neither a time nor a size.</summary>
     private const string DefaultTime = "24h";
 
+    /// <summary>A percentage has no flag, and Prometheus keeps only 15 days unless a flag sets some limit.</summary>
+    private const string UnlimitedTime = "100y";
+
+    private const string TimeFlag = "--storage.tsdb.retention.time=";
+    private const string SizeFlag = "--storage.tsdb.retention.size=";
     private const string Separator = " or ";
 
     /// <summary>
@@ -31,8 +36,12 @@ public sealed record Retention(TimeSpan? Time, long? Bytes, string Text)
     /// <summary>The retention of an agent, which has no stored data to lose.</summary>
     public static readonly Retention None = new(null, null, "");
 
-    /// <summary>Whether Prometheus would delete data that this retention keeps if it fell back to its default of 15 days.</summary>
-    internal bool ExceedsPrometheusDefault() => Exceeds<TimeSpan>(Time, TimeSpan.FromDays(15));
+    /// <summary>Whether a process with these arguments would keep less if its configuration set no retention.</summary>
+    internal bool ExceedsFlags(IEnumerable<string> arguments)
+    {
+        var fallback = FromArguments(arguments) ?? Parse("15d", size: null);
+        return fallback.Text != UnlimitedTime && fallback.IsShorterThan(this);
+    }
 
     /// <param name="version">The version that applies the spec, or null for the version in the spec.</param>
     public static Retention FromSpec(SpecNode spec, PrometheusVersion? version = null)
@@ -56,9 +65,21 @@ public sealed record Retention(TimeSpan? Time, long? Bytes, string Text)
     public static Retention? FromArguments(IEnumerable<string> arguments)
     {
         var flags = arguments.ToArray();
-        var time = FindFlagValue(flags, "--storage.tsdb.retention.time=");
-        var size = FindFlagValue(flags, "--storage.tsdb.retention.size=");
+        var time = FindFlagValue(flags, TimeFlag);
+        var size = FindFlagValue(flags, SizeFlag);
         return time is null && size is null ? null : Parse(time, size);
+    }
+
+    /// <summary>Returns flags that keep at least as much data as this retention.</summary>
+    internal IEnumerable<string> ToArguments()
+    {
+        if (Percentage is not null)
+        {
+            return [TimeFlag + (Time is null ? UnlimitedTime : TimeText)];
+        }
+
+        string?[] flags = [TimeText is null ? null : TimeFlag + TimeText, SizeText is null ? null : SizeFlag + SizeText];
+        return flags.OfType<string>();
     }
 
     private static string? FindFlagValue(string[] flags, string prefix) =>

@@ -19,7 +19,7 @@ public static class PrometheusForecast
         var plan = forecast.ComputePlan(
             desired.Kind,
             () => ConfigurationChanges.ListChanges(live.Confirmed!, live.Rendered.Files!),
-            ListWarnings(desired, live, hashes),
+            ListWarnings(desired, live),
             [.. ShardingAdvice.ListScrapeGaps(desired, live), .. ReceiverAdvice.ListLostSenders(desired, live)]
         );
         plan = RestartAdvice.AddFindings(plan, desired, live);
@@ -34,13 +34,8 @@ public static class PrometheusForecast
             : plan;
     }
 
-    private static List<string> ListWarnings(PrometheusDesired desired, PrometheusLive live, PrometheusHashes hashes) =>
-        [
-            .. UpgradeAdvice.ListWarnings(desired, live),
-            .. UpgradeRules.ListDowngradeWarnings(new(desired, live, hashes)),
-            .. ThanosAdvice.ListWarnings(desired, live),
-            .. ListSupportWarnings(desired),
-        ];
+    private static List<string> ListWarnings(PrometheusDesired desired, PrometheusLive live) =>
+        [.. UpgradeAdvice.ListWarnings(desired, live), .. ThanosAdvice.ListWarnings(desired, live), .. ListSupportWarnings(desired)];
 
     private static string[] ListSupportWarnings(PrometheusDesired desired)
     {

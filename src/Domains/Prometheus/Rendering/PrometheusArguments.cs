@@ -4,14 +4,10 @@ using GitOpsOperator.Monitoring.Rendering.Containers;
 namespace GitOpsOperator.Domains.Prometheus.Rendering;
 
 /// <summary>
-/// Renders the Prometheus command line in the same order as prometheus-operator. A flag is omitted if the Prometheus version reads that
-/// setting from the configuration file.
+/// Renders the Prometheus command line in the same order as prometheus-operator.
 /// </summary>
 internal static class PrometheusArguments
 {
-    /// <summary>prometheus-operator's default retention. Prometheus itself defaults to 15 days.</summary>
-    private const string DefaultRetention = "24h";
-
     private static readonly (string Field, string Flag)[] QueryFlags =
     [
         ("lookbackDelta", "query.lookback-delta"),
@@ -42,7 +38,7 @@ internal static class PrometheusArguments
             "--web.enable-lifecycle",
             .. RenderReceiverFlags(desired.Spec, version),
             .. RenderProcessFlags(desired, version),
-            .. RenderRetentionFlags(desired, version),
+            .. RenderRetentionFlags(desired),
             .. RenderStorageAndAdminFlags(desired, version, dataFolder),
             .. RenderFlags(desired.Spec["query"], QueryFlags),
             .. RenderFlags(desired.Spec["web"], WebFlags),
@@ -134,26 +130,12 @@ internal static class PrometheusArguments
         }
     }
 
-    private static IEnumerable<string> RenderRetentionFlags(PrometheusDesired desired, PrometheusVersion version)
-    {
-        var readsRetentionFromConfiguration = version.IsAtLeastRelease(3, 11);
-        if (desired.IsAgent || readsRetentionFromConfiguration)
-        {
-            yield break;
-        }
-
-        var retentionTime = desired.Spec["retention"].NonEmptyText;
-        var retentionSize = desired.Spec["retentionSize"].NonEmptyText;
-        if (retentionTime is not null || retentionSize is null)
-        {
-            yield return $"--storage.tsdb.retention.time={retentionTime ?? DefaultRetention}";
-        }
-
-        if (retentionSize is not null)
-        {
-            yield return $"--storage.tsdb.retention.size={retentionSize}";
-        }
-    }
+    /// <summary>
+    /// Since 3.11, the configuration overrides these flags. They still apply while the replicas share their files with an older release,
+    /// which rejects a retention in the configuration.
+    /// </summary>
+    public static IEnumerable<string> RenderRetentionFlags(PrometheusDesired desired) =>
+        desired.IsAgent ? [] : Retention.FromSpec(desired.Spec, PrometheusRendering.GetVersion(desired)).ToArguments();
 
     private static IEnumerable<string> RenderStorageAndAdminFlags(PrometheusDesired desired, PrometheusVersion version, string dataFolder)
     {

@@ -29,13 +29,6 @@ internal static class PrometheusBlockers
     /// <remarks>Fix the manifest that the message names.</remarks>
     public static readonly BlockerRule ConfigurationRejected = new("configuration-rejected");
 
-    /// <summary>No pod of Prometheus 3.11 or later can start, and the replicas of an older release would not survive a restart.</summary>
-    /// <remarks>
-    /// Fix the problem that prevents the new pod from starting, or set <c>spec.version</c> to the running release. Until then, do not
-    /// restart any replica.
-    /// </remarks>
-    public static readonly BlockerRule UpgradeStuck = new("retention-upgrade-stuck");
-
     public static readonly ServerMessages Messages = new("Prometheus", Live.PrometheusNames.WebPort)
     {
         Validator = "promtool",

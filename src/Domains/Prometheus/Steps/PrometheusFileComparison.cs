@@ -31,17 +31,10 @@ public sealed class PrometheusFileComparison(PrometheusComparison context) : Fil
         return !ListChangedShards(files, publishedShards).IsEmpty || Live.RuleDigests.Where(HasDifferentRuleDigest).Any();
     }
 
-    /// <summary>
-    /// Returns true if a new pod can safely start with these files. The files are unsafe if the pod reads retention from the configuration
-    /// and the files set no retention. Such a pod would apply the default retention and delete all data older than 15 days.
-    /// </summary>
+    /// <summary>A pod that finds a retention neither in its flags nor in the files deletes all data older than 15 days.</summary>
     public override bool CanStartWith(ServerFiles files) =>
-        context.Desired.IsAgent || ((PrometheusFiles)files).SetsRetention || !context.Pods.RetainedShards.Any(ReadsRetentionFromFiles);
-
-    private static bool ReadsRetentionFromFiles(ShardLive shard) =>
-        !shard.Set!.IsUpstream
-        && PrometheusVersion.TryParse(shard.Set.Version, out var version)
-        && PrometheusLive.ReadsRetentionFromConfiguration(version);
+        ((PrometheusFiles)files).SetsRetention
+        || !context.Pods.RetainedShards.Any(shard => !shard.Set!.IsUpstream && Live.NeedsRetentionInFiles(shard));
 
     public override ImmutableArray<int> ListChangedShards(ServerFiles files, IEnumerable<int> shards)
     {

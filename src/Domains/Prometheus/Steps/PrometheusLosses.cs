@@ -113,7 +113,8 @@ internal static class PrometheusLosses
     /// <summary>Returns the retention in the template's flags, unless it is an increase with which no replica has served.</summary>
     private static Retention? FindTemplateRetentionInUse(PrometheusComparison context, ShardLive shard)
     {
-        var templateRetention = Live.Retention.FromArguments(shard.Set?.Arguments ?? []);
+        var areFlagsOverridden = context.Live.ReadsRetentionFromConfiguration(shard);
+        var templateRetention = areFlagsOverridden ? null : Live.Retention.FromArguments(shard.Set?.Arguments ?? []);
         var recordedRetention = context.Live.KeptHistory?.Retention;
         if (templateRetention is null || recordedRetention is null)
         {

@@ -20,6 +20,12 @@ public sealed class PrometheusPodComparison(PrometheusDesired desired, Prometheu
 
     public override bool IsRestartManual => _desired.Spec["updateStrategy"]["type"].Text == "OnDelete";
 
+    public override ShardSetLive PredictSet(int shard, int replicas, string uid) =>
+        base.PredictSet(shard, replicas, uid) with
+        {
+            Arguments = [.. PrometheusArguments.RenderRetentionFlags(_desired)],
+        };
+
     public override ServerStep.Restart CreateRestartStep(ShardLive shard, ReplicaLive replica) =>
         new PrometheusStep.RestartReplica(shard.Index, replica.Ordinal, replica.PodUid) { OnEachNode = _desired.OnEachNode };
 

@@ -37,7 +37,7 @@ public sealed class PrometheusProcessComparison(PrometheusComparison context) : 
     public override bool IsLoading(ShardLive shard, ReplicaLive replica) =>
         replica.GetProcess() is { } server && HasPublishedMarks(shard, server);
 
-    /// <summary>Prometheus 3.11 and later fall back to 15 days if they reload files without a retention, and delete older data.</summary>
+    /// <summary>Prometheus 3.11 and later fall back to their flags or to 15 days if they reload files without a retention.</summary>
     public override bool CanLoadSafely(ReplicaLive replica, ServerFiles files) =>
         !context.Live.NeedsRetentionInFiles(replica) || ((PrometheusFiles)files).SetsRetention;
 
@@ -48,7 +48,8 @@ public sealed class PrometheusProcessComparison(PrometheusComparison context) : 
     public override bool MayMountUnsafeFiles(ReplicaLive replica) =>
         context.Live is { ReachedHash: null, KeptHistory: not null }
         && context.Live.NeedsRetentionInFiles(replica)
-        && context.Desired.Retention.ExceedsPrometheusDefault();
+        && context.Desired.Retention.ExceedsFlags(replica.Arguments)
+        && Retention.FromArguments(replica.Arguments) is null;
 
     public override bool KeepsTargetsCovered(ShardLive shard, ReplicaLive replica, ServerFiles files) =>
         TargetShares.CanLoadWithoutDroppingTargets(context, shard, replica, (PrometheusFiles)files);
