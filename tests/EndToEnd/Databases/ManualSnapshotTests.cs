@@ -9,7 +9,7 @@ public sealed class ManualSnapshotTests
     [Theory]
     [InlineData("etcd", 0)]
     [InlineData("valkey", 1)]
-    public async Task Snapshot_survives_scheduled_backups_and_restores_until_it_is_deleted(string domain, int source)
+    public async Task Snapshot_survives_later_backups_and_restores_until_it_is_deleted(string domain, int source)
     {
         await using var database = await TestedDatabase.StartAsync(domain);
         await ValkeyBackups.StartStoreAsync(database.Run);
@@ -21,16 +21,19 @@ public sealed class ManualSnapshotTests
             "--from-literal=AWS_ACCESS_KEY_ID=sandbox",
             "--from-literal=AWS_SECRET_ACCESS_KEY=sandbox"
         );
-        await TakeScheduledBackupAsync(database, hour: 1);
+        await EditScheduleAsync(database, hour: 1);
         await database.WriteAsync("before the migration");
         var output = await database.Backups.SnapshotAsync();
         await database.WriteAsync("after the migration");
 
-        await TakeScheduledBackupAsync(database, hour: 2);
-        await TakeScheduledBackupAsync(database, hour: 3);
+        await EditScheduleAsync(database, hour: 2);
+        await EditScheduleAsync(database, hour: 3);
 
         var backups = await database.Backups.ListAsync();
-        Assert.Equal(3, backups.Count);
+        Assert.Equal(
+            ["Edit", "Edit", "Manual", "Scheduled"],
+            backups.Select(backup => Regex.Match(backup.Text, "UTC +(\\w+)").Groups[1].Value)
+        );
         Assert.Contains($"Manual, until {output.Trim().Split("It is kept until ")[1]}", backups[2].Text, StringComparison.Ordinal);
         var (file, objectKey) = (output.Split(' ')[1], backups[2].RestoreLines[1].Split('"')[1]);
         string[] storedNames = [Path.GetFileName(file), Uri.EscapeDataString(objectKey)];
@@ -68,7 +71,7 @@ public sealed class ManualSnapshotTests
     private static string WriteBackup(int hour) => $"backup: {{schedule: '0 {hour} 1 1 *', {ValkeyBackups.Store}}}";
 
     /// <summary>Each edit of the schedule takes a backup at once.</summary>
-    private static async Task TakeScheduledBackupAsync(TestedDatabase database, int hour)
+    private static async Task EditScheduleAsync(TestedDatabase database, int hour)
     {
         var previous = hour == 1 ? null : (await database.Backups.ListAsync())[0].RestoreLines[1].Split('"')[1];
         await database.CommitAsync([WriteBackup(hour)]);

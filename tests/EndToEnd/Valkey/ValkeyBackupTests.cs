@@ -9,8 +9,10 @@ public sealed class ValkeyBackupTests
         await ValkeyBackups.StartStoreAsync(run);
         await CommitBackupAsync(run, "schedule: '0 1 * * *'");
         var first = await ValkeyBackups.WaitForSuccessAsync(run);
+        await CommitBackupAsync(run, "schedule: '0 4 * * *'");
+        var replaced = await ValkeyBackups.WaitForSuccessAsync(run, first);
         await CommitBackupAsync(run, "schedule: '0 2 * * *'");
-        var second = await ValkeyBackups.WaitForSuccessAsync(run, first);
+        var second = await ValkeyBackups.WaitForSuccessAsync(run, replaced);
 
         await CommitBackupAsync(
             run,
@@ -27,7 +29,7 @@ public sealed class ValkeyBackupTests
         Assert.Equal("1", await run.Carts.SendAsync("HSETEX", "coupons", "EX", "86400", "FIELDS", "1", "spring", "10"));
         await CommitBackupAsync(run, $"schedule: '0 2 * * *', {ValkeyBackups.Store}");
         var third = await ValkeyBackups.WaitForSuccessAsync(run, second);
-        Assert.Equal([second.File, third.File], await ValkeyBackups.ListFilesAsync(run));
+        Assert.Equal([first.File, second.File, third.File], await ValkeyBackups.ListFilesAsync(run));
 
         await using var copy = new ValkeyClient(run.Sandbox.Environment, "copy", ValkeyRun.Token);
         var blocked = await run.CommitAsync(WriteRestore("missing.rdb"), "valkey-member-down", copy);

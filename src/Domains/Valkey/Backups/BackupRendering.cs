@@ -57,7 +57,7 @@ internal sealed class BackupRendering(ValkeyDesired desired, ValkeyRecord record
         {
             Retain = _settings?.Retain,
             Spared = [.. ListSparedNames(attempt)],
-            Purpose = Path.GetFileNameWithoutExtension(attempt.Request) ?? "scheduled",
+            Purpose = Path.GetFileNameWithoutExtension(attempt.Request) ?? (attempt.Kind == BackupKind.Edit ? "edit" : "scheduled"),
         };
         string[] storeArguments = [StoreBackupCommand.Name, JsonSerializer.Serialize(file)];
         V1Container[] initContainers =
@@ -110,7 +110,7 @@ internal sealed class BackupRendering(ValkeyDesired desired, ValkeyRecord record
         record
             .ReadCatalog()
             .Sparing(desired.Spec.Restore?.File)
-            .SelectSurvivors(_keep, _settings?.Retain, attempt.At, attempt.Request is null ? BackupKind.Scheduled : BackupKind.Manual)
+            .SelectSurvivors(_keep, _settings?.Retain, attempt.At, attempt.Kind)
             .Backups.SelectMany(backup => new[] { backup.File, backup.Object })
             .Append(desired.Spec.Restore?.File)
             .OfType<string>();

@@ -68,13 +68,12 @@ public sealed record StoredBackup([property: JsonPropertyName("File")] string? F
 
     /// <param name="name">The name of a manual snapshot's request, which may contain the expiry.</param>
     public StoredBackup AsKind(BackupKind kind, string? name) =>
-        kind == BackupKind.Scheduled
-            ? this
-            : this with
-            {
-                Kind = kind,
-                KeptUntil = SnapshotRequest.ParseExpiry(name) ?? TakenAt + BackupCatalog.ProtectionPeriod,
-            };
+        kind switch
+        {
+            BackupKind.Scheduled => this,
+            BackupKind.Edit => this with { Kind = kind, KeptUntil = TakenAt },
+            _ => this with { Kind = kind, KeptUntil = SnapshotRequest.ParseExpiry(name) ?? TakenAt + BackupCatalog.ProtectionPeriod },
+        };
 
     public bool HasName(string? name) => name is not null && (File == name || Object == name);
 
@@ -96,4 +95,7 @@ public enum BackupKind
 
     /// <summary>Taken by the operator before a risky change.</summary>
     Safety,
+
+    /// <summary>Tests edited settings. It has no retention of its own, so it remains only while it is among the newest backups.</summary>
+    Edit,
 }

@@ -1,3 +1,5 @@
+using GitOpsOperator.Reconcile.Backups.Catalog;
+
 namespace GitOpsOperator.Reconcile.Backups.Scheduling;
 
 /// <summary>The next action for a cluster's backups. Each domain turns it into a step.</summary>
@@ -9,6 +11,8 @@ public abstract record BackupAction
     {
         /// <inheritdoc cref="BackupLive.Request"/>
         public string? Request { get; init; }
+
+        public BackupKind Kind { get; init; }
     }
 
     /// <summary>Stores the outcome of an attempt.</summary>

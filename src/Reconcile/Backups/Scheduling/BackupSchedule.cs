@@ -26,8 +26,11 @@ public sealed record BackupSchedule(BackupSettings Settings, string ClusterUid, 
     /// <summary>The start of the last attempt that has succeeded, or null if there is none.</summary>
     public DateTimeOffset? LastSuccess { get; init; }
 
-    /// <summary>True if the settings or the PVC differ from those of the last attempt, so that they must be tried at once.</summary>
+    /// <summary>True if a scheduled backup was skipped, or the last one was lost with its PVC.</summary>
     public bool NeedsNewAttempt { get; init; }
+
+    /// <summary>True if the settings differ from those of the last attempt, so that they must be tried at once.</summary>
+    public bool IsEdited { get; init; }
 
     private DateTimeOffset? NextStart => AttemptedAt is { } attemptedAt ? Settings.GetNextStart(attemptedAt, ClusterUid) : null;
 
@@ -35,7 +38,15 @@ public sealed record BackupSchedule(BackupSettings Settings, string ClusterUid, 
     public bool IsDue(DateTimeOffset now)
     {
         var isRetryDue = Error is not null && AttemptedAt + RetryDelay <= now;
-        return AttemptedAt is null || AttemptedAt > now || NeedsNewAttempt || isRetryDue || NextStart <= now;
+        return AttemptedAt is null || AttemptedAt > now || IsEdited || NeedsNewAttempt || isRetryDue || NextStart <= now;
+    }
+
+    /// <summary>Returns the kind of a due backup. A retry before the next scheduled time repeats no scheduled backup.</summary>
+    public BackupKind GetKind(DateTimeOffset startedAt)
+    {
+        var isEarlyRetry =
+            Error is not null && LastSuccess < AttemptedAt && Settings.GetNextStart(LastSuccess.Value, ClusterUid) > startedAt;
+        return IsEdited || isEarlyRetry ? BackupKind.Edit : BackupKind.Scheduled;
     }
 
     /// <summary>Returns whether the schedule would miss a backup if it continued from the given time.</summary>

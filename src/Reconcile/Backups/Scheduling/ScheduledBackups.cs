@@ -20,10 +20,13 @@ public sealed class ScheduledBackups(BackupSettings? settings, BackupHistory? hi
                 Error = history?.Error,
                 FirstAttempt = history?.FirstAttempt ?? live.Pod?.StartedAt,
                 LastSuccess = history?.LastSuccess?.TakenAt,
-                NeedsNewAttempt = history?.Settings != SettingsDigest || IsLastBackupLost,
+                IsEdited = IsEdited,
+                NeedsNewAttempt = history?.Settings is "" || IsLastBackupLost,
             };
 
     private string SettingsDigest => field ??= BackupSettings.ComputeDigest(settings, clusterUid);
+
+    private bool IsEdited => history is { Settings: not "" } && history.Settings != SettingsDigest;
 
     private string? PendingRequest => live.Request == history?.Request ? null : live.Request;
 
@@ -48,11 +51,16 @@ public sealed class ScheduledBackups(BackupSettings? settings, BackupHistory? hi
             return CreateFailureRecord(error);
         }
 
-        return live.AwaitsDeletion ? null : new BackupAction.Start(live.Now, SettingsDigest) { Request = PendingRequest };
+        return live.AwaitsDeletion
+            ? null
+            : new BackupAction.Start(live.Now, SettingsDigest) { Request = PendingRequest, Kind = GetKind(live.Now, PendingRequest) };
     }
 
     /// <summary>Ends the attempt that is due without starting it.</summary>
     public BackupAction.Record CreateFailureRecord(string error) => CreateRecord(live.Now, PendingRequest, error, backup: null);
+
+    private BackupKind GetKind(DateTimeOffset startedAt, string? request) =>
+        request is null && Schedule is { } schedule ? schedule.GetKind(startedAt) : BackupKind.Manual;
 
     private BackupAction? DecideForPod(BackupPod pod)
     {
@@ -66,7 +74,7 @@ public sealed class ScheduledBackups(BackupSettings? settings, BackupHistory? hi
         return backup is null && pod.Error is null ? null : CreateRecord(pod.StartedAt, pod.Request, pod.Error, backup);
     }
 
-    /// <summary>An empty digest of the settings makes a scheduled backup due at once, so that a request never takes its place.</summary>
+    /// <summary>An empty or earlier digest of the settings makes a backup due at once, so that a request never takes its place.</summary>
     private BackupAction.Record CreateRecord(DateTimeOffset attemptedAt, string? request, string? error, StoredBackup? backup)
     {
         if (SnapshotRequest.IsDeletion(request))
@@ -81,10 +89,11 @@ public sealed class ScheduledBackups(BackupSettings? settings, BackupHistory? hi
             );
         }
 
-        var kind = request is null ? BackupKind.Scheduled : BackupKind.Manual;
+        var kind = GetKind(attemptedAt, request);
         var skipsScheduledBackup = request is not null && Schedule?.WouldSkipBackup(attemptedAt) == true;
+        var pendingDigest = IsEdited ? history!.Settings : "";
         return new(
-            new(attemptedAt, skipsScheduledBackup ? "" : SettingsDigest, history?.FirstAttempt ?? attemptedAt)
+            new(attemptedAt, skipsScheduledBackup ? pendingDigest : SettingsDigest, history?.FirstAttempt ?? attemptedAt)
             {
                 Error = error,
                 LastSuccess = backup?.AsKind(kind, request) ?? history?.LastSuccess,

@@ -59,8 +59,20 @@ public sealed class BackupScheduleTests
     {
         var record = Record(new(Night, Night, null) { Settings = BackupSettings.ComputeDigest(new(new("0 3 * * *"), 6)) });
 
-        Assert.Equal("scheduled-20261221-0400.db", ScheduledSnapshots.FindDueSnapshot(record, null, Night.AddHours(1)));
+        var file = ScheduledSnapshots.FindDueSnapshot(record, null, Night.AddHours(1));
+
+        Assert.Equal(Night.AddHours(1), ScheduledSnapshots.ParseStartTime(file!));
+        Assert.Equal("Edit", $"{KeptSnapshot.GetKind(file)}");
     }
+
+    [Theory]
+    [InlineData(2, "edit-20261221-0500.db")]
+    [InlineData(25, "scheduled-20261222-0400.db")]
+    public void Retry_counts_as_scheduled_only_after_a_scheduled_time(int hours, string file) =>
+        Assert.Equal(
+            file,
+            ScheduledSnapshots.FindDueSnapshot(Record(new(Night.AddHours(1), Night, "denied")), null, Night.AddHours(hours))
+        );
 
     [Fact]
     public void Running_backup_keeps_its_name_and_failed_backup_is_retried()
@@ -77,7 +89,7 @@ public sealed class BackupScheduleTests
             ScheduledSnapshots.FindDueSnapshot(Record(null), "scheduled-20261221-0300.db", Night.AddMinutes(20))
         );
 
-        var failed = Record(new(Night, Night.AddDays(-1), "no space left on device"));
+        var failed = Record(new(Night, Night.AddDays(-2), "no space left on device"));
         Assert.Null(ScheduledSnapshots.FindDueSnapshot(failed, "scheduled-20261221-0300.db", Night.AddMinutes(9)));
         Assert.Equal(
             "scheduled-20261221-0310.db",

@@ -208,6 +208,51 @@ public sealed class BackupRuleTests
         }
     }
 
+    [Theory]
+    [InlineData(null)]
+    [InlineData("access denied")]
+    public void Backups_after_edits_replace_no_scheduled_backup(string? firstError)
+    {
+        var live = Observe(Keep(2));
+        Attempt(Now.AddDays(-1), "yesterday");
+        Attempt(Now, "today");
+
+        foreach (var hour in Enumerable.Range(1, 3))
+        {
+            var edited = ValkeyTestStates.Desire($"backup: {{schedule: '{hour} 2 * * *', keep: 2}}");
+            live = live with { Record = live.Record! with { Spec = edited.Spec } };
+            if (firstError is not null)
+            {
+                Attempt(Now.AddHours(hour), "failed", firstError);
+            }
+
+            Attempt(Now.AddHours(hour + 0.5), $"edit-{hour}");
+        }
+
+        Assert.Equal(["edit-3", "edit-2", "today", "yesterday"], ListFiles());
+        Attempt(Now.AddDays(1), "tomorrow");
+        Attempt(Now.AddDays(2), "later");
+        Assert.Equal(["later", "tomorrow"], ListFiles());
+
+        IEnumerable<string?> ListFiles() => live.Record!.ReadCatalog().Backups.Select(backup => backup.File);
+
+        void Attempt(DateTimeOffset time, string file, string? error = null)
+        {
+            BackupAction? DecideAction(BackupPod? pod) =>
+                new ScheduledBackups(
+                    live.Record!.Spec.Backup,
+                    live.Record.Backups,
+                    new(time) { ClaimUid = "claim", Pod = pod },
+                    "uid"
+                ).DecideNextAction();
+
+            var start = Assert.IsType<BackupAction.Start>(DecideAction(pod: null));
+            var pod = new BackupPod("pod", start.At, start.Settings) { Error = error, Result = error is null ? new(file, null) : null };
+            var step = new RecordBackup(Assert.IsType<BackupAction.Record>(DecideAction(pod)).History);
+            live = live with { Record = Assert.IsType<Write.Store>(Assert.Single(step.ListWrites(live))).Record };
+        }
+    }
+
     private static ValkeyDesired Keep(int count) => ValkeyTestStates.Desire($"backup: {{schedule: '0 3 * * *', keep: {count}}}");
 
     private static ValkeyLive WithBackups(ValkeyDesired desired, int count)

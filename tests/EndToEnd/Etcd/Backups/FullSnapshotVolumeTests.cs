@@ -41,7 +41,7 @@ public sealed class FullSnapshotVolumeTests
         await BackUpAsync(2, "snapshot-2.db");
         Assert.StartsWith("Snapshot snapshot-3.db ", await run.SnapshotAsync("etcd/orders", Token), StringComparison.Ordinal);
 
-        await BackUpAsync(3, "snapshot-1.db");
+        await BackUpAsync(3, "snapshot-2.db");
         Assert.Equal("snapshot-1.db\nsnapshot-2.db\nsnapshot-3.db", (await run.InsideAsync(["ls", folder], Token)).Trim());
 
         string[] command = [SandboxRun.OperatorProgram, "snapshot", "etcd/orders", "--kubeconfig", run.Environment.Kubeconfig];

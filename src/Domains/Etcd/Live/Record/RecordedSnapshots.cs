@@ -11,6 +11,7 @@ namespace GitOpsOperator.Domains.Etcd.Live.Record;
 public sealed record KeptSnapshot([property: JsonPropertyName("File")] string File, [property: JsonPropertyName("Of")] EtcdVersion Version)
 {
     internal const string ScheduledPrefix = "scheduled-";
+    internal const string EditPrefix = "edit-";
 
     private const string Prefix = "snapshot-";
 
@@ -110,6 +111,7 @@ public sealed record KeptSnapshot([property: JsonPropertyName("File")] string Fi
         purpose switch
         {
             _ when purpose is null || purpose.StartsWith(ScheduledPrefix, StringComparison.Ordinal) => BackupKind.Scheduled,
+            _ when purpose.StartsWith(EditPrefix, StringComparison.Ordinal) => BackupKind.Edit,
             _ when SnapshotRequest.IsManual(purpose) => BackupKind.Manual,
             _ => BackupKind.Safety,
         };

@@ -1,3 +1,4 @@
+using GitOpsOperator.Reconcile.Backups.Catalog;
 using GitOpsOperator.Reconcile.Backups.Scheduling;
 using GitOpsOperator.Reconcile.Backups.Settings;
 
@@ -6,7 +7,6 @@ namespace GitOpsOperator.Domains.Etcd.Live.Timers;
 /// <summary>Connects the record to the <see cref="BackupSchedule"/>. A scheduled snapshot's name contains its start time.</summary>
 internal static class ScheduledSnapshots
 {
-    private const string Prefix = KeptSnapshot.ScheduledPrefix;
     private const string Suffix = ".db";
     private const string TimestampFormat = "yyyyMMdd-HHmm";
 
@@ -24,7 +24,7 @@ internal static class ScheduledSnapshots
             Error = lastAttempt?.Error,
             FirstAttempt = lastAttempt?.FirstAttempt ?? lastAttempt?.AttemptedAt ?? ParseStartTime(activeFile ?? ""),
             LastSuccess = lastAttempt?.LastSuccess,
-            NeedsNewAttempt = lastAttempt?.Settings is { } digest && digest != BackupSettings.ComputeDigest(settings),
+            IsEdited = lastAttempt?.Settings is { } digest && digest != BackupSettings.ComputeDigest(settings),
         };
     }
 
@@ -49,24 +49,25 @@ internal static class ScheduledSnapshots
             return activeFile;
         }
 
-        return isClaimDeleted || schedule.IsDue(now) ? FormatFileName(now) : null;
+        return isClaimDeleted || schedule.IsDue(now) ? FormatFileName(schedule.GetKind(now), now) : null;
     }
 
     private static bool IsUnfinishedAttempt(string file, ScheduledSnapshot? lastAttempt) =>
         ParseStartTime(file) is { } startTime && startTime != lastAttempt?.AttemptedAt;
 
-    private static string FormatFileName(DateTimeOffset startTime) =>
-        $"{Prefix}{startTime.UtcDateTime.ToString(TimestampFormat, CultureInfo.InvariantCulture)}{Suffix}";
+    private static string FormatFileName(BackupKind kind, DateTimeOffset startTime) =>
+        (kind == BackupKind.Edit ? KeptSnapshot.EditPrefix : KeptSnapshot.ScheduledPrefix)
+        + $"{startTime.UtcDateTime.ToString(TimestampFormat, CultureInfo.InvariantCulture)}{Suffix}";
 
     public static DateTimeOffset? ParseStartTime(string file)
     {
-        if (!file.StartsWith(Prefix, StringComparison.Ordinal) || !file.EndsWith(Suffix, StringComparison.Ordinal))
+        if (KeptSnapshot.GetKind(file) is not (BackupKind.Scheduled or BackupKind.Edit) || !file.EndsWith(Suffix, StringComparison.Ordinal))
         {
             return null;
         }
 
         const DateTimeStyles AsUtc = DateTimeStyles.AssumeUniversal | DateTimeStyles.AdjustToUniversal;
-        var timestamp = file[Prefix.Length..^Suffix.Length];
+        var timestamp = file[(file.IndexOf('-') + 1)..^Suffix.Length];
         return DateTimeOffset.TryParseExact(timestamp, TimestampFormat, CultureInfo.InvariantCulture, AsUtc, out var time) ? time : null;
     }
 }

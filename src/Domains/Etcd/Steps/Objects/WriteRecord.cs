@@ -134,7 +134,7 @@ public abstract partial record EtcdStep
                 return requestedFile;
             }
 
-            var isDueAtOnce = ScheduledSnapshots.FindSchedule(Record) is { AttemptedAt: null } or { NeedsNewAttempt: true };
+            var isDueAtOnce = ScheduledSnapshots.FindSchedule(Record) is { AttemptedAt: null } or { IsEdited: true };
             var startTime = Record.Scheduled?.AttemptedAt.AddMinutes(1) ?? DateTimeOffset.MinValue;
             return isDueAtOnce ? ScheduledSnapshots.FindDueSnapshot(Record, activeFile: null, startTime) : null;
         }
