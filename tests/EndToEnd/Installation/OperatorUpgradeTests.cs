@@ -216,9 +216,9 @@ public sealed partial class OperatorUpgradeTests
         ];
 
     /// <summary>
-    /// A record names the commit and the blob of its manifest, which the comment changes. Valkey's new default for <c>hz</c> counts as one
+    /// A record names the commit and the blob of its manifest, which the comment changes. Valkey's new default settings count as one
     /// applied change.
     /// </summary>
-    [GeneratedRegex(@"\b[0-9a-f]{40}\b|hz 4\\+n|(?<=AppliedCount\W+)\d+")]
+    [GeneratedRegex(@"\b[0-9a-f]{40}\b|(?:hz 4|active-expire-effort 7)\\+n|(?<=AppliedCount\W+)\d+")]
     private static partial Regex ExpectedChangeRegex();
 }

@@ -43,7 +43,7 @@ internal static class ClientEffects
         return from oldUser in ListUsers(accepted)
             join newUser in ListUsers(desired) on oldUser.Name equals newUser.Name
             where oldUser.Name != "default" || keepsDefaultUser
-            let loss = AccessRules.FindLoss(oldUser.Rules, newUser.Rules)
+            let loss = AccessRules.FindLoss(oldUser.Rules, newUser.Rules, accepted.Settings.GetKeyspaceEvents())
             where loss.Names.Length > 0 && loss.IsIncidental == areIncidental
             select $"user {oldUser.Name} loses access to {ShortList.Join(loss.Names, MaxNames)}. "
                 + "Its open connections get NOPERM errors too";

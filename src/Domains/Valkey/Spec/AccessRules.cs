@@ -25,12 +25,6 @@ internal static partial class AccessRules
         "latency|doctor",
     ];
 
-    /// <summary>Commands that overwrite the data of all users, regardless of key patterns.</summary>
-    private static readonly string[] GlobalWrites = ["flushall", "flushdb", "swapdb", "function|flush", "function|restore"];
-
-    /// <summary>Commands that reveal the values of all users. The others, such as <c>MONITOR</c>, are never permitted.</summary>
-    private static readonly string[] GlobalReads = ["slowlog|get", "commandlog|get"];
-
     private static readonly string[] Paragraphs = CommentRegex()
         .Replace(ManifestTemplate.ReadResource(typeof(AccessRules), "valkey-commands.txt"), "")
         .Split("\n\n");
@@ -69,11 +63,14 @@ internal static partial class AccessRules
     public static bool HasPatterns(string rules) => ListWords(rules).Exists(PatternRegex().IsMatch);
 
     /// <summary>Also withdraws the administrative commands, with which an application could change roles or read passwords.</summary>
-    public static string Normalize(string rules)
+    /// <param name="keyspaceEvents">The value of <c>notify-keyspace-events</c>.</param>
+    public static string Normalize(string rules, string keyspaceEvents = "")
     {
         var words = ListWords(rules);
         var commandRules = words.FindAll(word => word[0] is '+' or '-');
-        commandRules.AddRange(ListPatternBypasses(words).Select(name => $"-{name}"));
+
+        // The grants are repeated, because the server forgets a name that precedes +@all.
+        commandRules.AddRange(ListPermittedBypasses(words, keyspaceEvents).Select(name => IsNamed(words, name) ? $"+{name}" : $"-{name}"));
         var diagnosticRules = Diagnostics
             .Where(name => FindDecidingRule(commandRules, name, ["@admin", "@dangerous"])[0] == '+')
             .Select(name => $"+{name}");
@@ -83,33 +80,31 @@ internal static partial class AccessRules
     }
 
     /// <summary>Lists the commands that only a category permits, and that reach beyond the user's key patterns.</summary>
-    private static IEnumerable<string> ListPatternBypasses(List<string> words)
+    public static IEnumerable<string> ListUnnamedBypasses(string rules, string keyspaceEvents)
     {
-        var namedRules = words.FindAll(word => word is not [_, '@', ..]);
-        IEnumerable<string> ListUnnamed(string[] commands, string fullAccess) =>
-            commands.Where(name =>
-                !words.Contains("~*")
-                && !words.Contains(fullAccess)
-                && FindDecidingRule(words, name, CategoriesByCommand[name])[0] == '+'
-                && FindDecidingRule(namedRules, name, categories: [])[0] == '-'
-            );
-
-        return ListUnnamed(GlobalWrites, "%W~*").Concat(ListUnnamed(GlobalReads, "%R~*"));
+        var words = ListWords(rules);
+        return ListPermittedBypasses(words, keyspaceEvents).Where(name => !IsNamed(words, name));
     }
+
+    private static IEnumerable<string> ListPermittedBypasses(List<string> words, string keyspaceEvents) =>
+        PatternBypasses.List(words, keyspaceEvents).Where(name => FindDecidingRule(words, name, CategoriesByCommand[name])[0] == '+');
+
+    private static bool IsNamed(List<string> words, string command) =>
+        FindDecidingRule(words.FindAll(word => word is not [_, '@', ..]), command, categories: [])[0] == '+';
 
     /// <summary>Returns the patterns and commands that only the old rules permit. Both rules must be normalized.</summary>
     /// <returns>
     /// A loss is incidental if the new rules permit further commands, and withdraw only those in <c>@dangerous</c> that came with another
     /// category, as <c>KEYS</c> comes with <c>@read</c>.
     /// </returns>
-    public static (string[] Names, bool IsIncidental) FindLoss(string oldRules, string newRules)
+    public static (string[] Names, bool IsIncidental) FindLoss(string oldRules, string newRules, string oldKeyspaceEvents = "")
     {
         var (oldWords, newWords) = (ListWords(oldRules), ListWords(newRules));
         var (oldGrants, newGrants) = (MapCommandsToGrants(oldWords), MapCommandsToGrants(newWords));
         var patterns = oldWords.Where(word => word[0] is not ('+' or '-') && !newWords.Exists(newWord => IsWider(newWord, word)));
 
         // A record from an earlier release still permits the bypasses. Reporting their loss would hold an unchanged, reviewed manifest.
-        var bypasses = ListPatternBypasses(oldWords.FindAll(word => word != "-@admin" && !GlobalReads.Contains(word.TrimStart('+'))));
+        var bypasses = ListUnnamedBypasses(oldRules, oldKeyspaceEvents);
         string[] names = [.. patterns, .. oldGrants.Keys.Except(newGrants.Keys).Except(bypasses).Order(StringComparer.Ordinal)];
         bool IsIncidental(string name) =>
             CategoriesByCommand[name].Contains("@dangerous") && oldGrants[name] is ['+', '@', ..] and not ("+@all" or "+@dangerous");
@@ -124,7 +119,7 @@ internal static partial class AccessRules
             .ToDictionary();
 
     /// <summary>PSUBSCRIBE needs a channel pattern literally, so only <c>&amp;*</c> covers another pattern.</summary>
-    private static bool IsWider(string newGrant, string oldGrant) =>
+    public static bool IsWider(string newGrant, string oldGrant) =>
         (newGrant[0], oldGrant[0]) switch
         {
             _ when newGrant == oldGrant => true,

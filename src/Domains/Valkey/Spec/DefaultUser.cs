@@ -22,7 +22,7 @@ internal sealed record DefaultUser([property: JsonPropertyName("Mode")] LoginMod
     private static readonly DefaultUser Disabled = new(LoginMode.Disabled, "resetchannels -@all");
 
     /// <summary>Reads <c>spec.auth.defaultUser</c>. Returns null for the standard settings.</summary>
-    public static DefaultUser? Read(SpecSection spec)
+    public static DefaultUser? Read(SpecSection spec, string keyspaceEvents)
     {
         if (spec.GetSection("auth") is not { } auth || auth.GetSection("defaultUser") is not { } section)
         {
@@ -47,7 +47,7 @@ internal sealed record DefaultUser([property: JsonPropertyName("Mode")] LoginMod
             section.Warn("mode", $"{Risk}. List the permitted pods in spec.networkPolicy.clients", ValkeyFields.Users);
         }
 
-        var user = new DefaultUser(mode, ValkeyUser.ReadRules(section) ?? Standard.Rules);
+        var user = new DefaultUser(mode, ValkeyUser.ReadRules(section, keyspaceEvents) ?? Standard.Rules);
         return user == Standard ? null : user;
     }
 

@@ -10,11 +10,11 @@ internal sealed record ServerSettings([property: JsonPropertyName("Text")] strin
     public const string MaxMemory = "maxmemory";
     public const string Policy = "maxmemory-policy";
     public const string Backlog = "repl-backlog-size";
+    public const string Hz = "hz";
 
     public static readonly TimeSpan DefaultFenceLag = TimeSpan.FromSeconds(5);
 
     private const string FenceLag = "min-replicas-max-lag";
-    private const string Hz = "hz";
     private const string ScriptThreshold = "busy-reply-threshold";
     private const long MinBacklog = 16 << 10;
     private const long MaxBacklog = 10 << 20;
@@ -89,6 +89,8 @@ internal sealed record ServerSettings([property: JsonPropertyName("Text")] strin
 
     public string FindValue(string name) => ListValues().FirstOrDefault(setting => setting.Name == name).Value ?? FindDefault(name);
 
+    public string GetKeyspaceEvents() => FindValue("notify-keyspace-events");
+
     /// <summary>A backlog that the manifest has set is kept.</summary>
     public ServerSettings WithMaxMemory(string bytes)
     {
@@ -123,6 +125,16 @@ internal sealed record ServerSettings([property: JsonPropertyName("Text")] strin
                 _ => null,
             }
         );
+    }
+
+    /// <summary>
+    /// Returns the default of <c>active-expire-effort</c>. In each tick, the server samples 20 keys for expiry, and 5 more for each step of
+    /// the effort. Valkey's own defaults therefore sample 200 keys per second.
+    /// </summary>
+    public static string ComputeExpireEffort(string hz)
+    {
+        var keysPerTick = 200.0 / int.Parse(hz, CultureInfo.InvariantCulture);
+        return $"{Math.Clamp(1 + (int)Math.Ceiling((keysPerTick - 20) / 5), 1, 10)}";
     }
 
     /// <summary>Returns how long a fenced primary accepts writes without a replica. An edit beyond the range is ignored.</summary>

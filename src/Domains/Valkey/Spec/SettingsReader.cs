@@ -39,6 +39,8 @@ internal sealed class SettingsReader
         const int DefaultMaxMemoryPercent = 60;
         var effectiveMaxMemory = configuredMaxMemory ?? $"{memoryLimitBytes * DefaultMaxMemoryPercent / 100}";
         var defaults = ServerSettings.CreateDefaults(failoverDelay).WithMaxMemory(effectiveMaxMemory).ListValues().ToDictionary();
+        var hz = _valueByName.GetValueOrDefault(ServerSettings.Hz) ?? defaults[ServerSettings.Hz];
+        defaults["active-expire-effort"] = ServerSettings.ComputeExpireEffort(hz);
         var settings = ServerSettings.Create(name => _valueByName.GetValueOrDefault(name) ?? defaults.GetValueOrDefault(name));
         if (
             _valueByName.TryGetValue(ServerSettings.Backlog, out var backlog)

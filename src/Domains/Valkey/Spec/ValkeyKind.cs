@@ -64,6 +64,7 @@ internal sealed class ValkeyKind : ManifestKind
         var failover = spec.GetSection("failover");
         var failoverDelay = failover?.GetDuration("after") ?? TimeSpan.FromSeconds(10);
         var import = spec.GetSection("importFrom");
+        var settings = config.ReadAndValidateRuntimeSettings(resources, failoverDelay);
         return new()
         {
             Size = size,
@@ -73,7 +74,7 @@ internal sealed class ValkeyKind : ManifestKind
             Storage = storage,
             Resources = resources,
             Pods = pods,
-            Settings = config.ReadAndValidateRuntimeSettings(resources, failoverDelay),
+            Settings = settings,
             StartSettings = config.ReadStartSettings(),
             PasswordSecret = spec.GetSection("auth")?["secretName"].Text,
             PasswordKey = ReadPasswordKey(spec.GetSection("auth"), ValkeyFields.Users) is { } key and not ValkeyNames.PasswordKey
@@ -90,8 +91,8 @@ internal sealed class ValkeyKind : ManifestKind
             Import = ReadImportSource(import),
             Mode = LifecycleReader.ReadMode(spec),
             Tls = ValkeyTls.Read(spec),
-            Users = ValkeyUser.Read(spec.GetSection("auth")),
-            DefaultUser = DefaultUser.Read(spec),
+            Users = ValkeyUser.Read(spec.GetSection("auth"), settings.GetKeyspaceEvents()),
+            DefaultUser = DefaultUser.Read(spec, settings.GetKeyspaceEvents()),
             Metrics = ValkeyMetrics.Read(spec),
             WritesNoFiles = spec.GetSection("storage")?["persistence"].Boolean == false,
         };

@@ -23,6 +23,10 @@ internal sealed record ValkeyUser(
     [JsonIgnore]
     public LoginMode Mode { get; init; }
 
+    /// <summary>The key of the password that stays valid during a rotation.</summary>
+    [JsonIgnore]
+    public string PreviousKey => $"previous-{Key}";
+
     /// <summary>The flags and permissions as <c>ACL LIST</c> returns them, without the passwords.</summary>
     [JsonIgnore]
     public string Definition =>
@@ -54,15 +58,15 @@ internal sealed record ValkeyUser(
     public static IEnumerable<UserPassword> ListPasswords(ValkeySpec spec, ValkeyNames names) =>
         from user in List(spec with { Metrics = null }, names)
         where user.Mode == LoginMode.Password
-        select new UserPassword(user.Name, user.Secret, user.Key, $"previous-{user.Key}");
+        select new UserPassword(user.Name, user.Secret, user.Key, user.PreviousKey);
 
     /// <summary>Reads <c>spec.auth.users</c>. Returns null if there are none.</summary>
-    public static ValueList<ValkeyUser>? Read(SpecSection? auth)
+    public static ValueList<ValkeyUser>? Read(SpecSection? auth, string keyspaceEvents)
     {
         var users = new List<ValkeyUser>();
         foreach (var userSection in auth?.GetSections("users") ?? [])
         {
-            if (ReadUser(userSection, earlierUsers: users) is { } user)
+            if (ReadUser(userSection, earlierUsers: users, keyspaceEvents) is { } user)
             {
                 users.Add(user);
             }
@@ -71,7 +75,7 @@ internal sealed record ValkeyUser(
         return users.Count == 0 ? null : [.. users.OrderBy(user => user.Name, StringComparer.Ordinal)];
     }
 
-    private static ValkeyUser? ReadUser(SpecSection section, List<ValkeyUser> earlierUsers)
+    private static ValkeyUser? ReadUser(SpecSection section, List<ValkeyUser> earlierUsers, string keyspaceEvents)
     {
         if (section["name"].Text is not { } name || section.GetSection("password") is not { } password)
         {
@@ -87,13 +91,13 @@ internal sealed record ValkeyUser(
             section.AddError("name", "the name is reserved or already listed. Choose another name", ValkeyFields.Users);
         }
 
-        return ReadRules(section) is { } rules
+        return ReadRules(section, keyspaceEvents) is { } rules
             ? new(name, rules, password["secret"].Text ?? "", password["key"].Text ?? ValkeyNames.PasswordKey)
             : null;
     }
 
     /// <summary>Returns the normalized field <c>rules</c>, or null if it is missing or invalid.</summary>
-    public static string? ReadRules(SpecSection section)
+    public static string? ReadRules(SpecSection section, string keyspaceEvents)
     {
         if (section["rules"].Text is not { } rules)
         {
@@ -111,6 +115,6 @@ internal sealed record ValkeyUser(
             section.Warn("rules", "the user can use no key and no channel. Add a pattern, such as ~app:* or ~*", ValkeyFields.Users);
         }
 
-        return AccessRules.Normalize(rules);
+        return AccessRules.Normalize(rules, keyspaceEvents);
     }
 }

@@ -74,12 +74,54 @@ public sealed class UserTests
         Assert.Equal(permitted, string.Join(' ', "flushdb slowlog|get".Split(' ').Except(names)));
     }
 
+    [Theory]
+    [InlineData("", "~a:* &*", true)]
+    [InlineData("Ex", "~a:* &*", false)]
+    [InlineData("Ex", "~a:* &* +subscribe", true)]
+    [InlineData("Ex", "%R~* &*", true)]
+    [InlineData("Ex", "%W~* &*", false)]
+    [InlineData("KEx", "~a:* &a:*", true)]
+    [InlineData("Ex", "~a:* &__keyevent@0__:expired", false)]
+    [InlineData("Kx", "~a:* &__keyevent@0__:expired", true)]
+    [InlineData("Kx", "~a:* &_[_]key?pace*", false)]
+    [InlineData("KEx", "~a:* &__keyspace@0__:a:*", true)]
+    [InlineData("KEx", "~a:* &__keyspace@*__:a:cart:*", true)]
+    [InlineData("KEx", "~a:* &__keyspace@0__:*", false)]
+    [InlineData("KEx", "~a:* &__keyspace@*", false)]
+    public void Category_permits_subscribing_unless_a_channel_announces_foreign_keys(string events, string patterns, bool isPermitted)
+    {
+        var desired = Desire(WriteUser("app", $"{patterns} +@all"), $"config: {{notify-keyspace-events: '{events}'}}");
+
+        Assert.Equal(isPermitted, !desired.Spec.Users![0].Rules.Split(' ').Contains("-subscribe"));
+    }
+
+    [Fact]
+    public void Plan_reports_the_subscribers_that_new_notifications_lock_out()
+    {
+        var user = WriteUser("app", "~a:* &* +@all");
+
+        var plan = ValkeyForecast.ComputePlan(Desire(user, "config: {notify-keyspace-events: Ex}"), Converge(Desire(user)));
+
+        Assert.Contains("user app loses access to psubscribe", Assert.Single(plan.ListTexts(EffectKind.Outage)));
+    }
+
+    [Theory]
+    [InlineData("~a:* +scan +@all", "~a:* +@all", true)]
+    [InlineData("~a:* +@read", "~a:* +@read -scan", false)]
+    public void Removing_the_name_of_a_listing_command_is_a_loss(string oldRules, string newRules, bool isOutage)
+    {
+        var plan = ValkeyForecast.ComputePlan(Desire(WriteUser("shop", newRules)), Converge(Desire(WriteUser("shop", oldRules))));
+
+        Assert.Equal(isOutage, plan.ListTexts(EffectKind.Outage).Length > 0);
+    }
+
     [Fact]
     public void Users_from_an_earlier_release_are_restricted_without_a_restart_or_an_outage()
     {
-        const string ReleasedRules = "~a:* resetchannels +@all -@admin +role +client|list +slowlog|get +commandlog|get";
+        const string ReleasedRules = "~a:* &* +@all -flushall -flushdb -swapdb -@admin +role +client|list";
         var desired = Desire(
-            "auth: {defaultUser: {rules: '~a:* +@all'}, users: [{name: app, password: {secret: app}, rules: '~a:* +@all'}]}"
+            "auth: {defaultUser: {rules: '~a:* &* +@all'}, users: [{name: app, password: {secret: app}, rules: '~a:* &* +@all'}]}",
+            "config: {notify-keyspace-events: Ex}"
         );
         var releasedSpec = desired.Spec with
         {
@@ -133,7 +175,7 @@ public sealed class UserTests
     [InlineData("+@read -keys", "+@read", false)]
     [InlineData("+get", "+@all", false)]
     [InlineData("+get +set", "+get", true)]
-    [InlineData("+@read", "+@read -keys", true)]
+    [InlineData("~* +@read", "~* +@read -keys", true)]
     [InlineData("+@all", "+@read", true)]
     [InlineData("-@read +get", "+get -@read", true)]
     [InlineData("&news +@all", "+@all", true)]
