@@ -36,6 +36,9 @@ internal sealed class ServerUsers(string[] lines)
     public bool HasExactPasswords(string user, string[] passwords) =>
         ListWords(user).Where(IsHash).ToHashSet().SetEquals(passwords.Select(Hash));
 
+    public bool HasOnlyOtherPasswords(string user, string[] passwords) =>
+        passwords is not [] && ListWords(user).Any(IsHash) && !passwords.Any(password => HasPassword(user, password));
+
     public bool HasPassword(string user, string password) => ListWords(user).Contains(Hash(password));
 
     public bool HasRules(ValkeyUser user) =>

@@ -116,6 +116,9 @@ internal sealed record ValkeyLive(ClusterKey Cluster) : LiveState
     /// <summary>The reason why an accepted password cannot be read. A new member would reject its user.</summary>
     public string? PasswordError { get; init; }
 
+    /// <summary>The users whose Secret has none of the passwords that the primary accepts, or null if there are none.</summary>
+    public ValueList<ValkeyUser>? UnrotatedUsers { get; init; }
+
     /// <summary>Null if the cluster has no record.</summary>
     public CertificateLive? Certificate { get; init; }
 

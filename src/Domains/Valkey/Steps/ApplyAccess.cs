@@ -10,7 +10,13 @@ internal sealed record ApplyAccess(int Index) : ValkeyStep
             Index,
             $"apply the users and their passwords to {liveBefore.Names.GetMember(Index)}"
         );
-        var servedMode = liveBefore.Routed == Index ? liveBefore.Slots[Index].Server?.Users?.DefaultMode : null;
+        var isPrimary = liveBefore.Routed == Index;
+        if (isPrimary && liveBefore.UnrotatedUsers is { } users)
+        {
+            description = description with { Warning = new("PasswordReplaced", string.Join(". ", users.Select(DescribeReplacedPassword))) };
+        }
+
+        var servedMode = isPrimary ? liveBefore.Slots[Index].Server?.Users?.DefaultMode : null;
         return (servedMode, mode) switch
         {
             (LoginMode.NoPassword, LoginMode.Password) => description with
@@ -29,4 +35,8 @@ internal sealed record ApplyAccess(int Index) : ValkeyStep
     }
 
     public override ImmutableArray<Write> ListWrites(ValkeyLive live) => [new Write.SetAccess(Index)];
+
+    private static string DescribeReplacedPassword(ValkeyUser user) =>
+        $"the password of user {user.Name} changed without a rotation, so clients with the previous one cannot reconnect. "
+        + $"Store it as {user.PreviousKey} in Secret {user.Secret} until they have restarted (docs/valkey/users.md#rotate-a-password)";
 }

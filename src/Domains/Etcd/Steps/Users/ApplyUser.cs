@@ -25,8 +25,16 @@ public abstract partial record EtcdStep
                 Undo = liveUser?.Password == User.Password ? "restore the previous roles" : "restore the previous roles and password",
                 IsMinor = false,
                 IsDisruptive = false,
+                Warning =
+                    liveUser?.Password is not null && User.Password is { } password && liveUser.Password != password
+                        ? new("PasswordReplaced", DescribeReplacedPassword(password))
+                        : null,
             };
         }
+
+        private string DescribeReplacedPassword(EtcdPassword password) =>
+            $"the password of user {User.Name} changed to the one in Secret {password.Secret}, so etcd rejects clients with the previous "
+            + "one. To rotate a password, move the clients to a second user (docs/etcd/http-gateway.md#rotate-a-password)";
 
         private string DescribeChange(EtcdUser? liveUser, string certificateSecretName)
         {

@@ -11,6 +11,21 @@ internal sealed class AccessDrift(ValkeyLive live, UserPasswords[] expectedUsers
 
     public IEnumerable<DriftFact> Detect() => live.Members.SelectMany(CompareUsers).Distinct();
 
+    /// <summary>Only the primary counts, because a member that was down may have missed a rotation.</summary>
+    public ValueList<ValkeyUser>? FindUnrotatedUsers()
+    {
+        if (!live.HasPrimary || live.Primary.Server?.Users is not { } users)
+        {
+            return null;
+        }
+
+        var unrotatedUsers = expectedUsers
+            .Where(expectedUser => expectedUser.AppliesTo(live.Primary) && expectedUser.User.Name != ValkeyUser.ExporterName)
+            .Where(expectedUser => users.HasOnlyOtherPasswords(expectedUser.User.Name, expectedUser.Passwords!))
+            .ToList();
+        return unrotatedUsers is [] ? null : [.. unrotatedUsers.Select(expectedUser => expectedUser.User)];
+    }
+
     private MemberLive MarkOutdatedUsers(MemberLive member)
     {
         if (member.Server is not { Users: { } users } server)

@@ -27,6 +27,7 @@ internal sealed class SecretsObserver(DomainServices services, KubernetesView vi
         return live with
         {
             PasswordError = failedRead?.Error,
+            UnrotatedUsers = accessDrift.FindUnrotatedUsers(),
             Certificate = await certificates.ObserveAsync(mayReadCertificate ? spec.Tls : null, cancellationToken),
             Slots = accessDrift.MarkOutdatedUsers(),
             Drifts = [.. live.Drifts, .. accessDrift.Detect()],

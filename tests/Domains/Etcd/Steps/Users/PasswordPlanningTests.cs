@@ -107,6 +107,7 @@ public sealed class PasswordPlanningTests
         };
 
         Assert.Equal([new EtcdStep.ApplyUser(WithPassword)], ListSteps(Desired(Client, WithPassword), rotated));
+        Assert.Contains("rotate-a-password", new EtcdStep.ApplyUser(WithPassword).Describe(rotated).Warning?.Text);
         Assert.Equal(RiskClass.Outage, Assert.Single(EtcdForecast.ComputePlan(Desired(Client, WithPassword), rotated).Steps).Risk);
     }
 
