@@ -8,6 +8,8 @@ spec:
   version: v3.13.5
   replicas: 2
   retention: 15d
+  # 80% of the volume, so that it cannot fill up.
+  retentionSize: 40GB
   serviceAccountName: prometheus
   serviceMonitorSelector: {}
   ruleSelector: {}

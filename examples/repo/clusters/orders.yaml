@@ -7,7 +7,7 @@ metadata:
   labels:
     team: orders
 spec:
-  # The number of voting members must be odd and at most 7. Three members tolerate one failure, and five tolerate two.
+  # The number of voting members, from 1 to 7. Prefer an odd number: three or four tolerate one failure, and five tolerate two.
   size: 3
   # The etcd release, as MAJOR.MINOR.PATCH.
   version: 3.6.17

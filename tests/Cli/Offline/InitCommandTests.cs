@@ -5,9 +5,10 @@ public sealed class InitCommandTests
     [Theory]
     [InlineData("etcd/locks", "  name: locks\n")]
     [InlineData("etcd/shop/locks", "  namespace: shop\n")]
+    [InlineData("valkey/shop/cache", "  name: cache\n")]
     [InlineData("prometheus/shop/metrics", "  name: metrics\n")]
     [InlineData("alertmanager/shop/pager", "  name: pager\n")]
-    public async Task Generated_manifest_validates_without_errors_or_warnings(string cluster, string expected)
+    public async Task Generated_manifest_validates_without_a_remark(string cluster, string expected)
     {
         var (code, text) = await RunAsync("init", cluster);
         Assert.Equal(ExitCode.Success, code);
@@ -19,6 +20,7 @@ public sealed class InitCommandTests
             var (validated, findings) = await RunAsync("validate", folder.FullName);
             Assert.Equal(ExitCode.Success, validated);
             Assert.EndsWith(": 0 errors, 0 warnings\n", findings, StringComparison.Ordinal);
+            Assert.DoesNotMatch("(?i)note|retentionSize", findings);
         }
         finally
         {
