@@ -17,6 +17,7 @@ internal static class CheckCommand
             The checks cover the API server, the permissions of the operator and of team service accounts, namespaces,
             CRDs, connectivity to members, promtool, amtool, repositories, Git providers and the running operator. Each
             check prints one line, with a suggested fix if it fails. Repository checks require a configuration file.
+            Before an upgrade, the new CLI also names the Valkey users that will lose commands.
             """,
             OperatorCommand.DescribeExit(ExitCode.Success, "no errors were found"),
             OperatorCommand.DescribeExit(ExitCode.Blocked, "a prerequisite is missing")
@@ -50,7 +51,7 @@ internal static class CheckCommand
                 }
                 if (ReadAndCheckConfiguration(options, parsed, RecordAndPrintResult) is { } configuration)
                 {
-                    await RunAllChecksAsync(configuration, parsed.GetValue(account), RecordAndPrintResult, cancellationToken);
+                    await RunAllChecksAsync(configuration, modules, parsed.GetValue(account), RecordAndPrintResult, cancellationToken);
                 }
 
                 if (isJson)
@@ -66,6 +67,7 @@ internal static class CheckCommand
 
     private static async Task RunAllChecksAsync(
         OperatorConfiguration configuration,
+        ModuleFactory modules,
         string? account,
         Action<CheckResult> report,
         CancellationToken cancellationToken
@@ -79,6 +81,7 @@ internal static class CheckCommand
         if (serverResult.Severity != CheckSeverity.Error)
         {
             await clusterChecks.RunAsync(report, cancellationToken);
+            (await new UpgradeCheck(connection.Client, configuration).RunAsync(modules(), cancellationToken)).ForEach(report);
         }
 
         ToolCheck.Run(configuration).ToList().ForEach(report);

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using GitOpsOperator.Domains.Valkey.Backups;
 using GitOpsOperator.Reconcile.Backups.Catalog;
+using GitOpsOperator.Specs.Yaml;
 
 namespace GitOpsOperator.Domains.Valkey;
 
@@ -28,9 +29,29 @@ public sealed class ValkeyModule : IDomainModule
 
     public IBackupRecords Backups { get; } = new ValkeyBackupRecords();
 
+    public Func<V1ConfigMap, IEnumerable<UpgradeWarning>> UpgradeWarnings => ListWithdrawnCommands;
+
     public IEnumerable<Command> CreateCommands() => [SaveCommand.Create()];
 
     public IClusterDomain CreateDomain(ManifestKind clusterKind, DomainServices services) => new ValkeyDomain(services, _options);
+
+    private static IEnumerable<UpgradeWarning> ListWithdrawnCommands(V1ConfigMap configMap)
+    {
+        if (
+            ValkeyRecord.Parse(configMap.Data?.AsReadOnly().GetValueOrDefault(ValkeyRecord.Key)) is not { IsDeleted: false, Spec: var spec }
+        )
+        {
+            return [];
+        }
+
+        return from user in ValkeyUser.List(spec, new(default))
+            let commands = AccessRules.ListUnnamedBypasses(user.Rules, spec.Settings.GetKeyspaceEvents()).ToList()
+            where commands.Count > 0
+            select new UpgradeWarning(
+                $"user {DisplayText.EscapeAndShorten(user.Name)} is restricted to some keys, so it loses commands that reveal others",
+                $"Append those that its clients need to its rules: {string.Join(' ', commands.Select(command => $"+{command}"))}"
+            );
+    }
 }
 
 /// <summary>The operator's settings for managing Valkey.</summary>

@@ -39,6 +39,39 @@ public sealed class CheckCommandTests(ITestOutputHelper output)
         Assert.Matches(@"(?m)^warning +operator: .+ has never run .+ kubectl apply -k deploy$", text);
     }
 
+    [Theory]
+    [InlineData("~report:* resetchannels -@all +@read -@admin", true)]
+    [InlineData("~report:* resetchannels -@all +@read +scan +keys +randomkey +clusterscan -@admin", false)]
+    [InlineData("~report:* resetchannels -@all +@read -scan -keys -randomkey -clusterscan -@admin", false)]
+    [Tier(Tier.Test)]
+    public async Task Check_names_the_Valkey_users_that_lose_commands_with_the_upgrade(string storedRules, bool warns)
+    {
+        await using var world = await OperatorWorld.StartAsync();
+        using var client = new Kubernetes(world.Api.ClientConfiguration());
+        var fixture = Path.Combine(Checkout.Root, "tests/Operator/Formats/version-1/valkey-record.json");
+        var record = JsonNode.Parse(await File.ReadAllTextAsync(fixture, Token))![0]!;
+        record["IsDeleted"] = false;
+        record["Spec"]!["Users"] = JsonNode.Parse($$"""[{"Name": "reports", "Rules": "{{storedRules}}", "Secret": "a", "Key": "b"}]""");
+        var labels = new Dictionary<string, string>
+        {
+            [ObjectLabels.Application] = "valkey",
+            [ObjectLabels.Cluster] = "carts",
+            [ObjectLabels.Owner] = new OwnerId("default").Label,
+        };
+        var configMap = new V1ConfigMap
+        {
+            Metadata = new() { Name = "valkey-carts-record", Labels = labels },
+            Data = new Dictionary<string, string> { ["record.json"] = record.ToJsonString() },
+        };
+        await client.CoreV1.CreateNamespacedConfigMapAsync(configMap, "default", cancellationToken: Token);
+
+        var (code, text) = await RunAsync("--kubeconfig", world.Kubeconfig, "--config", Configuration(world));
+
+        Assert.Equal(0, code);
+        Assert.Equal(warns, Regex.IsMatch(text, @"(?m)^warning +upgrade of valkey/carts: user reports .+ \+scan \+keys"));
+        Assert.Equal(warns, text.Contains("upgrade of", StringComparison.Ordinal));
+    }
+
     /// <summary>The token file comes from a Secret, which is mounted only in the operator's pod.</summary>
     [Fact]
     public async Task Missing_token_file_before_installation_does_not_hide_the_other_checks()

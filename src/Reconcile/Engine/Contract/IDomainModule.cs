@@ -52,6 +52,12 @@ public interface IDomainModule
     /// <summary>The source of the commands <c>snapshot</c> and <c>backups</c>, or null if this module takes no backups.</summary>
     IBackupRecords? Backups => null;
 
+    /// <summary>
+    /// Reads one of a cluster's ConfigMaps for the command <c>check</c>, and lists what its clients lose if an earlier release wrote it.
+    /// Null if an upgrade affects no client.
+    /// </summary>
+    Func<V1ConfigMap, IEnumerable<UpgradeWarning>>? UpgradeWarnings => null;
+
     /// <summary>The template for new manifests, or null if this module has no template.</summary>
     ManifestTemplate? Template => null;
 
@@ -68,3 +74,5 @@ public interface IDomainModule
     /// <param name="clusterKind">The kind of cluster to manage, which is one of <see cref="Kinds"/>.</param>
     IClusterDomain CreateDomain(ManifestKind clusterKind, DomainServices services);
 }
+
+public sealed record UpgradeWarning(string Problem, string Fix);
