@@ -83,12 +83,6 @@ internal sealed class OperatorConnection(
         }
     }
 
-    /// <summary>
-    /// Returns the pod name from a Lease's holder identity. The identity consists of the pod name and a suffix that is unique to the
-    /// process.
-    /// </summary>
-    public static string GetPodName(string holder) => holder[..Math.Max(0, holder.LastIndexOf('_'))];
-
     public void Dispose() => Disconnect();
 
     /// <summary>Discards the connection, because a different replica may be active by the next request.</summary>
@@ -110,12 +104,20 @@ internal sealed class OperatorConnection(
             );
         }
 
+        var (address, holderHost) = (new Uri(pageUrl), LeaseCalls.GetHostName(holder));
+        if (address.IsLoopback && holderHost != Environment.MachineName)
+        {
+            throw new CommandException(
+                $"Cannot reach operator {operatorClient.Name} ({holder}), because it listens on {address.Authority} of another machine. "
+                    + "Run the command there, or forward the port and set --server URL"
+            );
+        }
+
         _accessKey = LeaseCalls.FindAccessKey(lease);
-        var address = new Uri(pageUrl);
         if (!address.IsLoopback)
         {
             var connections = createPodConnections();
-            connections.AddHost(address.Host, new(LeaseCalls.GetPodNamespace(lease), GetPodName(holder)));
+            connections.AddHost(address.Host, new(LeaseCalls.GetPodNamespace(lease), holderHost));
             _http = CreateClient(new() { ConnectCallback = connections.ConnectAsync });
         }
 

@@ -65,7 +65,7 @@ internal static class LogsCommand
             var @namespace = LeaseCalls.GetPodNamespace(lease);
             var listing = shard.KubernetesClient.CoreV1.ListNamespacedPodAsync(@namespace, cancellationToken: cancellationToken);
             var namespacePods = await listing.WrapApiErrorAsync($"list the pods for operator {shard.Name}");
-            var leader = namespacePods.Items.FirstOrDefault(pod => pod.Metadata.Name == OperatorConnection.GetPodName(holder))
+            var leader = namespacePods.Items.FirstOrDefault(pod => pod.Metadata.Name == LeaseCalls.GetHostName(holder))
                 ?? throw new CommandException(
                     $"Cannot find a pod for operator {shard.Name} ({holder}) in namespace {@namespace}. "
                         + "If the operator runs outside Kubernetes, check the logs on its host"

@@ -28,6 +28,9 @@ internal sealed class LeaseCalls(IKubernetes client, LeaseOptions options, TimeP
     public static string? FindAccessKey(V1Lease lease) =>
         lease.GetAnnotation(AccessKeyAnnotation) is { } key && key.All(char.IsAsciiHexDigit) ? key : null;
 
+    /// <summary>Returns the name of the holder's pod or machine. The identity ends with a suffix that is unique to the process.</summary>
+    public static string GetHostName(string holder) => holder[..Math.Max(0, holder.LastIndexOf('_'))];
+
     public static string GetPodNamespace(V1Lease lease) => lease.GetAnnotation(PodNamespaceAnnotation) ?? lease.Metadata.NamespaceProperty;
 
     /// <returns>The Lease, or null if it does not exist.</returns>

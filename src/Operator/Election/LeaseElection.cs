@@ -191,9 +191,9 @@ internal sealed partial class LeaseElection(
 
     /// <summary>
     /// Reads the URL of the holder's web UI from the Lease's annotation. The host must be an IP address, so that the annotation cannot
-    /// trigger a DNS lookup.
+    /// trigger a DNS lookup. A loopback address is valid only on the holder's machine.
     /// </summary>
-    private static Uri? FindPageUrl(V1Lease lease)
+    private Uri? FindPageUrl(V1Lease lease)
     {
         if (!Uri.TryCreate(lease.GetAnnotation(LeaseCalls.PageAnnotation), UriKind.Absolute, out var pageUrl))
         {
@@ -201,7 +201,9 @@ internal sealed partial class LeaseElection(
         }
 
         var hasIpAddress = pageUrl.HostNameType is UriHostNameType.IPv4 or UriHostNameType.IPv6;
-        return pageUrl.Scheme == Uri.UriSchemeHttp && hasIpAddress ? pageUrl : null;
+        var isOnSameMachine = LeaseCalls.GetHostName(lease.Spec?.HolderIdentity ?? "") == LeaseCalls.GetHostName(options.Identity);
+        var isReachable = hasIpAddress && (isOnSameMachine || !pageUrl.IsLoopback);
+        return pageUrl.Scheme == Uri.UriSchemeHttp && isReachable ? pageUrl : null;
     }
 
     private TimeSpan GetTimeUntilFree(V1Lease lease, long lastChangeSeenAt)

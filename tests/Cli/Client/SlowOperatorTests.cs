@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.Sockets;
 using GitOpsOperator.Operator.ChangeControl;
 using GitOpsOperator.Operator.Election;
 using GitOpsOperator.Operator.Requests;
@@ -172,8 +173,8 @@ public sealed class SlowOperatorTests
             );
         });
         await CreateLeaseAsync("databases", commonHolder);
-        await CreateLeaseAsync("databases-shard-0", "pod-0_1");
-        await CreateLeaseAsync("databases-shard-1", "pod-1_1");
+        await CreateLeaseAsync("databases-shard-0", "pod_2");
+        await CreateLeaseAsync("databases-shard-1", "pod_3");
 
         var (code, text) = await RunAsync("suspend", "--operator", "default/databases", "--kubeconfig", world.Kubeconfig);
 
@@ -189,11 +190,33 @@ public sealed class SlowOperatorTests
             var lease = new V1Lease
             {
                 Metadata = new() { Name = name },
-                Spec = new() { HolderIdentity = holder },
+                Spec = new() { HolderIdentity = holder.Replace("pod", Environment.MachineName, StringComparison.Ordinal) },
             };
             lease.SetAnnotation(LeaseCalls.PageAnnotation, $"{server.Address}");
             return client.CoordinationV1.CreateNamespacedLeaseAsync(lease, "default", cancellationToken: Token);
         }
+    }
+
+    [Fact]
+    public async Task Loopback_address_of_another_machine_is_not_called()
+    {
+        await using var world = await OperatorWorld.StartAsync();
+        using var client = new Kubernetes(world.Api.ClientConfiguration());
+        using var bystander = new TcpListener(IPAddress.Loopback, 0);
+        bystander.Start();
+        var lease = new V1Lease
+        {
+            Metadata = new() { Name = "databases" },
+            Spec = new() { HolderIdentity = "another-machine_0123abcd" },
+        };
+        lease.SetAnnotation(LeaseCalls.PageAnnotation, $"http://{bystander.LocalEndpoint}/");
+        await client.CoordinationV1.CreateNamespacedLeaseAsync(lease, "default", cancellationToken: Token);
+
+        var (code, text) = await RunAsync("status", "--operator", "default/databases", "--kubeconfig", world.Kubeconfig);
+
+        Assert.False(bystander.Pending());
+        Assert.NotEqual(0, code);
+        Assert.Matches("another-machine.* --server", text);
     }
 
     [Fact]

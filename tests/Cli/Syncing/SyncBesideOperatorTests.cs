@@ -178,7 +178,7 @@ public sealed class SyncBesideOperatorTests : IAsyncLifetime
             },
             Spec = new()
             {
-                HolderIdentity = "operator-0_0123abcd",
+                HolderIdentity = $"{Environment.MachineName}_0123abcd",
                 LeaseDurationSeconds = 15,
                 RenewTime = TimeProvider.System.GetUtcNow().UtcDateTime,
             },
