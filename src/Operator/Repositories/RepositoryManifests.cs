@@ -132,7 +132,7 @@ internal sealed class RepositoryManifests(
         return new(mirror.Options.Url, commit, mode)
         {
             Policy = reader.Policy,
-            RecordedStatus = statuses.Find(cluster),
+            RecordedStatus = statuses.FindIdentity(cluster),
             ReadStoredReport = () => statuses.FindReport(cluster),
             StatusReadError = StatusReadError,
             Approvals = approvals,

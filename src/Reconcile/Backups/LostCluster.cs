@@ -45,7 +45,8 @@ public sealed record LostCluster(ClusterKey Cluster, ObjectStore? Store, string 
                 + $"The operator then creates a new cluster from {Restore.Description} (spec.restore)";
         }
 
-        var location = Store is null ? "" : $" under {Store.Prefix}{Cluster.Namespace}/{Cluster.Name}/ in bucket {Store.Bucket}";
+        const string Fields = "(put its key in spec.restore.file, and copy spec.backup.s3 to spec.restore.s3)";
+        var location = Store is null ? "" : $" under {Store.Prefix}{Cluster.Namespace}/{Cluster.Name}/ in bucket {Store.Bucket} {Fields}";
         return $"To recover from a backup instead, set spec.restore to a snapshot{location}, and {approvalAdvice}. "
             + $"If you do not need the data, add only the approval. The operator then creates a new, empty cluster";
     }

@@ -9,6 +9,7 @@ public sealed class BackedUpClustersTests
 {
     [Theory]
     [InlineData(false)]
+    [InlineData(true)]
     public async Task Listed_cluster_needs_an_approval_that_does_not_apply_to_its_successor(bool isInGit)
     {
         await using var world = await AppliedWorld.CreateAsync();
