@@ -35,7 +35,7 @@ for framework in Microsoft.NETCore.App Microsoft.AspNetCore.App; do
   references+=(-r "$(dotnet --list-runtimes | awk -v name=$framework '$1 == name && $2 ~ /^11\./ { print substr($3, 2, length($3) - 2) "/" $2 }' | tail -n 1)/*.dll")
 done
 # The output is cached by the checksum of the input. Two compilers run in parallel, because startup time dominates for small assemblies.
-# The largest assembly comes first. Quartz and StackExchange.Redis are omitted, because the operator runs only a small part of their code.
+# The largest assembly comes first. Quartz is omitted, because the operator runs only a small part of its code.
 assemblies=(KubernetesClient GitOpsOperator.{Specs,Sync,Drift,Preview,Reconcile,Monitoring,Operator,Domains.{Alertmanager,Etcd,Prometheus,Valkey}}
   gitops-operator gitops-sandbox LibGit2Sharp YamlDotNet System.CommandLine OpenTelemetry Google.Protobuf dotnet-etcd Grpc.Net.Client)
 # The compiler allocates heavily, so it saves 7% of its CPU time with fewer garbage collections. The size is 64 MiB in hexadecimal.
