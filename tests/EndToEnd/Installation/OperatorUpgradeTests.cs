@@ -8,7 +8,8 @@ namespace GitOpsOperator.EndToEnd.Tests.Installation;
 [Tier(Tier.Nightly)]
 public sealed partial class OperatorUpgradeTests
 {
-    private const string Release = "51694e104";
+    private const string FirstRelease = "51694e104";
+    private const string LastRelease = "ec969aeb5";
     private const string Backup = "backup: {schedule: '0 3 1 1 *'}";
 
     private static CancellationToken Token => ValkeyRun.Token;
@@ -49,7 +50,7 @@ public sealed partial class OperatorUpgradeTests
     [Fact]
     public async Task Upgrade_restarts_no_pod_closes_no_connection_and_changes_no_record()
     {
-        await using var run = await ValkeyRun.StartWithoutOperatorAsync(release: await BuildReleaseAsync());
+        await using var run = await ValkeyRun.StartWithoutOperatorAsync(release: await BuildReleaseAsync(LastRelease));
         run.Sandbox.Environment.StartOperator();
         await PrometheusAccess.GrantAsync(run.Sandbox.Environment, Token);
         var manifest = run.Carts.WriteManifest(3, fields: "config: {maxmemory-policy: volatile-lru}");
@@ -167,14 +168,14 @@ public sealed partial class OperatorUpgradeTests
     }
 
     /// <summary>Returns the folder of a built checkout of the release, which later runs reuse.</summary>
-    internal static async Task<string> BuildReleaseAsync()
+    internal static async Task<string> BuildReleaseAsync(string release = FirstRelease)
     {
         const string Script = """
             [ ! -e "$3/built" ] || exit 0
             "$1/scripts/extract-commit.sh" "$2" "$3" && "$3/scripts/build.sh" operator && touch "$3/built"
             """;
-        var folder = Checkout.File(".cache", "releases", Release);
-        await ProgramRun.OutputAsync(["bash", "-c", Script, "-", Checkout.Root, Release, folder], null, Token);
+        var folder = Checkout.File(".cache", "releases", release);
+        await ProgramRun.OutputAsync(["bash", "-c", Script, "-", Checkout.Root, release, folder], null, Token);
         return folder;
     }
 
