@@ -56,7 +56,10 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
     protected override bool IsOwnApplication(string? label) => label is ValkeyNames.Application or ValkeyNames.BackupApplication;
 
     public override bool DiffersFromAcceptedSpec(ClusterManifest manifest) =>
-        _observer.ReadObjects(manifest.Key).Record is { } record && record.Spec != ((ValkeyManifest)manifest).Spec;
+        _observer.ReadObjects(manifest.Key).Record is { } record
+        && ((ValkeyManifest)manifest).Spec is var spec
+        && record.Spec != spec
+        && !record.LacksOnlyNewDefaults(spec);
 
     public override async Task<ImmutableArray<CertificateReport>> RenewCertificatesAsync(
         ClusterKey cluster,
@@ -102,8 +105,11 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
             OperatorImage = _options.Image,
         };
 
-    protected override Task<ValkeyDesired> CompleteDesiredAsync(ValkeyDesired desired, CancellationToken cancellationToken) =>
-        _backups.AddRestoreImageAsync(desired, _observer.ReadObjects(desired.Cluster).Record, cancellationToken);
+    protected override Task<ValkeyDesired> CompleteDesiredAsync(ValkeyDesired desired, CancellationToken cancellationToken)
+    {
+        var record = _observer.ReadObjects(desired.Cluster).Record;
+        return _backups.AddRestoreImageAsync(desired.KeepRecordedDefaults(record), record, cancellationToken);
+    }
 
     protected override ValkeyDesired? LoadAcceptedDesired(ClusterKey cluster, ManifestRevision manifestRevision)
     {

@@ -14,8 +14,10 @@ public sealed record NamespaceIsolation(ValueList<string> Selectors, string OwnL
 {
     internal const string Annotation = "gitops-operator.dev/follows-namespace";
     internal const string MetricsOnly = "metrics";
+    internal const string OwnNamespaceNote =
+        "admits only its own namespace, because clients need no credential. To admit others, list all clients in spec.networkPolicy.clients";
     private const string AllPorts = "true";
-    private const string OwnNamespace = """[{"podSelector":{}}]""";
+    internal const string OwnNamespace = """[{"podSelector":{}}]""";
 
     public static readonly NamespaceIsolation None = new([], PodSettings.EmptyJson);
 
@@ -77,9 +79,14 @@ public sealed record NamespaceIsolation(ValueList<string> Selectors, string OwnL
         return listedClients ?? (Restricts(pods) ? "[]" : defaultClients);
     }
 
-    public IEnumerable<string> ListCreationWarnings(string? listedClients, PodSettings pods)
+    public static IEnumerable<string> ListCreationWarnings(Protections protections)
     {
-        if (ResolveClients(listedClients, pods, service: null) is "[]")
+        if (protections is { ListsClients: false, Clients: OwnNamespace })
+        {
+            yield return $"the cluster {OwnNamespaceNote}";
+        }
+
+        if (protections.Clients is "[]")
         {
             yield return "the cluster's NetworkPolicy admits no client or scraper. Unless your own policies admit them, "
                 + "list the clients in spec.networkPolicy.clients, and add a NetworkPolicy for the metrics port";

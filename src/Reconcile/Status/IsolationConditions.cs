@@ -30,5 +30,9 @@ public static class IsolationConditions
                 $"NetworkPolicy {policyName} admits all sources, although {concern}.{fixes.TrimEnd('.')}"
             );
         }
+        else if (protections is { ListsClients: false, Clients: NamespaceIsolation.OwnNamespace })
+        {
+            yield return new("Isolated", true, "OwnNamespace", $"NetworkPolicy {policyName} {NamespaceIsolation.OwnNamespaceNote}");
+        }
     }
 }

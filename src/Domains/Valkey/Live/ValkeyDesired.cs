@@ -36,6 +36,18 @@ internal sealed record ValkeyDesired(ValkeyManifest Manifest, ManifestRevision M
     /// <summary>Other credentials or another endpoint for the same object do not repeat a restore.</summary>
     public bool NamesOtherBackup(ValkeyRecord record) => $"{Spec.Restore}" != $"{record.Spec.Restore}";
 
+    /// <summary>
+    /// A changed spec is applied even in <c>report</c> mode, which deletes manually added users. A default that an upgrade of the operator
+    /// has added therefore waits for the next real change, as it does during a suspension.
+    /// </summary>
+    public ValkeyDesired KeepRecordedDefaults(ValkeyRecord? record) =>
+        (Mode == DriftMode.Report || Manifest.IsSuspended) && record?.LacksOnlyNewDefaults(Spec) == true
+            ? this with
+            {
+                Manifest = Manifest with { Spec = record.Spec },
+            }
+            : this;
+
     public ValkeyRecord CreateRecord() =>
         new()
         {

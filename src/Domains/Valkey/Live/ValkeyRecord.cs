@@ -155,6 +155,11 @@ internal sealed record ValkeyRecord
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsNamespaceOnly { get; init; }
 
+    /// <summary>Returns true if the accepted spec is the same manifest, as an earlier release of the operator has read it.</summary>
+    public bool LacksOnlyNewDefaults(ValkeySpec spec) =>
+        !Spec.Settings.Text.Contains(ServerSettings.ExpireEffort, StringComparison.Ordinal)
+        && Spec with { Settings = Spec.Settings.WithDefaultExpireEffort() } == spec;
+
     /// <summary>The settings that all members run and start with.</summary>
     [JsonIgnore]
     public ServerSettings Settings

@@ -48,7 +48,7 @@ internal static class FailoverRules
     private static Act? DecideRestartedPrimaryReplacement(PlanningContext context)
     {
         var live = context.Live;
-        if (live.Primary.Server is not { AwaitsFirstReplica: true } primary || live.IsPrimaryAhead)
+        if (live.Primary.Server is not { AwaitsFirstReplica: true } primary || live.IsPrimaryAhead || WouldDiscardFiles(live.Primary))
         {
             return null;
         }
@@ -161,7 +161,10 @@ internal static class FailoverRules
 
     /// <summary>The kubelet reports an exit late. If other pods terminate too, a promotion would probably be interrupted.</summary>
     private static bool HasPrimaryExited(ValkeyLive live, MemberLive primary) =>
-        primary.HasExited && live.Replicas.All(member => member.Pod is { IsTerminating: false });
+        primary.HasExited && !WouldDiscardFiles(primary) && live.Replicas.All(member => member.Pod is { IsTerminating: false });
+
+    /// <summary>Such a primary gets the time to restart, because its files may have the only copy of the last writes.</summary>
+    private static bool WouldDiscardFiles(MemberLive primary) => primary.Pod is { DiscardsFormerFiles: true, IsTerminating: false };
 
     /// <summary>Returns the members with data. The order is meaningful only within one replication stream.</summary>
     private static List<MemberLive> RankMembersWithData(ValkeyLive live)

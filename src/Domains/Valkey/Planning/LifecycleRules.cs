@@ -194,7 +194,7 @@ internal static class LifecycleRules
             return AcceptanceRules.DecideExposureApproval(context) ?? DecideFirstPodBlock(context) ?? DecideVolumeAdoption(context, member);
         }
 
-        var mayReplaceLostData = desired.Spec is { Import: null, Storage: MemberStorage.Persistent };
+        var mayReplaceLostData = desired.Spec is { Import: null } and ({ Storage: MemberStorage.Persistent } or { Backup.Store: not null });
         var approvalBlock = mayReplaceLostData ? DecideLostClusterApproval(context) : null;
         return approvalBlock
             ?? AcceptanceRules.DecideExposureApproval(context)

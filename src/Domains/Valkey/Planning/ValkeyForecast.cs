@@ -1,4 +1,5 @@
 using GitOpsOperator.Reconcile.Decisions;
+using GitOpsOperator.Reconcile.Members;
 using GitOpsOperator.Reconcile.Plans;
 
 namespace GitOpsOperator.Domains.Valkey.Planning;
@@ -47,7 +48,7 @@ internal static class ValkeyForecast
             [
                 .. ClientEffects.ListLostPermissions(baselineSpec, desired.Spec, areIncidental: true),
                 .. ListWarnings(desired, initialLive),
-                .. isCreated ? forecast.End.Isolation.ListCreationWarnings(desired.Spec.Clients, desired.Spec.Pods) : [],
+                .. isCreated ? NamespaceIsolation.ListCreationWarnings(forecast.End.GetProtections(desired.Spec)) : [],
                 .. ImportRules.ListWarnings(desired, initialLive),
                 .. RestoreRules.ListWarnings(desired, initialLive),
             ],

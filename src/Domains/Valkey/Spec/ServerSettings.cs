@@ -10,11 +10,12 @@ internal sealed record ServerSettings([property: JsonPropertyName("Text")] strin
     public const string MaxMemory = "maxmemory";
     public const string Policy = "maxmemory-policy";
     public const string Backlog = "repl-backlog-size";
-    public const string Hz = "hz";
+    public const string ExpireEffort = "active-expire-effort";
 
     public static readonly TimeSpan DefaultFenceLag = TimeSpan.FromSeconds(5);
 
     private const string FenceLag = "min-replicas-max-lag";
+    private const string Hz = "hz";
     private const string ScriptThreshold = "busy-reply-threshold";
     private const long MinBacklog = 16 << 10;
     private const long MaxBacklog = 10 << 20;
@@ -128,13 +129,14 @@ internal sealed record ServerSettings([property: JsonPropertyName("Text")] strin
     }
 
     /// <summary>
-    /// Returns the default of <c>active-expire-effort</c>. In each tick, the server samples 20 keys for expiry, and 5 more for each step of
+    /// Sets <c>active-expire-effort</c> to its default. In each tick, the server samples 20 keys for expiry, and 5 more for each step of
     /// the effort. Valkey's own defaults therefore sample 200 keys per second.
     /// </summary>
-    public static string ComputeExpireEffort(string hz)
+    public ServerSettings WithDefaultExpireEffort()
     {
-        var keysPerTick = 200.0 / int.Parse(hz, CultureInfo.InvariantCulture);
-        return $"{Math.Clamp(1 + (int)Math.Ceiling((keysPerTick - 20) / 5), 1, 10)}";
+        var keysPerTick = 200.0 / int.Parse(FindValue(Hz), CultureInfo.InvariantCulture);
+        var effort = Math.Clamp(1 + (int)Math.Ceiling((keysPerTick - 20) / 5), 1, 10);
+        return Create(name => name == ExpireEffort ? $"{effort}" : FindValue(name));
     }
 
     /// <summary>Returns how long a fenced primary accepts writes without a replica. An edit beyond the range is ignored.</summary>

@@ -39,8 +39,6 @@ internal sealed class SettingsReader
         const int DefaultMaxMemoryPercent = 60;
         var effectiveMaxMemory = configuredMaxMemory ?? $"{memoryLimitBytes * DefaultMaxMemoryPercent / 100}";
         var defaults = ServerSettings.CreateDefaults(failoverDelay).WithMaxMemory(effectiveMaxMemory).ListValues().ToDictionary();
-        var hz = _valueByName.GetValueOrDefault(ServerSettings.Hz) ?? defaults[ServerSettings.Hz];
-        defaults["active-expire-effort"] = ServerSettings.ComputeExpireEffort(hz);
         var settings = ServerSettings.Create(name => _valueByName.GetValueOrDefault(name) ?? defaults.GetValueOrDefault(name));
         if (
             _valueByName.TryGetValue(ServerSettings.Backlog, out var backlog)
@@ -54,7 +52,7 @@ internal sealed class SettingsReader
             );
         }
 
-        return settings;
+        return _valueByName.ContainsKey(ServerSettings.ExpireEffort) ? settings : settings.WithDefaultExpireEffort();
     }
 
     /// <summary>Returns null if all settings that need a restart have their defaults.</summary>

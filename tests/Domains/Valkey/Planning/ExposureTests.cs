@@ -1,4 +1,5 @@
 using GitOpsOperator.Domains.Valkey.Rendering;
+using GitOpsOperator.Reconcile.Status;
 using GitOpsOperator.TestKit.Pods;
 using k8s.Models;
 using static GitOpsOperator.Domains.Valkey.Planning.ValkeyForecast;
@@ -61,6 +62,16 @@ public sealed class ExposureTests
         Assert.True(IsReportedOpen(live));
         Assert.False(IsReportedOpen(Converge(Desire(NoPassword))));
         Assert.False(IsReportedOpen(Converge(Desire())));
+    }
+
+    [Fact]
+    public void Plan_and_status_of_a_closed_cluster_explain_how_to_admit_other_namespaces()
+    {
+        var plan = ComputePlan(Desire(NoPassword), new(Published.Cluster));
+
+        Assert.Contains(plan.Warnings, warning => warning.Contains("only its own namespace", StringComparison.Ordinal));
+        Assert.Equal("OwnNamespace", FindIsolated((ValkeyLive)plan.End!)?.Reason);
+        Assert.Null(FindIsolated(Converge(Desire(NoPassword, Listed))));
     }
 
     [Fact]
@@ -131,8 +142,10 @@ public sealed class ExposureTests
         (V1NetworkPolicy)
             new ValkeyRendering(Desire(), live.Record!, live.Isolation).Render(new(ObjectType.NetworkPolicy), live.Routed, null);
 
-    private static bool IsReportedOpen(ValkeyLive live) =>
+    private static bool IsReportedOpen(ValkeyLive live) => FindIsolated(live) is { Status: false };
+
+    private static Condition? FindIsolated(ValkeyLive live) =>
         ValkeyReport
             .Create(Desire(), live, new Decision<ValkeyStep>.Converged(), null)
-            .Conditions.Any(condition => condition.Type == "Isolated");
+            .Conditions.SingleOrDefault(condition => condition.Type == "Isolated");
 }

@@ -277,6 +277,14 @@ public sealed class PlanTests
         Assert.NotNull(desired.Decide(new(desired.Cluster)).Blocker?.Approval);
     }
 
+    [Theory, InlineData("backup: {schedule: '0 3 * * *', s3: {bucket: vault}}", "needs-approval"), InlineData("mode: correct", null)]
+    public void Lost_ephemeral_cluster_waits_only_if_it_has_backups(string field, string? rule)
+    {
+        var desired = ValkeyTestStates.Desire("storage: {ephemeral: true}", field);
+
+        Assert.Equal(rule, desired.Decide(new(desired.Cluster) { LastUid = "earlier" }).Blocker?.Rule);
+    }
+
     [Fact]
     public void Lost_cluster_names_its_bucket_and_is_restored_with_the_approval_from_its_status()
     {

@@ -27,7 +27,8 @@ public sealed class RestartedPrimaryTests
     [InlineData("replica restarted")]
     [InlineData("primary ahead")]
     [InlineData("no fence")]
-    public void Loading_primary_is_awaited_if_a_failover_would_need_an_approval(string obstacle)
+    [InlineData("files not kept")]
+    public void Loading_primary_is_awaited_if_a_failover_could_lose_its_writes(string obstacle)
     {
         var desired = obstacle == "manual mode" ? Desire("failover: {mode: Manual}") : Desire();
         var live = Restart(isLoading: true, areDetached: false);
@@ -37,6 +38,7 @@ public sealed class RestartedPrimaryTests
             "replica restarted" => live.WithServer(1, server => server with { Offset = null }),
             "primary ahead" => live with { Record = live.Record! with { IsPrimaryAhead = true } },
             "no fence" => live with { Record = live.Record! with { IsFenced = false } },
+            "files not kept" => live.WithMember(0, member => member with { Pod = member.Pod! with { DiscardsFormerFiles = true } }),
             _ => live,
         };
 

@@ -3,6 +3,7 @@ using GitOpsOperator.Domains.Etcd.Planning.Membership;
 using GitOpsOperator.Domains.Etcd.Planning.Recovery;
 using GitOpsOperator.Domains.Etcd.Planning.Security;
 using GitOpsOperator.Reconcile.Decisions;
+using GitOpsOperator.Reconcile.Members;
 using GitOpsOperator.Reconcile.Plans;
 
 namespace GitOpsOperator.Domains.Etcd.Planning.Forecasting;
@@ -69,7 +70,9 @@ public static class EtcdForecast
                 .. steps.Where(step => step is { Minor: true, Risk: RiskClass.Outage }).Select(step => step.ClientImpact),
                 .. RestoreRequest.ListWarnings(EtcdPlanner.CreateContext(desired, start)),
                 .. ListPlacementWarnings(start, forecast),
-                .. start.Record is null ? start.Isolation.ListCreationWarnings(desired.Spec.Clients, desired.Spec.Pods) : [],
+                .. start.Record is null
+                    ? NamespaceIsolation.ListCreationWarnings(ExposureRules.GetProtections(desired.Spec, forecast.End))
+                    : [],
                 .. ListRunningOverlapWarnings(desired, start, forecast.End),
             ],
             Outline = EtcdOutline.Summarize(steps, forecast.Actions),

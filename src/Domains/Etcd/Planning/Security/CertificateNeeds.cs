@@ -57,7 +57,7 @@ internal sealed class CertificateNeeds(EtcdPlanningContext context, Certificates
 
     /// <summary>
     /// Restored data can contain a user <c>client</c> with a password, which etcd would not require from a certificate with that name. An
-    /// existing certificate is replaced only if etcd has such a user, because a changed Secret can restart the applications.
+    /// existing certificate is replaced only if a restore or an import brings such a user, because applications may rely on its name.
     /// </summary>
     private static bool MustSharedCertificateBeAnonymous(EtcdPlanningContext context, CertificatesLive certificates)
     {
@@ -67,7 +67,8 @@ internal sealed class CertificateNeeds(EtcdPlanningContext context, Certificates
         }
 
         var hasForeignUser =
-            context.Live.Auth is { } liveAuth
+            context.Accepted.Spec is { Restore: not null } or { ImportFrom: not null }
+            && context.Live.Auth is { } liveAuth
             && liveAuth.FindUser(EtcdAuth.Client) is { } client
             && !liveAuth.SelectManaged(auth, context.Live.Record, certificates).Users.Contains(client);
         return hasForeignUser || certificates.Clients is null or { IsAnonymous: true };

@@ -231,7 +231,7 @@ public sealed class ExposureTests
         Assert.True(Render(live).Admits(2379, "other"));
         Assert.Contains("spec.networkPolicy.clients", FindIsolated(EitherTls, live)?.Message, StringComparison.Ordinal);
         Assert.Null(FindIsolated(Listed, Run(Listed, Run(EitherTls, live))));
-        Assert.Null(FindIsolated("", Run("")));
+        Assert.Equal("OwnNamespace", FindIsolated("", Run(""))?.Reason);
         Assert.Null(FindIsolated(Tls, Run(Tls)));
     }
 

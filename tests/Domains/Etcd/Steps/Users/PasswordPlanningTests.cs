@@ -84,7 +84,7 @@ public sealed class PasswordPlanningTests
         Assert.True(created.Certificates!.Clients!.IsAnonymous);
         Assert.False(AtRest(Desired(Client, WithCertificate), created).Certificates!.Clients!.IsAnonymous);
 
-        // A certificate with the name remains until etcd has a user that it would log in as.
+        // A certificate with the name remains until a restore brings a user that it would log in as.
         var older = AtRest(desired, AtRest(Desired(Client, WithCertificate), Open));
         Assert.False(older.Certificates!.Clients!.IsAnonymous);
         var restored = older with
@@ -92,7 +92,12 @@ public sealed class PasswordPlanningTests
             Record = older.Record! with { RemovedAuthNames = created.Record!.RemovedAuthNames },
             Auth = older.Auth! with { UsersAndRoles = EtcdAuth.Create([Client, WithCertificate], []) },
         };
-        Assert.Equal([new EtcdStep.IssueCertificate(new CertificateHolder.Clients(IsAnonymous: true))], ListSteps(desired, restored));
+        Assert.Empty(ListSteps(desired, restored));
+        var restoring = desired.Changed(spec => spec with { Restore = new(Claim: null, "a.db") });
+        Assert.Equal(
+            [new EtcdStep.IssueCertificate(new CertificateHolder.Clients(IsAnonymous: true))],
+            ListSteps(restoring, restored with { Record = restored.Record with { Accepted = restoring.Source } })
+        );
     }
 
     [Fact]
