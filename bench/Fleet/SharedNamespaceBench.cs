@@ -75,7 +75,7 @@ internal static class SharedNamespaceBench
         return steps.Split('\n').Count(step => step.Contains("schedul", StringComparison.OrdinalIgnoreCase));
     }
 
-    /// <summary>Returns the mean CPU time from an edit until its status, without the time that the waiting clusters use meanwhile.</summary>
+    /// <summary>Returns the mean CPU time from an edit until its status, without that of the waiting clusters.</summary>
     private static async Task<TimeSpan> MeasureChangeAsync(
         FleetHost host,
         OperatorProcess running,

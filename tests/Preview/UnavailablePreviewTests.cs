@@ -16,7 +16,7 @@ namespace GitOpsOperator.Preview.Tests;
 /// <summary>Reviews a bot's new rule while Prometheus fails every query.</summary>
 public sealed class UnavailablePreviewTests : IAsyncLifetime
 {
-    private readonly FakeTimeProvider _time = new(DateTimeOffset.UtcNow);
+    private readonly FakeTimeProvider _time = new(TimeProvider.System.GetUtcNow());
     private readonly Proposal _proposal = new("main", "head", 1, [], [], 0, null);
     private MockPrometheus _mock = null!;
 

@@ -57,7 +57,7 @@ public sealed class CachedKind<T> : ICachedKind
 
     public T? Find(string @namespace, string name) => _objects.GetValueOrDefault(new(@namespace, name));
 
-    /// <summary>Lists the objects whose cluster label has this value, sorted by name. Clusters of different kinds can share a name.</summary>
+    /// <summary>Lists the objects with this cluster label, sorted by name. Clusters of different kinds can share a name.</summary>
     public IEnumerable<T> ListByCluster(string @namespace, string clusterName) =>
         _objectsByCluster.GetValueOrDefault(new(@namespace, clusterName))?.Values ?? [];
 

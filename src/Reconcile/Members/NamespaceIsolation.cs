@@ -15,7 +15,8 @@ public sealed record NamespaceIsolation(ValueList<string> Selectors, string OwnL
     internal const string Annotation = "gitops-operator.dev/follows-namespace";
     internal const string MetricsOnly = "metrics";
     internal const string OwnNamespaceNote =
-        "admits only its own namespace, because clients need no credential. To admit others, list all clients in spec.networkPolicy.clients";
+        "admits only its own namespace, because clients need no credential. "
+        + "To admit others, list all clients in spec.networkPolicy.clients";
     private const string AllPorts = "true";
     internal const string OwnNamespace = """[{"podSelector":{}}]""";
 
@@ -72,7 +73,7 @@ public sealed record NamespaceIsolation(ValueList<string> Selectors, string OwnL
     public bool RestrictsMetrics(PodSettings pods) => (!KeepsPortsOpen || ClosesMetrics) && SelectsMembers(pods);
 
     /// <summary>Returns the peers that the cluster's policy admits to a client port, or null if it admits all sources.</summary>
-    /// <param name="service">Publishing a cluster without a credential has needed an approval, which also admits the outside clients.</param>
+    /// <param name="service">The approval to publish a cluster without a credential also admits the outside clients.</param>
     public string? ResolveClients(string? listedClients, PodSettings pods, ClientServiceSettings? service)
     {
         var defaultClients = IsNamespaceOnly && service is not { HasNodePorts: true } ? OwnNamespace : null;

@@ -1,5 +1,4 @@
 using GitOpsOperator.OperatorKit.Applied;
-using GitOpsOperator.OperatorKit.Running;
 
 namespace GitOpsOperator.Operator.Tests.Repositories;
 

@@ -1,5 +1,3 @@
-using GitOpsOperator.Reconcile.Status;
-
 namespace GitOpsOperator.Reconcile.Tests.Status;
 
 public sealed class RunningCommitTests

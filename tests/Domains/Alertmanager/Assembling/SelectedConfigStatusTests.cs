@@ -1,6 +1,4 @@
 using GitOpsOperator.Domains.Alertmanager.Reporting;
-using GitOpsOperator.Monitoring.Steps;
-using GitOpsOperator.Reconcile.Decisions;
 using static GitOpsOperator.Domains.Alertmanager.Tests.AlertmanagerTestStates;
 
 namespace GitOpsOperator.Domains.Alertmanager.Tests.Assembling;

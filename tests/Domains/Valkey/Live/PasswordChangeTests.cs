@@ -1,4 +1,3 @@
-using GitOpsOperator.Domains.Valkey.Live.Observing;
 using static GitOpsOperator.Domains.Valkey.Tests.ValkeyTestStates;
 
 namespace GitOpsOperator.Domains.Valkey.Tests.Live;

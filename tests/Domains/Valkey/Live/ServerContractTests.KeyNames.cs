@@ -3,7 +3,6 @@ using System.Net;
 using System.Net.Sockets;
 using System.Text;
 using System.Text.RegularExpressions;
-using GitOpsOperator.TestKit.Runs;
 
 namespace GitOpsOperator.Domains.Valkey.Tests.Live;
 
