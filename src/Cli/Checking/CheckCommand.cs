@@ -17,7 +17,7 @@ internal static class CheckCommand
             The checks cover the API server, the permissions of the operator and of team service accounts, namespaces,
             CRDs, connectivity to members, promtool, amtool, repositories, Git providers and the running operator. Each
             check prints one line, with a suggested fix if it fails. Repository checks require a configuration file.
-            Before an upgrade, the new CLI also names the Valkey users that will lose commands.
+            Before an upgrade, the new CLI also names the database users that will lose commands.
             """,
             OperatorCommand.DescribeExit(ExitCode.Success, "no errors were found"),
             OperatorCommand.DescribeExit(ExitCode.Blocked, "a prerequisite is missing")
