@@ -11,7 +11,7 @@ namespace GitOpsOperator.Reconcile.Tests.Engine;
 public sealed class RestartGateTests : IAsyncLifetime
 {
     private const string Set = """
-        metadata: {name: db, namespace: default, labels: {gitops-operator.dev/owner: OWNER}}
+        metadata: {name: db, namespace: default, labels: {gitops-operator.dev/owner: OWNER, gitops-operator.dev/cluster: db}}
         spec:
           selector: {matchLabels: {app: db}}
           volumeClaimTemplates: [{metadata: {name: data}}]

@@ -84,10 +84,10 @@ public sealed class PrometheusWindowTests
     [Fact]
     public async Task Shard_on_the_old_version_cannot_reject_the_configuration_of_an_upgrade()
     {
-        var run = await Windows.StartAsync("{replicas: 1, shards: 2, retention: 30d}");
+        var run = await Windows.StartAsync("{replicas: 1, shards: 2, version: v3.4.0, scrapeClassicHistograms: true}");
         var old = run.Live.PublishedDigest;
         run.SetWindow(isOpen: true);
-        run.Commit("{version: v3.11.0}");
+        run.Commit("{version: v3.5.0}");
         for (var pass = 0; pass < 25 && run.Live.PublishedDigest == old; pass++)
         {
             await run.PassAsync();
