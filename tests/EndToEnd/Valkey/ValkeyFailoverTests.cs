@@ -27,18 +27,24 @@ public sealed class ValkeyFailoverTests(ITestOutputHelper output)
         await run.CommitAsync(run.Carts.WriteManifest(3));
         await run.CommitAsync(run.Carts.WriteManifest(3, fields: $"failover: {{after: {seconds}s}}"));
         await run.Carts.StartWritingAsync();
-        Task<string> RunInPodAsync(int index, string arguments) =>
-            run.KubectlAsync("exec", run.Carts.GetPod(index), "--", "sh", "-c", $"{Writer} {arguments}");
-        var repetition = $"-r {(seconds + 9) * 50} -i 0.02";
-        var writers = Task.WhenAll(Enumerable.Range(0, 3).Select(index => RunInPodAsync(index, $"{repetition} XADD log{index} '*' a b")));
+        Task<string> RunScriptAsync(int index, string script) =>
+            run.KubectlAsync("exec", run.Carts.GetPod(index), "--", "sh", "-c", script);
+        Task<string> RunInPodAsync(int index, string arguments) => RunScriptAsync(index, $"{Writer} {arguments}");
+        Task RunInAllPodsAsync(Func<int, string> getScript) =>
+            Task.WhenAll(Enumerable.Range(0, 3).Select(index => RunScriptAsync(index, getScript(index))));
+        var writers = RunInAllPodsAsync(index => $"until [ -e /data/done ]; do {Writer} -r 50 -i 0.02 XADD log{index} '*' a b; done");
         await run.WaitUntilAsync("the first write", async () => await run.Carts.SendAsync("EXISTS", "log0") == "1");
 
         await run.InjectAsync("partition", 0);
         var slowReplies = await RunInPodAsync(0, $"-r 20 EVAL \"{SlowWrite}\" 0 {commandMilliseconds}");
         await run.WaitUntilAsync("the failover", async () => await run.Carts.FindPrimaryAsync() != 0);
+        var successor = await run.Carts.FindPrimaryAsync();
+        await run.WaitUntilAsync("the successor's write", async () =>
+            (await RunInPodAsync(successor, $"EXISTS log{successor}")).Trim() == "1"
+        );
+        await RunInAllPodsAsync(_ => ": > /data/done");
         await writers;
 
-        var successor = await run.Carts.FindPrimaryAsync();
         var lastSlowWrite = ParseTime(slowReplies.Split('\n').LastOrDefault(reply => reply is [>= '0' and <= '9', ..], "0"));
         var lastOldWrite = Math.Max(lastSlowWrite, ParseTime(await RunInPodAsync(0, "XREVRANGE log0 + - COUNT 1")));
         var firstNewWrite = ParseTime(await RunInPodAsync(successor, $"XRANGE log{successor} - + COUNT 1"));
@@ -52,10 +58,10 @@ public sealed class ValkeyFailoverTests(ITestOutputHelper output)
     public async Task Briefly_paused_primary_keeps_its_role_and_a_deleted_one_loses_no_write()
     {
         await using var run = await ValkeyRun.StartAsync();
-        await run.CommitAsync(run.Carts.WriteManifest(3));
+        await run.CommitAsync(run.Carts.WriteManifest(3, fields: "failover: {after: 20s}"));
         await run.Carts.StartWritingAsync();
 
-        // The delay is the length of the fault.
+        // The delay is the length of the fault. On a busy machine, the injections add several seconds.
         await run.InjectAsync("stop", 0);
         await Task.Delay(TimeSpan.FromSeconds(7), ValkeyRun.Token);
         await run.InjectAsync("continue", 0);
@@ -84,14 +90,17 @@ public sealed class ValkeyFailoverTests(ITestOutputHelper output)
         Assert.Equal((0, "b"), (await run.Carts.FindPrimaryAsync(), await run.Carts.AdministerAsync(1, "GET", "a")));
     }
 
-    /// <summary>Without the operator's help, the replicas would wait an hour for the old address.</summary>
+    /// <summary>
+    /// Without the operator's help, the replicas would wait an hour for the old address. An address that refuses connections proves that
+    /// the process has exited, so only the manual mode waits for it.
+    /// </summary>
     [Theory]
-    [InlineData(0)]
-    [InlineData(120)]
-    public async Task Primary_that_returns_with_its_node_gets_its_replicas_back(int silentSeconds)
+    [InlineData(0, "mode: Manual")]
+    [InlineData(120, "after: 30s")]
+    public async Task Primary_that_returns_with_its_node_gets_its_replicas_back(int silentSeconds, string failover)
     {
         await using var run = await ValkeyRun.StartAsync();
-        await run.CommitAsync(run.Carts.WriteManifest(3, fields: ["failover: {after: 30s}", "config: {repl-timeout: 3600}"]));
+        await run.CommitAsync(run.Carts.WriteManifest(3, fields: [$"failover: {{{failover}}}", "config: {repl-timeout: 3600}"]));
         await run.Carts.StartWritingAsync();
         var node = await run.KubectlAsync("get", "pod", run.Carts.GetPod(0), "-o", "jsonpath={.spec.nodeName}");
         var environment = run.Sandbox.Environment;
