@@ -11,6 +11,9 @@ public sealed record AlertPreview(ImmutableArray<RulePreview> Rules, ImmutableAr
     /// <summary>The existing alerts that lose data or notifications, or for which the evidence cannot decide.</summary>
     public ImmutableArray<AlertLoss> Losses { get; init; } = [];
 
+    /// <summary>The alerts that fire now and get other labels, so that their receivers see them resolve and fire again.</summary>
+    public ImmutableArray<string> Renotified { get; init; } = [];
+
     /// <summary>The rules in which only annotations change. They are neither replayed nor routed.</summary>
     public ImmutableArray<RulePreview> Reworded { get; init; } = [];
 
@@ -32,13 +35,20 @@ public sealed record AlertPreview(ImmutableArray<RulePreview> Rules, ImmutableAr
     public bool HasSkippedChecks { get; init; }
 
     public bool IsEmpty =>
-        Losses.IsEmpty && RecordingWarnings.IsEmpty && Rules.IsEmpty && Reworded.IsEmpty && Rerouted.IsEmpty && Notes.IsEmpty;
+        Losses.IsEmpty
+        && Renotified.IsEmpty
+        && RecordingWarnings.IsEmpty
+        && Rules.IsEmpty
+        && Reworded.IsEmpty
+        && Rerouted.IsEmpty
+        && Notes.IsEmpty;
 
     public AlertPreview Concat(AlertPreview other) =>
         new([.. Rules, .. other.Rules], [.. Rerouted, .. other.Rerouted], [.. Notes.Union(other.Notes)])
         {
             History = other.Rules.IsEmpty ? History : other.History,
             Losses = [.. Losses, .. other.Losses],
+            Renotified = [.. Renotified, .. other.Renotified],
             Reworded = [.. Reworded, .. other.Reworded],
             RecordingWarnings = [.. RecordingWarnings, .. other.RecordingWarnings],
         };

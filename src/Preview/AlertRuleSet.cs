@@ -26,6 +26,9 @@ public sealed record AlertRuleSet(
     /// <summary>True if the rules arrive together with targets whose series the server does not have yet.</summary>
     public bool ExpectsNewSeries { get; init; }
 
+    /// <summary>Both versions of the recording rules whose series a replay must compute, instead of reading their stored samples.</summary>
+    public ImmutableArray<RecordingRule> EditedRecordings { get; init; } = [];
+
     public AlertRuleSet Add(AlertRuleSet? other) =>
         this with
         {
@@ -55,6 +58,9 @@ public sealed record AlertRule(string Name, ClusterKey? Resource, string Express
 
     /// <summary>Null unless several environments have different versions of the manifest.</summary>
     public string? Environment => Resource?.Name.Split(EnvironmentSeparator, count: 2).ElementAtOrDefault(1);
+
+    /// <summary>True if the server restricts the rule to the series of its own namespace.</summary>
+    public bool IsRestricted { get; init; }
 
     public required RuleEvaluation Evaluation { get; init; }
 

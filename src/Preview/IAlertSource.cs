@@ -29,6 +29,14 @@ public interface IRuleReplayer
     /// <param name="ruleSet">The set that contains the rule.</param>
     Task<RuleHistory> ReplayAsync(AlertRule rule, AlertRuleSet ruleSet, QueryBudget budget, CancellationToken cancellationToken);
 
+    /// <summary>Evaluates a rule as if all its comparisons held. Call it only after a replay has evaluated the rule.</summary>
+    Task<ResultProbe> ProbeWithoutThresholdsAsync(
+        AlertRule rule,
+        AlertRuleSet ruleSet,
+        QueryBudget budget,
+        CancellationToken cancellationToken
+    );
+
     /// <summary>Searches for reasons why a rule cannot fire. Call it only after a replay of the rule has returned a count.</summary>
     Task<RuleDiagnosis> DiagnoseAsync(AlertRule rule, bool hasFired, QueryBudget budget, CancellationToken cancellationToken);
 }

@@ -4,6 +4,7 @@ namespace GitOpsOperator.Preview;
 public sealed class PreviewEngine(Func<AlertDestination, IReadOnlyList<RouteChange>> findRoutes, PreviewLimits limits, TimeProvider time)
 {
     private readonly QueryBudget _budget = new(limits, time);
+    private readonly List<AlertLoss> _losses = [];
     private bool _hasSkippedChecks;
     private string? _serverError;
     private string? _temporaryFailure;
@@ -21,11 +22,12 @@ public sealed class PreviewEngine(Func<AlertDestination, IReadOnlyList<RouteChan
         // The existing alerts decide the verdict, so their queries come first.
         var impact = await new ImpactAnalysis(changes, findRoutes, _budget).RunAsync(cancellationToken);
         impact.Failures.ForEach(RecordServerError);
+        _losses.AddRange(impact.Losses);
         var rulesByIsAffected = changes.SelectMany(ListServerRules).ToLookup(rule => rule.IsAffected);
         var unaffectedRules = rulesByIsAffected[false];
 
         // The budget may not last for all rules.
-        var affectedRules = rulesByIsAffected[true].OrderByDescending(rule => rule.Pair.ChangesEvaluation).ToList();
+        var affectedRules = rulesByIsAffected[true].OrderByDescending(rule => rule.Pair.ChangesEvaluation || !rule.Pair.IsChanged).ToList();
 
         var rulePreviews = new List<RulePreview>();
         foreach (var (change, rulePair) in affectedRules)
@@ -46,7 +48,8 @@ public sealed class PreviewEngine(Func<AlertDestination, IReadOnlyList<RouteChan
         var reroutedAlerts = routeComparisons.Where(alert => alert.IsRerouted);
         return new([.. diagnosedPreviews], [.. reroutedAlerts], [.. ListNotes(inputNotes, routeComparisons)])
         {
-            Losses = impact.Losses,
+            Losses = [.. _losses],
+            Renotified = impact.Renotified,
             Reworded = [.. unaffectedRules.Where(rule => rule.Pair.IsChanged).Select(DescribeRewordedRule)],
             History = limits.History,
             ServerError = _serverError,
@@ -66,7 +69,7 @@ public sealed class PreviewEngine(Func<AlertDestination, IReadOnlyList<RouteChan
 
     private async Task<RulePreview> DiagnoseIfReplayedAsync(ServerRule rule, RulePreview preview, CancellationToken cancellationToken)
     {
-        if (preview.After is not { History.Firings: not null } outcome)
+        if (preview.After is not { History.Firings: not null } outcome || rule.Change.FindChangedInput(rule.Pair.Rule!) is not null)
         {
             return preview;
         }
@@ -128,9 +131,43 @@ public sealed class PreviewEngine(Func<AlertDestination, IReadOnlyList<RouteChan
     private async Task<RulePreview> PreviewRuleAsync(RuleChange change, RulePair rulePair, CancellationToken cancellationToken)
     {
         var (_, newRule, oldRule) = rulePair;
-        var outcomeAfter = newRule is null ? null : await ReplayAndRouteAsync(change, newRule, isAfterChange: true, cancellationToken);
-        var outcomeBefore = oldRule is null ? null : await ReplayAndRouteAsync(change, oldRule, isAfterChange: false, cancellationToken);
-        return CreateRulePreview(change, rulePair, outcomeBefore, outcomeAfter);
+        var after = newRule is null ? null : await ReplayNewRuleAsync(change, newRule, cancellationToken);
+        var before = oldRule is null ? null : await ReplayAndRecordServerErrorAsync(change, oldRule, change.Before, cancellationToken);
+        var pathBefore = AlertPath.Create(change, findRoutes, isAfterChange: false);
+        var pathAfter = AlertPath.Create(change, findRoutes, isAfterChange: true);
+        if (before is not null)
+        {
+            var computedBefore =
+                newRule is null || change.FindChangedInput(newRule) is null
+                    ? null
+                    : await ReplayAndRecordServerErrorAsync(change, oldRule!, change.ComputedBefore, cancellationToken);
+            var comparison = new VersionComparison(change, rulePair, pathBefore, _budget) { ComputedBefore = computedBefore };
+            AddIfWorse(await comparison.FindLossAsync(before, after, cancellationToken), change, rulePair);
+
+            // A warning about the input of a recording rule is new only if the old recording rule does not have it.
+            before = before with { Warnings = [.. before.Warnings, .. computedBefore?.Warnings ?? []] };
+        }
+
+        return CreateRulePreview(change, rulePair, Route(oldRule, before, pathBefore), Route(newRule, after, pathAfter));
+    }
+
+    private async Task<RuleHistory> ReplayNewRuleAsync(RuleChange change, AlertRule rule, CancellationToken cancellationToken)
+    {
+        var history = await ReplayAndRecordServerErrorAsync(change, rule, change.ComputedAfter, cancellationToken);
+        var warnings = change.ListRemovedInputs(rule).Select(input => $"no rule records {input} after this change. Update the alert");
+        return history with { Warnings = [.. history.Warnings, .. warnings] };
+    }
+
+    /// <summary>At the same severity, the analysis of targets and routes has the more precise cause.</summary>
+    private void AddIfWorse(AlertLoss? loss, RuleChange change, RulePair rulePair)
+    {
+        bool IsSameAlert(AlertLoss other) => (other.Cluster, other.Alert) == (change.Cluster, rulePair.Title);
+
+        if (loss is not null && !_losses.Exists(other => IsSameAlert(other) && other.Kind >= loss.Kind))
+        {
+            _losses.RemoveAll(other => IsSameAlert(other) && other.Kind == AlertLossKind.Undecided);
+            _losses.Add(loss with { Cluster = change.Cluster, Alert = rulePair.Title });
+        }
     }
 
     private static RulePreview CreateRulePreview(RuleChange change, RulePair rulePair, RuleOutcome? before, RuleOutcome? after) =>
@@ -143,34 +180,21 @@ public sealed class PreviewEngine(Func<AlertDestination, IReadOnlyList<RouteChan
             ChangedFields = rulePair.ChangedFields,
         };
 
-    private async Task<RuleOutcome> ReplayAndRouteAsync(
-        RuleChange change,
-        AlertRule rule,
-        bool isAfterChange,
-        CancellationToken cancellationToken
-    )
+    private static RuleOutcome? Route(AlertRule? rule, RuleHistory? history, AlertPath path)
     {
-        var ruleSet = isAfterChange ? change.After : change.Before;
-        var changedInputMetric = isAfterChange ? change.FindChangedInput(rule) : null;
-        var history = changedInputMetric is null
-            ? await ReplayAndRecordServerErrorAsync(change, rule, ruleSet, cancellationToken)
-            : CreateHistoryForChangedInput(change, rule, changedInputMetric);
-        var path = AlertPath.Create(change, findRoutes, isAfterChange);
+        if (rule is null || history is null)
+        {
+            return null;
+        }
+
         var predictedRoute = path.Route(rule.Labels);
         var firedRoutes = history.Alerts.Select(path.Route).ToList();
         var routes = firedRoutes.Count > 0 ? firedRoutes : [predictedRoute];
 
         // The label values end here, so no output can contain them.
-        var historyWithoutLabels = history with { Alerts = [] };
+        var historyWithoutLabels = history with { Alerts = [], FiringNow = null };
         var combinedRoute = AlertRoute.Combine(routes) with { LosesAlerts = routes.Exists(route => route.IsUndelivered) };
         return new(historyWithoutLabels, combinedRoute, predictedRoute);
-    }
-
-    private static RuleHistory CreateHistoryForChangedInput(RuleChange change, AlertRule rule, string changedMetric)
-    {
-        var reason = $"this change affects the recording rule {changedMetric}, so the stored samples do not apply";
-        var warnings = change.ListRemovedInputs(rule).Select(input => $"no rule records {input} after this change. Update the alert");
-        return RuleHistory.CreateUnknown(reason) with { Warnings = [.. warnings] };
     }
 
     private async Task<RuleHistory> ReplayAndRecordServerErrorAsync(

@@ -16,6 +16,20 @@ public static class PreviewMessages
             .Describe(preview.Losses, maxNames)
             .Select(loss => loss.Kind == AlertLossKind.Undecided ? $"Not checked: {loss.Text}." : $"{loss.Text}.");
 
+    /// <summary>Counts the intended effects that a reviewer should not overlook, as sentences without periods.</summary>
+    public static IEnumerable<string> CountHarmlessEffects(AlertPreview preview)
+    {
+        if (preview.Rules.Count(rule => rule.After is null) is > 0 and var removedCount)
+        {
+            yield return $"Removes {Plural.Format(removedCount, "alert")}";
+        }
+
+        if (!preview.Renotified.IsEmpty)
+        {
+            yield return $"{Plural.Format(preview.Renotified.Length, "firing alert")} will notify again";
+        }
+    }
+
     /// <summary>Lists the warnings as sentences with periods.</summary>
     public static IEnumerable<string> ListWarnings(AlertPreview preview, int maxNames)
     {
@@ -108,7 +122,9 @@ public static class PreviewMessages
             generalNotes = generalNotes.Prepend($"only annotations change in {Plural.Format(preview.Reworded.Length, "rule")}: {names}");
         }
 
-        var ruleNotes = preview.Rules.SelectMany(ListNotes, (rule, note) => new NamedMessage(rule.Alert, note));
+        var ruleNotes = preview
+            .Renotified.Select(alert => new NamedMessage(alert, "the labels change, so the firing alert will resolve and notify again"))
+            .Concat(preview.Rules.SelectMany(ListNotes, (rule, note) => new NamedMessage(rule.Alert, note)));
         return generalNotes.Select(ToSentence).Concat(MergeEqualMessages(ruleNotes, maxNames));
     }
 

@@ -12,6 +12,12 @@ public sealed class RuleChange(ClusterKey? cluster, AlertRuleSet before, AlertRu
 
     public AlertRuleSet After => after;
 
+    /// <summary>The old rules, for a replay that computes the changed recording rules.</summary>
+    internal AlertRuleSet ComputedBefore => field ??= before with { EditedRecordings = [.. _changedRecordings] };
+
+    /// <summary>The new rules, for a replay that computes the changed recording rules.</summary>
+    internal AlertRuleSet ComputedAfter => field ??= after with { EditedRecordings = ComputedBefore.EditedRecordings };
+
     public IRuleReplayer Replayer => replayer;
 
     public IAlertTracer Tracer => tracer;

@@ -1,6 +1,6 @@
 namespace GitOpsOperator.Preview;
 
-/// <summary>The result of replaying one version of a rule on stored samples. Only <see cref="Alerts"/> contains label values.</summary>
+/// <summary>The result of replaying one version of a rule on stored samples. Only the alerts contain label values.</summary>
 public sealed record RuleHistory
 {
     /// <summary>The firings, or null if they are unknown.</summary>
@@ -11,6 +11,15 @@ public sealed record RuleHistory
 
     /// <summary>The distinct label sets that fired, without external labels.</summary>
     public ImmutableArray<AlertLabels> Alerts { get; init; } = [];
+
+    /// <summary>The label sets that fire at the end of the period, or null if the server could not evaluate the rule.</summary>
+    public IReadOnlyList<AlertLabels>? FiringNow { get; init; }
+
+    /// <summary>The reason why Prometheus would discard some evaluations, or null.</summary>
+    public string? EvaluationProblem { get; init; }
+
+    /// <summary>The selectors that should have series, but have none in the period.</summary>
+    public ImmutableArray<string> EmptySelectors { get; init; } = [];
 
     /// <summary>The number of series at the last evaluation, or null if it is unknown.</summary>
     public long? LastSeriesCount { get; init; }
@@ -36,6 +45,9 @@ public sealed record FiringSummary(long Count, long AlreadyFiring, TimeSpan Dura
 {
     public bool HasFired => Count + AlreadyFiring > 0;
 }
+
+/// <param name="HasResults">Null if the query failed, or if an empty result would prove nothing, as with <c>absent()</c>.</param>
+public sealed record ResultProbe(bool? HasResults, ReplayFailure? Failure = null);
 
 /// <summary>The reasons why a rule cannot fire, as sentences without periods.</summary>
 /// <param name="Failure">The reason why the diagnosis is incomplete, or null.</param>

@@ -43,7 +43,7 @@ public sealed class AppliedCommandTests : IAsyncLifetime
         Assert.DoesNotMatch("absent|ommit|Git", text);
         await ExpectAsync(
             1,
-            ["etcd/shop/cache", "\"verdict\": \"Partly checked. No risk found: 1 step for 1 of 1 cluster"],
+            ["etcd/shop/cache", "\"verdict\": \"Partly checked. 1 step for 1 of 1 cluster"],
             "plan",
             file,
             "-n",
@@ -160,7 +160,7 @@ public sealed class AppliedCommandTests : IAsyncLifetime
             "-n",
             "default"
         );
-        Assert.DoesNotContain("cache", await ExpectAsync(1, ["No risk found"], "plan", Render("other", "blog")));
+        Assert.DoesNotContain("cache", await ExpectAsync(1, ["Partly checked. "], "plan", Render("other", "blog")));
         Assert.DoesNotMatch("is deleted|Helm deletes", (await RunAsync("plan", Render("cache", "shop"))).Text);
     }
 

@@ -57,7 +57,7 @@ public sealed class PartlyBlockedReviewTests
 
         var status = Assert.Single(repository.Forge.Statuses);
         Assert.Equal("success", status.State);
-        Assert.StartsWith("Partly checked. No risk found: 4 steps for 1 of 1 cluster, with 1 warning. Not checked: ", status.Description);
+        Assert.StartsWith("Partly checked. 4 steps for 1 of 1 cluster, with 1 warning. Not checked: ", status.Description);
         var visibleText = repository.Comment(1).Split("<details")[0];
         Assert.Contains("Not checked: quotas", visibleText);
         Assert.Contains("stopped by", visibleText);

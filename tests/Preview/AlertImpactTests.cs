@@ -22,7 +22,7 @@ public sealed class AlertImpactTests(ScrapedShop shop) : IClassFixture<ScrapedSh
     [InlineData(LastRule, LastRule + "  - {action: drop, source_labels: [__name__, path], regex: 'requests_total;/debug'}\n")]
     [InlineData(ShopJob, ShopJob + "  sample_limit: 5\n  target_limit: 2\n  label_limit: 20\n  body_size_limit: 1MB\n")]
     [InlineData(ShopJob, ShopJob + "  honor_labels: true\n")]
-    [InlineData("scrape_interval: 1s", "scrape_interval: 15s")]
+    [InlineData("scrape_interval: 1s", "scrape_interval: 10s")]
     [InlineData("- {job_name: unused, metrics_path: /unused, static_configs: [{targets: [EXPORTER]}]}\n", "")]
     [InlineData("job_name: inventory", "job_name: stock")]
     [InlineData("job_name: shop", "job_name: store", "job=\"shop\"", "job=\"store\"")]
@@ -82,14 +82,14 @@ public sealed class AlertImpactTests(ScrapedShop shop) : IClassFixture<ScrapedSh
         "honor_labels: false"
     )]
     [InlineData(
-        "Outage: Busy can no longer fire: the job shop yields a sample every 1m, but the query needs one every 15s",
+        "Outage: Busy can no longer fire: the job shop yields a sample every 1m, but the query needs them less than 15s apart",
         "scrape_interval: 1s",
         "scrape_interval: 1m"
     )]
     [InlineData(
-        "AtRisk: Busy may no longer fire: the job shop yields a sample every 20s, but the query needs one every 15s",
+        "AtRisk: Busy may no longer fire: the job shop yields a sample every 15s, but the query needs them less than 15s apart",
         ShopJob,
-        ShopJob + "  scrape_interval: 20s\n"
+        ShopJob + "  scrape_interval: 15s\n"
     )]
     [InlineData(
         $"Outage: Errors, Busy, Panics, Backlog can no longer fire: {ShopFails} sample_limit, so its scrapes fail|"
@@ -121,12 +121,12 @@ public sealed class AlertImpactTests(ScrapedShop shop) : IClassFixture<ScrapedSh
     )]
     [InlineData("Outage: Backlog can no longer fire: no series match queue_dpeth", "(queue_depth)", "(queue_dpeth)")]
     [InlineData(
-        "Outage: Busy can no longer fire: the job shop yields a sample every 1s, but the query needs one every 500ms",
+        "Outage: Busy can no longer fire: the job shop yields a sample every 1s, but the query needs them less than 500ms apart",
         "[30s]",
         "[1s]"
     )]
     [InlineData(
-        "AtRisk: Errors would lose some series: the new expression omits a series for which the alert fires now",
+        "AtRisk: Errors would stop firing for some series: the expression changes while the alert fires",
         "code=\"500\"",
         "code=\"500\", instance=~\"a|c\""
     )]
@@ -342,6 +342,18 @@ public sealed class AlertImpactTests(ScrapedShop shop) : IClassFixture<ScrapedSh
             $"^Not checked: whether {expected} can still fire: .*maxQueries",
             Assert.Single(PreviewMessages.ListLosses(preview, 99))
         );
+    }
+
+    [Theory]
+    [InlineData("Errors", LastRule, LastRule + "  - {target_label: tier, replacement: web}\n")]
+    [InlineData("Errors", "> 0', labels: {severity: critical", "> 0', labels: {tier: web, severity: critical")]
+    [InlineData("", "== 0', labels: {severity: critical", "== 0', labels: {tier: web, severity: critical")]
+    public async Task Firing_alert_with_new_labels_is_named_as_notifying_again(string expected, params string[] edits)
+    {
+        var preview = await shop.PreviewAsync(edits);
+
+        Assert.Empty(preview.Losses);
+        Assert.Equal(expected, string.Join(", ", preview.Renotified));
     }
 
     [Fact]

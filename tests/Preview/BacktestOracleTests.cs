@@ -32,6 +32,18 @@ public sealed class BacktestOracleTests
         "M > scalar(avg(M)) + 2",
     ];
 
+    private static readonly string[] Recordings =
+    [
+        "M",
+        "10 - M",
+        "sum by (team) (M)",
+        "avg_over_time(M[3m])",
+        "M > 1",
+        """M{team!="c"}""",
+        """max_over_time(M{team=~"a|b"}[2m])""",
+        "M offset 3m",
+    ];
+
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact, Tier(Tier.Test)]
@@ -41,11 +53,15 @@ public sealed class BacktestOracleTests
     public Task Generated_rules_agree_with_promtool_and_amtool(int seed, int intervalSeconds) =>
         CompareAsync(seed, count: 60, intervalSeconds);
 
-    private static async Task CompareAsync(int seed, int count, int intervalSeconds)
+    [Theory, Tier(Tier.Long), InlineData(6, 60), InlineData(7, 30)]
+    public Task Rules_that_read_new_recording_rules_agree_with_promtool(int seed, int intervalSeconds) =>
+        CompareAsync(seed, count: 50, intervalSeconds, recordingDepth: 2);
+
+    private static async Task CompareAsync(int seed, int count, int intervalSeconds, int recordingDepth = 0)
     {
         var random = new Random(seed);
         var version = Binaries.Prometheus(Binaries.Newest);
-        var cases = Enumerable.Range(0, count).Select(index => GenerateCase(random, index, intervalSeconds)).ToList();
+        var cases = Enumerable.Range(0, count).Select(index => GenerateCase(random, index, intervalSeconds, recordingDepth)).ToList();
         var series = cases
             .SelectMany(_ => Teams, (rule, team) => (Name: $$"""{{rule.Name}}{team="{{team}}"}""", Values: GenerateValues(random)))
             .ToList();
@@ -152,18 +168,23 @@ public sealed class BacktestOracleTests
             .ToDictionary(group => group.Key, group => group.ToLookup(entry => entry.Receiver, entry => entry.Owner));
     }
 
-    private static Case GenerateCase(Random random, int index, int intervalSeconds)
+    private static Case GenerateCase(Random random, int index, int intervalSeconds, int recordingDepth)
     {
         var name = $"case{index}";
         var severity = Pick(Severities);
         var offset = Pick(0, 0, 1, 3) * intervalSeconds;
+        string Read(string expression, int level) =>
+            expression.Replace("M", level == 0 ? name : $"{name}:{level}", StringComparison.Ordinal);
+        var recordings = Enumerable
+            .Range(0, recordingDepth)
+            .Select(level => $"\n  - {{record: '{Read("M", level + 1)}', expr: '{Read(Pick(Recordings), level)}'}}");
         var group = $$$"""
             - name: {{{name}}}
               query_offset: {{{offset}}}s
               labels: {severity: {{{severity}}}, owner: overridden}
-              rules:
+              rules:{{{string.Concat(recordings)}}}
               - alert: {{{name}}}
-                expr: {{{Expressions[index % Expressions.Length].Replace("M", name, StringComparison.Ordinal)}}}
+                expr: {{{Read(Expressions[index % Expressions.Length], recordingDepth)}}}
                 for: {{{Pick("0s", "1m", "90s", "2m", "5m", "10m")}}}
                 keep_firing_for: {{{Pick("0s", "0s", "1m", "150s", "5m", "10m")}}}
                 labels: {owner: 'team-{{ $labels.team }}'}

@@ -225,7 +225,7 @@ public sealed class RuleChangeTests : IAsyncLifetime
             ["record: ratio, expr: up * 2", "alert: A, expr: ratio > 1, annotations: {summary: new}"]
         );
 
-        Assert.Contains("affects the recording rule ratio", Assert.Single(preview.Rules).After!.History.Failure!.Reason);
+        Assert.Equal("A", Assert.Single(preview.Rules).Alert);
         Assert.Empty(preview.Reworded);
     }
 

@@ -42,6 +42,7 @@ public sealed class ScrapedShop : IAsyncDisposable
     private const string Rules = """
         groups:
         - name: shop
+          interval: 1s
           rules:
           - {alert: Errors, expr: 'requests_total{job="shop", code="500"} > 0', labels: {severity: critical}}
           - {alert: Busy, expr: 'sum by (team) (rate(requests_total[30s])) > 100', labels: {severity: warning}}

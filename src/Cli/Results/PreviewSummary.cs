@@ -124,6 +124,11 @@ internal sealed class PreviewSummarizer(CheckoutComparison checkout, CheckoutRep
             yield return $"The change affects {string.Join(", ", affectedCounts)}.";
         }
 
+        foreach (var effect in PreviewMessages.CountHarmlessEffects(preview))
+        {
+            yield return $"{effect}.";
+        }
+
         var failedReplayCount = checkout.IsOffline ? 0 : preview.Rules.Count(rule => rule.After?.History.Failure is not null);
         if (failedReplayCount > 0)
         {

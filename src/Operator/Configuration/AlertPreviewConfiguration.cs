@@ -15,10 +15,10 @@ public sealed class AlertPreviewConfiguration
     public bool Enabled { get; set; } = true;
 
     /// <summary>
-    /// Maximum number of queries. The existing alerts need about six. A changed rule needs one per version, and two per selector. Each
+    /// Maximum number of queries. The existing alerts need about six. A changed rule needs two per version, and four per selector. Each
     /// query runs on one replica of every shard. A check that needs more is reported as not checked.
     /// </summary>
-    public int MaxQueries { get; set; } = 60;
+    public int MaxQueries { get; set; } = 500;
 
     /// <summary>Length of the period on which changed rules are replayed, from 1m to 365d.</summary>
     public TimeSpan History { get; set; } = PreviewLimits.DefaultHistory;

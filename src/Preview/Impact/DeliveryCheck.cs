@@ -25,7 +25,15 @@ internal sealed class DeliveryCheck
 
     public List<string> RoutedLabels { get; }
 
-    public bool MayReroute(RulePair pair) => _changesSettings || _changesRoutes || pair.ChangesLabels;
+    public bool MayReroute(RulePair pair) => _changesRoutes || MayRelabel(pair);
+
+    public bool MayRelabel(RulePair pair) => _changesSettings || pair.ChangesLabels;
+
+    public bool ChangesSentLabels(AlertInstance alert) =>
+        Before
+            .Hops.Select(hop => hop.Send(alert.Before, out _)?.ToKey())
+            .Except(After.Hops.Select(hop => hop.Send(alert.After, out _)?.ToKey()))
+            .Any();
 
     public bool IsWidened(InhibitionRule rule) => _newInhibitions.Contains(rule) && Before.Inhibitions.Any(rule.Widens);
 

@@ -17,7 +17,11 @@ public sealed record TraceRequest(
     IReadOnlySet<RulePair> RoutedRules,
     IReadOnlyList<string> RoutedLabels,
     IReadOnlySet<string> Unselected
-);
+)
+{
+    /// <summary>True to read the firing alerts even if no rule is traced.</summary>
+    public bool NeedsFiringAlerts { get; init; }
+}
 
 public sealed class TraceResult
 {
@@ -26,7 +30,7 @@ public sealed class TraceResult
 
     public List<AlertLoss> Losses { get; } = [];
 
-    /// <summary>The labels of the alerts that fire now. Empty if no rule was traced.</summary>
+    /// <summary>The labels of the alerts that fire now. Empty unless a rule was traced, or the request needs them.</summary>
     public List<AlertLabels> Firing { get; } = [];
 
     /// <summary>The reason why the server's data is unavailable, or null.</summary>

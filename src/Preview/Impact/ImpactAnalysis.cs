@@ -36,7 +36,8 @@ internal sealed class ImpactAnalysis(
         }
 
         var failures = servers.Select(server => server.Trace.Failure).OfType<ReplayFailure>();
-        return new([.. _losses.Distinct()], _routes.ToLookup(item => item.Pair, item => item.Route), [.. failures]);
+        var renotified = servers.SelectMany(ListRenotifiedAlerts).Except(_losses.Select(loss => loss.Alert));
+        return new([.. _losses.Distinct()], [.. renotified], _routes.ToLookup(item => item.Pair, item => item.Route), [.. failures]);
     }
 
     /// <summary>A resource that another server starts to select has moved.</summary>
@@ -70,7 +71,11 @@ internal sealed class ImpactAnalysis(
         var routedRules = change
             .Pairs.Where(pair => pair.RestartsPendingPeriod || (pair.IsKept && delivery.MayReroute(pair) && delivery.NeedsSeries(pair)))
             .ToHashSet();
-        var trace = await change.Tracer.TraceAsync(new(change, routedRules, delivery.RoutedLabels, unselected), budget, cancellationToken);
+        var request = new TraceRequest(change, routedRules, delivery.RoutedLabels, unselected)
+        {
+            NeedsFiringAlerts = change.Pairs.Any(pair => pair.IsKept && delivery.MayRelabel(pair)),
+        };
+        var trace = await change.Tracer.TraceAsync(request, budget, cancellationToken);
         _losses.AddRange(trace.Losses.Select(loss => loss with { Cluster = change.Cluster }));
         return new(change, delivery, routedRules, trace);
     }
@@ -114,6 +119,19 @@ internal sealed class ImpactAnalysis(
         Report(change, pair, losses.Count == 0 && lacksEvidence ? [AlertLoss.MayNotNotify(trace.Failure!.Reason)] : losses);
     }
 
+    /// <summary>Alertmanager identifies an alert by all its labels.</summary>
+    private static IEnumerable<string> ListRenotifiedAlerts(TracedServer server) =>
+        from pair in server.Change.Pairs
+        where pair.IsKept
+        let firingAlerts = server
+            .Trace.Firing.Where(alert => pair.PreviousRule!.MayHaveFired(alert) && !server.Delivery.Before.Route(alert).IsUndelivered)
+            .ToList()
+        let relabeledSeries = (server.Trace.Instances.GetValueOrDefault(pair) ?? []).Where(alert => alert.Cause is not null)
+        where
+            firingAlerts.Count > 0
+            && firingAlerts.Select(pair.ApplyLabelEdits).Concat(relabeledSeries).Any(server.Delivery.ChangesSentLabels)
+        select pair.Title;
+
     /// <summary>A firing alert gets the labels that its rule sets after the change. The alert of a removed rule inhibits nothing.</summary>
     private static IEnumerable<AlertInstance> ListFiringAlerts(TracedServer server)
     {
@@ -131,7 +149,12 @@ internal sealed class ImpactAnalysis(
         _losses.AddRange(losses.Select(loss => loss with { Cluster = change.Cluster, Alert = pair.Title }));
 
     /// <param name="Routes">The distinct routes of each rule whose notifications were compared.</param>
-    internal sealed record Result(ImmutableArray<AlertLoss> Losses, ILookup<RulePair, ReroutedAlert> Routes, List<ReplayFailure> Failures);
+    internal sealed record Result(
+        ImmutableArray<AlertLoss> Losses,
+        ImmutableArray<string> Renotified,
+        ILookup<RulePair, ReroutedAlert> Routes,
+        List<ReplayFailure> Failures
+    );
 
     private sealed record TracedServer(RuleChange Change, DeliveryCheck Delivery, HashSet<RulePair> RoutedRules, TraceResult Trace);
 }

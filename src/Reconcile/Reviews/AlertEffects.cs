@@ -15,9 +15,12 @@ internal static class AlertEffects
         where loss.Kind != AlertLossKind.Undecided
         select new PlanEffect(loss.Kind == AlertLossKind.Outage ? EffectKind.Outage : EffectKind.AtRisk, loss.Text);
 
+    public static IEnumerable<string> ListUndecidedLosses(AlertPreview preview) =>
+        AlertLoss.Describe(preview.Losses.Where(loss => loss.Kind == AlertLossKind.Undecided), MaxNames).Select(loss => loss.Text);
+
     public static IEnumerable<string> ListSkippedChecks(AlertPreview preview)
     {
-        foreach (var (_, text) in AlertLoss.Describe(preview.Losses.Where(loss => loss.Kind == AlertLossKind.Undecided), MaxNames))
+        foreach (var text in ListUndecidedLosses(preview))
         {
             yield return text;
         }
@@ -33,7 +36,7 @@ internal static class AlertEffects
         }
 
         // A new rule often precedes its metrics, so only the doubts about an existing alert count.
-        var doubtfulRules = preview.Rules.Where(rule => HasNewWarning(rule) || (rule.IsDependent && !preview.RecordingWarnings.IsEmpty));
+        var doubtfulRules = preview.Rules.Where(HasNewWarning);
         if (doubtfulRules.Select(rule => rule.Alert).Except(preview.Losses.Select(loss => loss.Alert)).ToArray() is [_, ..] names)
         {
             yield return $"whether {RiskMessages.JoinNames(names)} can still fire and notify: the alert preview has a warning";

@@ -7,13 +7,13 @@ namespace GitOpsOperator.EndToEnd.Tests.Verdicts;
 /// <param name="Headline">The description of the commit status.</param>
 internal sealed partial record PostedReview(string State, string Headline, string Comment)
 {
-    public const string PartlyChecked = "Partly checked. ";
+    private const string PartlyChecked = "Partly checked. ";
 
     /// <summary>The verdict of the checks that ran. It is also <c>Safe</c> if they found no risk, but other checks were skipped.</summary>
     public string Verdict =>
         Headline.Replace(PartlyChecked, "", StringComparison.Ordinal).Split([":", ". Not checked"], StringSplitOptions.None)[0]
             is var verdict
-                and not "No risk found"
+        && !Regex.IsMatch(verdict, @"^\w+ steps? for ")
             ? verdict
             : "Safe";
 

@@ -217,7 +217,7 @@ internal sealed partial class VerdictCheck(VerdictRun run, VerdictCase item)
         {
             ExpectedOutcome.AtRisk => review.Verdict == "At risk",
             ExpectedOutcome.Unaffected => review.Verdict != "At risk"
-                && !review.Headline.Contains(PostedReview.PartlyChecked, StringComparison.Ordinal),
+                && !review.Headline.Contains("Partly checked", StringComparison.Ordinal),
             ExpectedOutcome.CutsOffNeighbor => review.Verdict is "Outage" or "Cannot be undone",
             _ => pull.Verdicts is [] ? review.Verdict != "At risk" : pull.Verdicts.Contains(review.Verdict),
         };

@@ -12,6 +12,9 @@ internal sealed class AlertReplay(AlertRule rule, IReadOnlyDictionary<string, st
 
     public List<AlertLabels> FiredAlerts { get; } = [];
 
+    /// <summary>The alerts that fire at the last step.</summary>
+    public List<AlertLabels> FiringAlerts { get; } = [];
+
     public bool HasDuplicates { get; private set; }
 
     public bool ExceedsLimit { get; private set; }
@@ -56,6 +59,7 @@ internal sealed class AlertReplay(AlertRule rule, IReadOnlyDictionary<string, st
         }
 
         FiredAlerts.AddRange(alerts.Where(alert => alert.HasFired).Select(alert => CreateLabels(alert.Series)));
+        FiringAlerts.AddRange(activeAlerts.Where(alert => alert.FiringSince is not null).Select(alert => CreateLabels(alert.Series)));
     }
 
     private static Alert CreateAlert(IEnumerable<RangeSeries> seriesWithSameLabels) =>

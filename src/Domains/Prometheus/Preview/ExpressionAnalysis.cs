@@ -47,6 +47,7 @@ internal sealed class ExpressionAnalysis
             return new(rootOperand.Labels, [.. analysis._inputs.Selectors], [.. analysis._namedLabels], [.. analysis._functions])
             {
                 Flow = rootOperand.Flow,
+                IsScalar = rootOperand.IsScalar,
                 LinkedLabels = [.. analysis._linkedLabels],
                 Joins = [.. analysis._inputs.Joins],
                 RateRanges = [.. analysis._inputs.RateRanges.Distinct()],
@@ -255,6 +256,7 @@ internal sealed class ExpressionAnalysis
     {
         var start = _tokens.Position;
         var matchers = _tokens.Next == "{" ? _tokens.TakeList("{", "}", ReadMatcher) : [];
+        var position = (metric is null ? start : start - 1, _tokens.Position);
         var selectorText = metric + _tokens.JoinFrom(start);
         var labels = AlertLabels.Any;
         foreach (var labelMatchers in matchers.GroupBy(matcher => matcher.Label))
@@ -277,7 +279,7 @@ internal sealed class ExpressionAnalysis
 
         var metricName = string.IsNullOrEmpty(metric) ? null : metric;
         var index = _inputs.Selectors.Count;
-        _inputs.Selectors.Add(new(selectorText, metricName, matchers));
+        _inputs.Selectors.Add(new(selectorText, metricName, matchers) { Position = position });
         return new(labels, input => input.Select(index)) { IsSelector = true };
     }
 

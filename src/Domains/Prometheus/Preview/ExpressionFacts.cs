@@ -16,6 +16,8 @@ internal sealed record ExpressionFacts(
     /// <summary>All metrics that the expression selects by name.</summary>
     public IEnumerable<string> Metrics => Selectors.Select(selector => selector.Metric).OfType<string>().Distinct();
 
+    public bool IsScalar { get; init; }
+
     public bool UsesQueryRange => Functions.Overlaps(["start", "end", "step", "range"]);
 
     /// <summary>True if a gap in the data can produce a result. With <c>unless</c>, one side can read from before the gap.</summary>

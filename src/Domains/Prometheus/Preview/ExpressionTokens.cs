@@ -78,7 +78,7 @@ internal sealed partial class ExpressionTokens(string expression)
         return items;
     }
 
-    private static IEnumerable<string> Split(string text)
+    public static IEnumerable<string> Split(string text)
     {
         const string UnclosedStringToken = "'";
         var start = 0;

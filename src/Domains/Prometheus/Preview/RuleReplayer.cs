@@ -6,9 +6,9 @@ namespace GitOpsOperator.Domains.Prometheus.Preview;
 /// </param>
 internal sealed class RuleReplayer(IQueryTransport transport, Func<AlertRule, string, string> restrictToTenant) : IRuleReplayer
 {
-    private const int MaxExpressionLength = 32 << 10;
     private const int MaxEvaluations = 1_000_000;
     private const int TimelineLength = 28;
+    private const int ResultProbes = 100;
 
     private static readonly TimeSpan MaxWarmUp = TimeSpan.FromDays(365);
     private static readonly TimeSpan DefaultGapSearchMargin = TimeSpan.FromHours(1);
@@ -31,6 +31,11 @@ internal sealed class RuleReplayer(IQueryTransport transport, Func<AlertRule, st
         {
             return await QueryAndReplayAsync(_queries, rule, ruleSet, budget, cancellationToken);
         }
+        catch (QueryException error) when (error.Failure.IsCausedByRule && ruleSet.EditedRecordings.Any(rule.Reads))
+        {
+            // A long range over a substituted expression can exceed limits that the real rules stay within.
+            return RuleHistory.CreateUnknown("the server cannot evaluate the rule together with its changed recording rules");
+        }
         catch (QueryException error)
         {
             return new()
@@ -38,6 +43,35 @@ internal sealed class RuleReplayer(IQueryTransport transport, Func<AlertRule, st
                 Failure = error.Failure,
                 Warnings = error.Failure.IsCausedByRule ? ["the server cannot evaluate the rule"] : [],
             };
+        }
+    }
+
+    public async Task<ResultProbe> ProbeWithoutThresholdsAsync(
+        AlertRule rule,
+        AlertRuleSet ruleSet,
+        QueryBudget budget,
+        CancellationToken cancellationToken
+    )
+    {
+        var tokens = ExpressionTokens.Split(new RecordingSubstitution(ruleSet, restrictToTenant).Apply(rule)).ToList();
+        if (VectorJoin.HasCondition(tokens))
+        {
+            return new(HasResults: null);
+        }
+
+        var step = TimeSpan.FromMinutes(Math.Ceiling((budget.End - budget.Start).TotalMinutes / ResultProbes));
+        var stepCount = (int)((budget.End - budget.Start) / step) + 1;
+        var grid = new StepGrid(budget.End - (step * (stepCount - 1)), step, stepCount);
+        var expression = $"count({restrictToTenant(rule, VectorJoin.RemoveThresholds(tokens))})";
+        try
+        {
+            _queries ??= new(transport, budget);
+            return new(await _queries.EvaluateRuleAsync(expression, grid, new(0, grid.Count), cancellationToken) is not []);
+        }
+        catch (QueryException error)
+        {
+            // A join can need its thresholds, because they remove duplicates.
+            return new(HasResults: null, error.Failure.IsCausedByRule ? null : error.Failure);
         }
     }
 
@@ -65,13 +99,14 @@ internal sealed class RuleReplayer(IQueryTransport transport, Func<AlertRule, st
         var (interval, offset, pendingTime, keepFiringTime, _) = rule.Evaluation;
         var warmUp = TimeSpan.FromHours(Math.Ceiling((offset + pendingTime + keepFiringTime + interval).TotalHours));
         var grid = StepGrid.Align(budget.Start - warmUp, budget.End - offset, interval);
-        if (rule.Expression.Length > MaxExpressionLength || grid.Count > MaxEvaluations || warmUp > MaxWarmUp)
+        var expression = new RecordingSubstitution(ruleSet, restrictToTenant).Apply(rule);
+        if (expression.Length > RecordingSubstitution.MaxLength || grid.Count > MaxEvaluations || warmUp > MaxWarmUp)
         {
             return RuleHistory.CreateUnknown("the expression is too long, or the rule needs too many evaluations");
         }
 
-        var matrix = await QueryOrReuseMatrixAsync(queries, restrictToTenant(rule, rule.Expression), grid, cancellationToken);
-        if (ExpressionAnalysis.Analyze(rule.Expression) is not { } facts)
+        var matrix = await QueryOrReuseMatrixAsync(queries, restrictToTenant(rule, expression), grid, cancellationToken);
+        if (ExpressionAnalysis.Analyze(expression) is not { } facts)
         {
             return RuleHistory.CreateUnknown("the preview cannot analyze the expression");
         }
@@ -97,8 +132,10 @@ internal sealed class RuleReplayer(IQueryTransport transport, Func<AlertRule, st
             Firings = failure is null ? firings : null,
             Failure = failure,
             Alerts = [.. replay.FiredAlerts],
+            FiringNow = replay.FiringAlerts,
+            EvaluationProblem = ListEvaluationProblems(replay).FirstOrDefault(),
             LastSeriesCount = matrix.Count(series => series.Ranges.Exists(range => range.End == grid.Count)),
-            Warnings = [.. ListWarnings(rule, replay)],
+            Warnings = [.. ListWarnings(rule, replay), .. ListEvaluationProblems(replay)],
             Notes = [.. ListNotes(facts, replay, gaps)],
         };
         var check = new SelectorCheck(queries, budget, gaps, selector => restrictToTenant(rule, selector));
@@ -190,7 +227,10 @@ internal sealed class RuleReplayer(IQueryTransport transport, Func<AlertRule, st
         {
             yield return "the rule fires during the whole period";
         }
+    }
 
+    private static IEnumerable<string> ListEvaluationProblems(AlertReplay replay)
+    {
         if (replay.HasDuplicates)
         {
             yield return "some evaluations fail, because the rule's labels make several series duplicates. Aggregate the series";

@@ -72,7 +72,9 @@ internal sealed class RuleSetReader(PrometheusManifest prometheusManifest, SpecN
             Caveats = [.. ListCaveats(hasRenderedAlerting: alerting is not null)],
         };
         var filesWithLocations = files.Select(file => file with { Locations = FindRuleLocations(file.Resource) });
-        return new RuleFileParser(settings).Parse(filesWithLocations);
+        var ruleSet = new RuleFileParser(settings).Parse(filesWithLocations);
+        var rules = ruleSet.Rules.Select(rule => rule with { IsRestricted = TenantRestriction.FindEnforcedLabel(spec, rule) is not null });
+        return ruleSet with { Rules = [.. rules] };
     }
 
     private RuleLocations? FindRuleLocations(ClusterKey? resource) =>

@@ -7,6 +7,9 @@ internal sealed record Selector(string Text, string? Metric, IReadOnlyList<Label
 {
     public const string NameLabel = "__name__";
 
+    /// <summary>The index of the selector's first token, and that of the first token after its matchers.</summary>
+    public (int Start, int End) Position { get; init; }
+
     public SelectorRole Role { get; init; }
 
     /// <summary>The operands of <c>old_name or new_name</c> share a number. Only one of them needs to have series.</summary>
@@ -17,7 +20,7 @@ internal sealed record Selector(string Text, string? Metric, IReadOnlyList<Label
     /// <summary>The sum of the enclosing ranges. A sample affects the result for this long.</summary>
     public TimeSpan Window { get; init; }
 
-    /// <summary>The longest time between samples with which the selector always has a result. An instant looks back five minutes.</summary>
+    /// <summary>The selector always has a result if its samples are closer than this. An instant looks back five minutes.</summary>
     public TimeSpan MaxInterval { get; init; } = TimeSpan.FromMinutes(5);
 
     public bool IsRequired => Role == SelectorRole.Required;

@@ -77,6 +77,7 @@ internal sealed class SelectorCheck(HistoryQueries queries, QueryBudget budget, 
             && await HasSeriesAsync(Selector.FormatMetricSelector(metric), selector.Offset, cancellationToken);
         var fix = hasOtherSeries ? "The metric exists, so check the labels" : "Check the spelling, and that the metric is scraped";
         var finding = $"no series match {selector.Text}{offsetSuffix}";
+        history = history with { EmptySelectors = history.EmptySelectors.Add(selector.Text) };
         history = ruleSet.ExpectsNewSeries
             ? WithNote(history, $"{finding} yet, but this change can add them")
             : history with

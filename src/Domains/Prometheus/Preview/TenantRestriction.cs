@@ -27,7 +27,7 @@ internal sealed class TenantRestriction(ClusterKey cluster, SpecNode activeSpec,
         return ScopedExpression.Rewrite(expression, enforcedLabel, rule.Resource?.Namespace ?? NonexistentNamespace);
     }
 
-    private static string? FindEnforcedLabel(SpecNode spec, AlertRule rule) =>
+    public static string? FindEnforcedLabel(SpecNode spec, AlertRule rule) =>
         rule.Resource is { } resource
             ? Relabeling.FindEnforcedLabel(spec, resource.Namespace, resource.Name, MonitorKind.PrometheusRule)
             : spec["enforcedNamespaceLabel"].NonEmptyText;

@@ -34,7 +34,7 @@ internal sealed record VectorJoin(ArraySegment<string> Left, string Operation, A
     }
 
     /// <summary><c>topk by</c> is not a condition. It keeps a series of each group, and is the usual way to remove duplicates.</summary>
-    private static bool HasCondition(IEnumerable<string> side)
+    public static bool HasCondition(IEnumerable<string> side)
     {
         foreach (var (token, nextToken) in PairWithNext(side))
         {

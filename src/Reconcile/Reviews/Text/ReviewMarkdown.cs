@@ -1,5 +1,6 @@
 using System.Text;
 using GitOpsOperator.Preview;
+using GitOpsOperator.Preview.Impact;
 using GitOpsOperator.Reconcile.Plans.Text;
 using GitOpsOperator.Specs.Findings;
 using GitOpsOperator.Specs.Text;
@@ -14,6 +15,7 @@ public static class ReviewMarkdown
     private const int MaxFieldLength = 200;
     private const int MaxPathLength = 300;
     private const int MaxMessageLength = 500;
+    private const int MaxLossLength = 2000;
     private const int MaxWaveLength = 1000;
 
     /// <summary>
@@ -44,7 +46,7 @@ public static class ReviewMarkdown
 
         // The advisory preview gets at most a third of the remaining space.
         var maxPreviewLength = (maxLength - text.Length) / 3;
-        text.Append(PreviewMarkdown.Render(review.Alerts, maxPreviewLength, links.GetFileUrl));
+        text.Append(PreviewMarkdown.Render(review.Alerts with { Losses = [] }, maxPreviewLength, links.GetFileUrl));
         WriteClusters(text, review, maxLength, links);
 
         // A change that must not be merged improves nothing, and can lose a warning only because it removes the feature.
@@ -90,12 +92,25 @@ public static class ReviewMarkdown
 
     private static void WriteAlertEffects(StringBuilder text, Review review, int maxLength)
     {
-        var effects = AlertEffects.List(review.Alerts).OrderBy(effect => effect.Kind);
-        var lines = effects.Select(effect => $"- {Escape($"{effect}", MaxMessageLength)}\n").ToList();
+        // Each loss appears once, so the list omits the one that the headline already has in full.
+        var headline = text.ToString();
+        var lines = AlertLoss
+            .Describe(review.Alerts.Losses, MaxFindings)
+            .Where(loss => !headline.Contains(Escape(loss.Text, MaxLossLength), StringComparison.Ordinal))
+            .Select(loss => $"- {GetLabel(loss.Kind)}: {Escape(loss.Text, MaxLossLength)}\n")
+            .ToList();
         text.Append(lines.Count > 0 ? "\n**Effects** on alerts\n\n" : "");
         var omittedCount = lines.Count - text.AppendWhileFits(maxLength, lines);
         text.Append(omittedCount > 0 ? $"- and {omittedCount} more\n" : "");
     }
+
+    private static string GetLabel(AlertLossKind kind) =>
+        kind switch
+        {
+            AlertLossKind.Outage => "outage",
+            AlertLossKind.AtRisk => "at risk",
+            _ => "Not checked",
+        };
 
     private static void WriteLimitations(StringBuilder text, Review review, int maxLength)
     {
@@ -104,7 +119,10 @@ public static class ReviewMarkdown
             text.Append($"\nLive state is not shown: {Escape(reason)}.\n");
         }
 
-        var lines = review.NotChecked.Select(check => $"\nNot checked: {Escape(check, MaxMessageLength)}.\n").ToList();
+        var lines = review
+            .NotChecked.Except(AlertEffects.ListUndecidedLosses(review.Alerts))
+            .Select(check => $"\nNot checked: {Escape(check, MaxMessageLength)}.\n")
+            .ToList();
         var omittedCount = lines.Count - text.AppendWhileFits(maxLength, lines);
         if (omittedCount > 0)
         {

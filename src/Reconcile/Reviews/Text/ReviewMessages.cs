@@ -17,11 +17,16 @@ public static class ReviewMessages
     {
         var lacksPolicy = review.Findings.Any(finding => finding.Rule == MemberRules.DeletionPolicy.Id);
         var policyNote = lacksPolicy && review.Verdict <= ReviewVerdict.PartlyChecked ? ". No cluster is deleted" : "";
-        var outcome = DescribeOutcome(review) + policyNote;
-        var isPartlyChecked = review.Verdict.AllowsMerge() && !review.NotChecked.IsEmpty;
-        var namesGap = isPartlyChecked && review.Verdict <= ReviewVerdict.PartlyChecked;
-        var gapNote = namesGap ? $". Not checked: {Summarize(review.NotChecked, "more item")}" : "";
-        var verdict = isPartlyChecked ? $"Partly checked. {outcome}{gapNote}" : outcome;
+        var verdict = DescribeOutcome(review) + policyNote;
+        if (review.Verdict.AllowsMerge() && !review.NotChecked.IsEmpty)
+        {
+            // The worst result comes first, because a notification may show only the start.
+            verdict =
+                review.Verdict <= ReviewVerdict.PartlyChecked
+                    ? $"Partly checked. {verdict}. Not checked: {Summarize(review.NotChecked, "more item")}"
+                    : $"{verdict}. Partly checked";
+        }
+
         return review.DisallowedVerdicts.IsEmpty ? verdict : $"Not allowed. {verdict}";
     }
 
@@ -67,7 +72,7 @@ public static class ReviewMessages
             ReviewVerdict.AtRisk => $"At risk: {SummarizeEffects(review, verdict)}",
             ReviewVerdict.Outage => $"Outage: {SummarizeEffects(review, verdict)}",
             ReviewVerdict.Unplanned => $"Valid: {FormatClusterCount(review)} changed, but not checked against the live state",
-            ReviewVerdict.PartlyChecked => $"No risk found: {SummarizeSteps(review)}",
+            ReviewVerdict.PartlyChecked => SummarizeSteps(review),
             ReviewVerdict.Safe => $"Safe: {SummarizeSteps(review)}",
             _ => throw new ArgumentOutOfRangeException(nameof(review), verdict, "Unknown review verdict"),
         };
@@ -103,7 +108,8 @@ public static class ReviewMessages
             + review.Clusters.SelectMany(cluster => cluster.Plan?.Warnings ?? []).Distinct().Count()
             + PreviewMessages.ListWarnings(review.Alerts, maxNames: 1).Count();
         var warningNote = warningCount > 0 ? $", with {Plural.Format(warningCount, "warning")}" : "";
-        return $"{PlanText.FormatStepCount(CountMajorSteps(review.Clusters))} for {FormatClusterCount(review)}{warningNote}";
+        var steps = $"{PlanText.FormatStepCount(CountMajorSteps(review.Clusters))} for {FormatClusterCount(review)}{warningNote}";
+        return string.Join(". ", PreviewMessages.CountHarmlessEffects(review.Alerts).Prepend(steps));
     }
 
     private static string FormatClusterCount(Review review) =>

@@ -50,6 +50,10 @@ internal sealed class AlertTracer(
                 };
                 await tracing.RunAsync(tracedAlerts, result, cancellationToken);
             }
+            else if (request.NeedsFiringAlerts && budget.RefusalReason is null)
+            {
+                result.Firing.AddRange(await server.ListFiringAlertsAsync(cancellationToken));
+            }
         }
         catch (Exception error) when (error is QueryException or RelabelingException)
         {

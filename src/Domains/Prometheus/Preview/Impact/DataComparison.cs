@@ -20,8 +20,6 @@ internal sealed class DataComparison
         _resultsAfter = after.Evaluate(pair.Rule!, _ignoresJoinLabels);
     }
 
-    public required List<AlertLabels> FiringAlerts { get; init; }
-
     /// <summary>True if the rule has no series today.</summary>
     public bool IsDormant => _resultsBefore.Count == 0;
 
@@ -31,6 +29,11 @@ internal sealed class DataComparison
         var (inputsBefore, inputsAfter) = (Series.ListStored(_resultsBefore), Series.ListStored(_resultsAfter));
         var lostInputs = inputsBefore.Except(inputsAfter).ToList();
         var causes = ListCauses(lostInputs, inputsBefore);
+        if (lostInputs.Count > 0 && _pair is { PreviousRule.IsRestricted: false, Rule.IsRestricted: true })
+        {
+            causes.Add(new(Certainty.Certain, "enforcedNamespaceLabel restricts the rule to its own namespace"));
+        }
+
         if (inputsBefore.Count > 0 && inputsAfter.Count == 0)
         {
             var hasRealSeries = inputsBefore.Any(series => !series.IsAssumed);
@@ -51,28 +54,15 @@ internal sealed class DataComparison
             : FindNewFiring(inputsAfter) ?? (worstCause?.Certainty == Certainty.Possible ? AlertLoss.MayNotFire(worstCause.Text) : null);
     }
 
-    /// <summary>Narrowing an alert's own expression is a decision, unless the alert fires and may resolve.</summary>
+    /// <summary>Narrowing an alert's own expression is a decision. Its replay shows whether a firing alert resolves.</summary>
     private IEnumerable<LossCause> ListEditCauses(bool hasFewerResults)
     {
         static List<Series> ListAmbiguous(List<Series> results) => [.. Series.ListWithInputs(results).Where(series => series.IsAmbiguous)];
 
         var isEdited = RuleGraph.ChangesInputs(_pair);
-        bool IsAmong(List<Series> results, AlertLabels alert) =>
-            results.Exists(result =>
-                result.Labels.KnownValues.All(label =>
-                    _pair.PreviousRule!.LabelTemplates.ContainsKey(label.Key) || alert.Find(label.Key) == label.Value
-                )
-            );
-        if (
-            hasFewerResults && (!isEdited || FiringAlerts.Exists(alert => IsAmong(_resultsBefore, alert) && !IsAmong(_resultsAfter, alert)))
-        )
+        if (hasFewerResults && !isEdited)
         {
-            yield return new(
-                Certainty.Partial,
-                isEdited
-                    ? "the new expression omits a series for which the alert fires now"
-                    : $"the recording rule {FindEditedRecording()} changes"
-            );
+            yield return new(Certainty.Partial, $"the recording rule {FindEditedRecording()} changes");
         }
 
         if (ListAmbiguous(_resultsAfter) is not [_, ..] ambiguous || ListAmbiguous(_resultsBefore).Count > 0)

@@ -64,7 +64,7 @@ internal sealed class ScrapeImpact
     public bool MayAffect(Selector selector)
     {
         var samples = selector.Job is { } job ? _samplesByJob[job] : _samplesByJob.SelectMany(targets => targets);
-        var isTooSlow = selector.MaxInterval < _maxNewInterval && samples.Concat(OverridingTargets).Any(IsSlower);
+        var isTooSlow = selector.MaxInterval <= _maxNewInterval && samples.Concat(OverridingTargets).Any(IsSlower);
         var mayHaveSeries = selector.Metric is null || selector.Job is not null || ListPossibleJobs(selector.Metric).Any();
         var mayHaveRenamedSeries = selector.Metric is null ? _renamedJobMetrics.Count > 0 : _renamedJobMetrics.Contains(selector.Metric);
         var candidates = (mayHaveSeries ? samples : []).Concat(mayHaveRenamedSeries ? OverridingTargets : []);

@@ -58,7 +58,9 @@ internal sealed class SeriesEvaluator(List<StoredSeries> storedSeries, HashSet<s
             ]);
             var series = new Series(resultLabels, recordedInput is null ? [] : [recordedInput]) { Stored = storedInput };
             var hasFewerSamples = rate.Interval > formerRate.Interval || NewSelectors.Contains((selector.Text, selector.MaxInterval));
-            if (!isAfterChange || !hasFewerSamples || rate.Interval <= selector.MaxInterval)
+
+            // A sample has the time of its scrape's start, but is stored only at the end. An exact fit therefore leaves a gap in each cycle.
+            if (!isAfterChange || !hasFewerSamples || rate.Interval < selector.MaxInterval)
             {
                 yield return series;
                 continue;
@@ -68,7 +70,7 @@ internal sealed class SeriesEvaluator(List<StoredSeries> storedSeries, HashSet<s
                 selector.Window > TimeSpan.Zero && rate.Interval >= selector.MaxInterval * 2 ? Certainty.Certain : Certainty.Partial;
             var text =
                 $"{rate.Producer} yields a sample every {Duration.Format(rate.Interval)}, "
-                + $"but the query needs one every {Duration.Format(selector.MaxInterval)}";
+                + $"but the query needs them less than {Duration.Format(selector.MaxInterval)} apart";
             foreach (var sparseSeries in Series.ListStored([series]))
             {
                 SparseSeries[sparseSeries] = new(certainty, text);

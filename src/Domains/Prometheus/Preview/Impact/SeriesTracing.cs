@@ -48,14 +48,12 @@ internal sealed class SeriesTracing(
         var firedAlertsByName = firedAlerts.ToLookup(alert => alert.Find("alertname"));
         AlertLoss? Trace(RulePair pair)
         {
-            var firingAlerts = result.Firing.FindAll(pair.PreviousRule!.MayHaveFired);
+            var isFiring = result.Firing.Exists(pair.PreviousRule!.MayHaveFired);
             try
             {
-                var comparison = new DataComparison(pair, rules, before, after) { FiringAlerts = firingAlerts };
+                var comparison = new DataComparison(pair, rules, before, after);
                 result.Instances[pair] = ListInstances(pair, comparison, firedAlertsByName[pair.PreviousRule!.Name]);
-                return comparison.FindLoss(isMistake: selector =>
-                    !AddsTargets && (firingAlerts.Count > 0 || IsUnknownMetric(selector.Metric))
-                );
+                return comparison.FindLoss(isMistake: selector => !AddsTargets && (isFiring || IsUnknownMetric(selector.Metric)));
             }
             catch (RelabelingException error)
             {
@@ -116,7 +114,7 @@ internal sealed class SeriesTracing(
         CancellationToken cancellationToken
     )
     {
-        var samples = await server.QueryAsync("up or ALERTS{alertstate=\"firing\"}", cancellationToken);
+        var samples = await server.QueryAsync($"up or {ServerEvidence.FiringAlerts}", cancellationToken);
         var labelsByIsAlert = samples.ToLookup(
             sample => sample.Labels.Find(Selector.NameLabel) == "ALERTS",
             sample => sample.Labels.Without([Selector.NameLabel, "alertstate"])

@@ -20,6 +20,8 @@ internal sealed record LiveTarget(
 /// <summary>Reads the current targets and series of a server. A failed or refused query throws an exception.</summary>
 internal sealed class ServerEvidence(HistoryQueries queries, QueryBudget budget, int shardCount)
 {
+    public const string FiringAlerts = "ALERTS{alertstate=\"firing\"}";
+
     /// <summary>With more jobs, one request for all targets is cheaper.</summary>
     private const int MaxSeparatePools = 4;
 
@@ -71,14 +73,15 @@ internal sealed class ServerEvidence(HistoryQueries queries, QueryBudget budget,
             cancellationToken
         );
 
+    public Task<List<AlertLabels>> ListFiringAlertsAsync(CancellationToken cancellationToken) =>
+        ListAlertsAsync(FiringAlerts, cancellationToken);
+
     /// <summary>Lists the alerts that have fired during the preview's period.</summary>
-    public async Task<List<AlertLabels>> ListFiredAlertsAsync(CancellationToken cancellationToken)
-    {
-        var expression = $"last_over_time(ALERTS{{alertstate=\"firing\"}}[{(long)(budget.End - budget.Start).TotalSeconds}s])";
-        return (await QueryAsync(expression, cancellationToken)).ConvertAll(alert =>
-            alert.Labels.Without([Selector.NameLabel, "alertstate"])
-        );
-    }
+    public Task<List<AlertLabels>> ListFiredAlertsAsync(CancellationToken cancellationToken) =>
+        ListAlertsAsync($"last_over_time({FiringAlerts}[{(long)(budget.End - budget.Start).TotalSeconds}s])", cancellationToken);
+
+    private async Task<List<AlertLabels>> ListAlertsAsync(string expression, CancellationToken cancellationToken) =>
+        (await QueryAsync(expression, cancellationToken)).ConvertAll(alert => alert.Labels.Without([Selector.NameLabel, "alertstate"]));
 
     /// <summary>Lists the labels of one target for each job and namespace, if the job had targets in the period but has none now.</summary>
     public async Task<List<AlertLabels>> ListFormerTargetsAsync(CancellationToken cancellationToken)

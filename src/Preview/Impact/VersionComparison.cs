@@ -1,0 +1,143 @@
+namespace GitOpsOperator.Preview.Impact;
+
+/// <summary>
+/// Decides from the replays of both versions whether an existing alert can still fire, and whether it continues if it fires now. The
+/// server evaluates both, so no kind of edit needs a rule of its own.
+/// </summary>
+internal sealed class VersionComparison(RuleChange change, RulePair pair, AlertPath pathBefore, QueryBudget budget)
+{
+    private readonly string? _editedRecording = pair.Rule is null ? null : change.FindChangedInput(pair.Rule);
+
+    /// <summary>
+    /// The old version's replay with computed recording rules, or null if the alert reads no changed one. If it already differs from the
+    /// stored samples, as where Thanos adds labels, the change is not the cause of a difference.
+    /// </summary>
+    public RuleHistory? ComputedBefore { get; init; }
+
+    private bool ChangesExpression => pair.PreviousRule!.NormalizedExpression != pair.Rule!.NormalizedExpression;
+
+    /// <param name="after">Null if the rule is removed.</param>
+    public async Task<AlertLoss?> FindLossAsync(RuleHistory before, RuleHistory? after, CancellationToken cancellationToken)
+    {
+        if (after is null)
+        {
+            return FindLossOfRemoval(before);
+        }
+
+        if (before is { FiringNow: not null, EvaluationProblem: null } && after.EvaluationProblem is { } problem)
+        {
+            return new(AlertLossKind.AtRisk, "would fail", problem);
+        }
+
+        // The stored samples lack the series that the same change adds, so only the analysis of the targets can judge such a rule.
+        var newEmptySelector = after.EmptySelectors.Except((ComputedBefore ?? before).EmptySelectors).FirstOrDefault();
+        if ((!pair.ChangesEvaluation && _editedRecording is null) || (newEmptySelector is not null && change.After.ExpectsNewSeries))
+        {
+            return null;
+        }
+
+        if (before.FiringNow is null || after.FiringNow is null)
+        {
+            return FindLossWithoutReplay(before, after);
+        }
+
+        if (before.FiringNow is [] && after.FiringNow is not [] && newEmptySelector is not null)
+        {
+            return new(AlertLossKind.AtRisk, "would start to fire", $"no series match {newEmptySelector}");
+        }
+
+        // A selector without series may wait for a rare event, so only the absence of results from existing series is a proof.
+        var changesResults = _editedRecording is not null || ChangesExpression;
+        var mayLackResults = changesResults && after is { Alerts: [], EmptySelectors: [] };
+        AlertLoss?[] losses =
+        [
+            mayLackResults ? await FindLossOfAllResultsAsync(cancellationToken) : null,
+            FindResolution(before.FiringNow, after.FiringNow),
+        ];
+        return losses.MaxBy(loss => loss?.Kind);
+    }
+
+    private AlertLoss? FindLossOfRemoval(RuleHistory before)
+    {
+        var hasCopy = change.After.Rules.Any(rule => rule.Definition == pair.PreviousRule!.Definition);
+        if (hasCopy || before.Failure?.IsCausedByRule == true)
+        {
+            return null;
+        }
+
+        if (before.FiringNow is null)
+        {
+            return new(AlertLossKind.Undecided, "would stop firing", before.Failure!.Reason);
+        }
+
+        return before.FiringNow.Any(IsDelivered)
+            ? new(AlertLossKind.AtRisk, "would stop firing", "the rule is removed while the alert fires")
+            : null;
+    }
+
+    /// <summary>An alert whose old version fails has nothing to lose.</summary>
+    private static AlertLoss? FindLossWithoutReplay(RuleHistory before, RuleHistory after) =>
+        (before.Failure, after.Failure) switch
+        {
+            ({ IsCausedByRule: true }, _) => null,
+            (_, { IsCausedByRule: true }) => new(AlertLossKind.AtRisk, "may no longer fire", "the server cannot evaluate the new rule"),
+            _ => AlertLoss.MayNotFire((after.FiringNow is null ? after : before).Failure!.Reason),
+        };
+
+    private async Task<AlertLoss?> FindLossOfAllResultsAsync(CancellationToken cancellationToken)
+    {
+        var after = await change.Replayer.ProbeWithoutThresholdsAsync(pair.Rule!, change.ComputedAfter, budget, cancellationToken);
+        var before =
+            after.HasResults == false
+                ? await change.Replayer.ProbeWithoutThresholdsAsync(pair.PreviousRule!, change.ComputedBefore, budget, cancellationToken)
+                : null;
+        if ((after.Failure ?? before?.Failure) is { } failure)
+        {
+            return AlertLoss.MayNotFire(failure.Reason);
+        }
+
+        return before?.HasResults == true ? AlertLoss.CannotFire($"{DescribeEdit()}, and the alert has no result at any threshold") : null;
+    }
+
+    private AlertLoss? FindResolution(IReadOnlyList<AlertLabels> firingBefore, IReadOnlyList<AlertLabels> firingAfter)
+    {
+        if (!ResolvesAny(firingBefore, firingAfter))
+        {
+            return null;
+        }
+
+        var harm = firingAfter is [] ? "would stop firing" : "would stop firing for some series";
+        return ComputedBefore is null || ResolvesAny(ComputedBefore.FiringNow ?? [], firingAfter)
+            ? new(AlertLossKind.AtRisk, harm, $"{DescribeEdit()} while the alert fires")
+            : AlertLoss.MayNotFire($"the stored samples of {_editedRecording} differ from the result of its current rule");
+    }
+
+    /// <summary>An alert continues if one agrees with it on the labels that both versions get from their series.</summary>
+    private bool ResolvesAny(IReadOnlyList<AlertLabels> firingBefore, IReadOnlyList<AlertLabels> firingAfter)
+    {
+        var deliveredAlerts = firingBefore.Where(IsDelivered).ToList();
+        var sharedNames = deliveredAlerts.Take(1).SelectMany(alert => alert.KnownValues.Keys).ToHashSet();
+        sharedNames.ExceptWith(["alertname", .. pair.PreviousRule!.LabelTemplates.Keys, .. pair.Rule!.LabelTemplates.Keys]);
+        foreach (var alert in deliveredAlerts.Concat(firingAfter))
+        {
+            sharedNames.IntersectWith(alert.KnownValues.Keys);
+        }
+
+        return deliveredAlerts
+            .Select(alert => alert.ToKey(sharedNames))
+            .Except(firingAfter.Select(alert => alert.ToKey(sharedNames)))
+            .Any();
+    }
+
+    private bool IsDelivered(AlertLabels alert) => !pathBefore.Route(alert).IsUndelivered;
+
+    private string DescribeEdit()
+    {
+        if (ChangesExpression)
+        {
+            return "the expression changes";
+        }
+
+        return _editedRecording is null ? "the rule's timing or limit changes" : $"the recording rule {_editedRecording} changes";
+    }
+}

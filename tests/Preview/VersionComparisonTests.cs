@@ -1,0 +1,108 @@
+using GitOpsOperator.Preview.Impact;
+
+namespace GitOpsOperator.Preview.Tests;
+
+/// <summary>Edits the rules of a shop whose checkout has been slow for the last hour, and whose search is healthy.</summary>
+[Tier(Tier.Test)]
+public sealed class VersionComparisonTests(VersionComparisonTests.History history) : IClassFixture<VersionComparisonTests.History>
+{
+    private const string SlowShare = "1 - sum by (job) (rate(seconds_bucket{le=\"1\"}[5m])) / sum by (job) (rate(seconds_count[5m]))";
+
+    private static readonly string[] Rules =
+    [
+        $"record: 'job:slow', expr: '{SlowShare}'",
+        "alert: Burn, expr: 'job:slow > 0.1', for: 10m",
+        "alert: Quiet, expr: 'histogram_quantile(0.9, sum by (job, le) (rate(seconds_bucket[10m]))) > 8'",
+        "alert: Errors, expr: 'errors > 0'",
+        "alert: Missing, expr: 'absent(up{job=\"checkout\"} == 1)'",
+    ];
+
+    [Theory]
+    [InlineData("AtRisk: Burn would stop firing: the expression changes while the alert fires", "> 0.1", "> 10")]
+    [InlineData("AtRisk: Burn would stop firing: the rule's timing or limit changes while the alert fires", "for: 10m", "for: 10h")]
+    [InlineData("AtRisk: Burn would stop firing: the recording rule job:slow changes while the alert fires", "le=\"1\"", "le=\"5\"")]
+    [InlineData(
+        "AtRisk: Burn would stop firing: the rule is removed while the alert fires",
+        "alert: Burn, expr: 'job:slow >",
+        "alert: New, expr: 'up <"
+    )]
+    [InlineData(
+        "AtRisk: Errors would stop firing for some series: the expression changes while the alert fires",
+        "errors > 0",
+        "errors > 1"
+    )]
+    [InlineData("Outage: Quiet can no longer fire: the expression changes, and the alert has no result at any threshold", "job, le", "job")]
+    [InlineData("AtRisk: Missing would start to fire: no series match up{job=\"checkout-api\"}", "\"checkout\"", "\"checkout-api\"")]
+    [InlineData(
+        "AtRisk: Errors would fail: some evaluations fail, because the rule's labels make several series duplicates. Aggregate the series",
+        "errors > 0'",
+        "errors > 0', labels: {job: all}"
+    )]
+    public async Task Harmful_edit_names_the_alert_and_the_cause(string expected, string oldText, string newText)
+    {
+        var preview = await PreviewAsync(oldText, newText);
+
+        Assert.Equal([expected], AlertLoss.Describe(preview.Losses, maxNames: 9).Select(loss => $"{loss.Kind}: {loss.Text}"));
+    }
+
+    [Theory]
+    [InlineData("> 0.1", "> 0.2")]
+    [InlineData("for: 10m", "for: 30m")]
+    [InlineData("> 8'", "> 800', for: 10h")]
+    [InlineData("[5m]", "[15m]")]
+    [InlineData("job:slow > 0.1", "avg_over_time(job:slow{job!=\"search\"}[20m]) > 0.1")]
+    [InlineData("job:slow", "job:slow:ratio")]
+    [InlineData("errors > 0", "sum(errors) > 0")]
+    [InlineData("> 8'", "> 8 unless on (job) up == 1'")]
+    [InlineData("alert: Quiet, expr: 'histogram_quantile(0.9", "alert: New, expr: 'histogram_quantile(0.5")]
+    public async Task Tuning_that_keeps_every_firing_alert_causes_no_loss(string oldText, string newText)
+    {
+        var preview = await PreviewAsync(oldText, newText);
+
+        Assert.Empty(preview.Losses);
+        Assert.Empty(PreviewMessages.ListWarnings(preview, maxNames: 9));
+        Assert.All(preview.Rules.SelectMany(rule => rule.Outcomes), outcome => Assert.NotNull(outcome.History.Firings));
+    }
+
+    [Fact]
+    public async Task Recording_rule_that_reads_itself_leaves_its_alert_undecided()
+    {
+        var loss = Assert.Single((await PreviewAsync(SlowShare, $"{SlowShare} or job:slow")).Losses);
+
+        Assert.Equal(("Burn", AlertLossKind.Undecided), (loss.Alert, loss.Kind));
+    }
+
+    private Task<AlertPreview> PreviewAsync(string oldText, string newText) =>
+        RemotePreview.RunAsync(
+            history.Server.Url,
+            Rules,
+            [.. Rules.Select(rule => rule.Replace(oldText, newText, StringComparison.Ordinal))]
+        );
+
+    public sealed class History : IAsyncLifetime
+    {
+        private const int SlowSince = PreviewCheckout.Minutes - 60;
+
+        public BackfilledPrometheus Server { get; private set; } = null!;
+
+        public async ValueTask InitializeAsync() =>
+            Server = await BackfilledPrometheus.StartAsync(
+                Binaries.FindLatest("prometheus"),
+                [.. ListSeries("checkout", isSlow: true), .. ListSeries("search", isSlow: false)],
+                configuration: "",
+                TestContext.Current.CancellationToken
+            );
+
+        public ValueTask DisposeAsync() => Server.DisposeAsync();
+
+        private static (string, int?[])[] ListSeries(string job, bool isSlow)
+        {
+            (string, int?[]) Create(string metric, Func<int, int?> getValue, string labels = "") =>
+                ($"{metric}{{job=\"{job}\"{labels}}}", [.. Enumerable.Range(0, PreviewCheckout.Minutes + 1).Select(getValue)]);
+
+            return [Create("up", _ => 1), Create("errors", minute => minute < SlowSince ? 0
+                    : isSlow ? 2
+                    : 1), Create("job:slow", minute => isSlow && minute > SlowSince ? 1 : 0), Create("seconds_count", minute => 60 * minute), Create("seconds_bucket", minute => 60 * (isSlow ? Math.Min(minute, SlowSince) : minute), ",le=\"1\""), Create("seconds_bucket", minute => 60 * minute, ",le=\"5\""), Create("seconds_bucket", minute => 60 * minute, ",le=\"+Inf\"")];
+        }
+    }
+}
