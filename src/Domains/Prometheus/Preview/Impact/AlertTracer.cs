@@ -61,20 +61,9 @@ internal sealed class AlertTracer(
             result.Losses.AddRange(alertsAtStake.Select(pair => AlertLoss.MayNotFire(error.Message) with { Alert = pair.Title }));
         }
 
-        var splitAlerts = AddsShards ? existingAlerts.Where(pair => CombinesTargets(pair.Rule!, request.Change.After)) : [];
-        result.Losses.AddRange(
-            splitAlerts.Select(pair =>
-                AlertLoss.MayNotFire("each shard evaluates rules only on its own targets") with
-                {
-                    Alert = pair.Title,
-                }
-            )
-        );
+        result.Losses.AddRange(AddsShards ? ShardImpact.ListLosses(existingAlerts, request.Change.After) : []);
         return result;
     }
-
-    private static bool CombinesTargets(AlertRule rule, AlertRuleSet ruleSet) =>
-        ExpressionAnalysis.Analyze(rule.Expression) is not { CombinesSeries: false } || ruleSet.Recordings.Any(rule.Reads);
 
     /// <summary>If a server has no alerts but forwards its samples, as an agent does, unknown rules elsewhere read them.</summary>
     private static IEnumerable<AlertLoss> ListRemoteDoubts(ScrapeChange? change, TraceRequest request)
