@@ -34,9 +34,16 @@ public sealed class AlertPreviewBuilder(
         var engine = new PreviewEngine(destination => routesByDestination[destination], limits, time);
         var preview = await engine.RunAsync(ruleChanges, notes, cancellationToken);
         var foreignLosses = unusedRoutes.SelectMany(routes => ReceiverComparison.CompareForUnknownAlerts(routes.Key, routes.Value));
+        var remoteAlerts = new RemoteAlerts(sources);
+        var losses = new List<AlertLoss>();
+        foreach (var loss in preview.Losses)
+        {
+            losses.AddRange(await remoteAlerts.FollowAsync(loss, cancellationToken));
+        }
+
         return preview with
         {
-            Losses = [.. preview.Losses, .. foreignLosses],
+            Losses = [.. losses.Distinct(), .. foreignLosses],
             Failure = preview.Failure ?? skippedClusterNotes.FirstOrDefault(),
         };
     }

@@ -19,6 +19,9 @@ public sealed record AlertRoute(ImmutableArray<AlertReceiver> Receivers)
     /// <summary>The receivers that get an alert only if its series has certain labels.</summary>
     public ImmutableArray<AlertReceiver> ConditionalReceivers { get; init; } = [];
 
+    /// <summary>Each route that can notify a receiver.</summary>
+    public ImmutableArray<Notification> Notifications { get; init; } = [];
+
     /// <summary>The names of the series labels that decide among the <see cref="ConditionalReceivers"/> receivers.</summary>
     public ImmutableArray<string> DecidingLabels { get; init; } = [];
 
@@ -52,6 +55,7 @@ public sealed record AlertRoute(ImmutableArray<AlertReceiver> Receivers)
             [
                 .. routes.SelectMany(route => route.ConditionalReceivers).Except(routes.SelectMany(route => route.Receivers)),
             ],
+            Notifications = [.. routes.SelectMany(route => route.Notifications).Distinct()],
             DecidingLabels = [.. routes.SelectMany(route => route.DecidingLabels).Distinct()],
             IsDropped = routes.Any(route => route.IsDropped),
             ConditionsDigest = string.Concat(routes.Select(route => route.ConditionsDigest)),

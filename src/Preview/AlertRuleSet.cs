@@ -23,6 +23,14 @@ public sealed record AlertRuleSet(
     /// <summary>The monitors and rule manifests that the server loads now, in the same form.</summary>
     public IEnumerable<string> LoadedResources { get; init; } = [];
 
+    public bool HasThanosSidecar { get; init; }
+
+    /// <summary>True if rules elsewhere can read the server's samples.</summary>
+    public bool ExportsSamples { get; init; }
+
+    /// <summary>True if the server accepts remote write.</summary>
+    public bool ReceivesSamples { get; init; }
+
     /// <summary>True if the rules arrive together with targets whose series the server does not have yet.</summary>
     public bool ExpectsNewSeries { get; init; }
 
@@ -61,6 +69,9 @@ public sealed record AlertRule(string Name, ClusterKey? Resource, string Express
 
     /// <summary>True if the server restricts the rule to the series of its own namespace.</summary>
     public bool IsRestricted { get; init; }
+
+    /// <summary>True if the expression has no selector, such as <c>vector(1)</c>.</summary>
+    public bool ReadsNoSeries { get; init; }
 
     public required RuleEvaluation Evaluation { get; init; }
 

@@ -34,8 +34,11 @@ public sealed record RouteChange(IAlertRoutes? Before, IAlertRoutes? After, stri
 /// <summary>The routing tree of one configuration.</summary>
 public interface IAlertRoutes
 {
-    /// <summary>Two trees with the same digest route every alert in the same way.</summary>
+    /// <summary>Two trees with the same digest notify about every alert in the same way.</summary>
     string Digest { get; }
+
+    /// <summary>A digest of each template and template file.</summary>
+    IEnumerable<string> TemplateDigests { get; }
 
     /// <summary>The labels that the routes read.</summary>
     IReadOnlyList<string> Labels { get; }
@@ -43,6 +46,14 @@ public interface IAlertRoutes
     IReadOnlyList<InhibitionRule> Inhibitions { get; }
 
     AlertRoute Route(AlertLabels labels);
+
+    /// <summary>Renders the messages of an alert in both versions, and returns those that this version breaks.</summary>
+    Task<List<AlertLoss>> CompareMessagesAsync(
+        IAlertRoutes routesBefore,
+        SentAlert alertBefore,
+        SentAlert alertAfter,
+        CancellationToken cancellationToken
+    );
 }
 
 /// <summary>Reports that the result of relabeling is unknown.</summary>

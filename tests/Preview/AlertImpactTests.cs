@@ -11,8 +11,11 @@ public sealed class AlertImpactTests(ScrapedShop shop) : IClassFixture<ScrapedSh
     private const string LastRule = "  - {action: labeldrop, regex: zone}\n";
     private const string FirstRoute = "  - {receiver: switch";
     private const string InventoryTarget = "labels: {instance: a}}]";
+    private const string InventoryRule = InventoryTarget + "\n  relabel_configs: [{target_label: ";
     private const string CopyFails =
         "the job copy scrapes a target of the job inventory a second time, so a join fails on duplicate series";
+    private const string InvalidTimes =
+        "the job inventory gives a target an invalid __scrape_interval__ or __scrape_timeout__. The timeout must not exceed the interval";
     private const string ShopFails = "a target of the job shop exceeds";
 
     [Theory]
@@ -28,6 +31,11 @@ public sealed class AlertImpactTests(ScrapedShop shop) : IClassFixture<ScrapedSh
     [InlineData("job_name: shop", "job_name: store", "job=\"shop\"", "job=\"store\"")]
     [InlineData("(queue_depth)", "(queue_depth{job=\"shop\"}) * 2")]
     [InlineData("> 100", "> 200")]
+    [InlineData(
+        "{target_label: __address__",
+        "{action: drop, source_labels: [__meta_kubernetes_pod_container_init], regex: 'true'}, {target_label: __address__"
+    )]
+    [InlineData(InventoryTarget, InventoryRule + "__scrape_interval__, replacement: 2s}]")]
     [InlineData("  - {alert: Down, expr: 'up == 0', labels: {severity: critical}}\n", "")]
     [InlineData(FirstRoute, "  - {receiver: none, matchers: [team=search]}\n" + FirstRoute)]
     [InlineData(FirstRoute, "  - {receiver: chat, continue: true, matchers: [severity=critical]}\n" + FirstRoute)]
@@ -50,8 +58,8 @@ public sealed class AlertImpactTests(ScrapedShop shop) : IClassFixture<ScrapedSh
     [InlineData("Outage: Panics can no longer fire: the job shop drops panics_total", "debug_.*", "(debug|panics)_.*")]
     [InlineData("Outage: Backlog can no longer fire: the job shop drops queue_depth", "debug_.*", "(debug|queue)_.*")]
     [InlineData(
-        "Outage: Errors can no longer fire: the job shop drops requests_total|"
-            + "AtRisk: Busy would lose some series: the job shop drops requests_total",
+        "Outage: Errors can no longer fire: the job shop drops some series of requests_total|"
+            + "AtRisk: Busy would lose some series: the job shop drops some series of requests_total",
         LastRule,
         LastRule + "  - {action: drop, source_labels: [code], regex: 5..}\n"
     )]
@@ -130,6 +138,12 @@ public sealed class AlertImpactTests(ScrapedShop shop) : IClassFixture<ScrapedSh
         "code=\"500\"",
         "code=\"500\", instance=~\"a|c\""
     )]
+    [InlineData(
+        $"Outage: Backlog can no longer fire: {InvalidTimes}|AtRisk: InventoryMissing would start to fire: {InvalidTimes}|"
+            + $"AtRisk: Down would lose some series: {InvalidTimes}",
+        InventoryTarget,
+        InventoryRule + "__scrape_interval__, replacement: 500ms}]"
+    )]
     public async Task Lost_data_names_the_alerts_and_the_cause(string expected, params string[] edits) =>
         Assert.Equal(expected.Split('|'), await ListLossesAsync(edits));
 
@@ -143,7 +157,7 @@ public sealed class AlertImpactTests(ScrapedShop shop) : IClassFixture<ScrapedSh
     [InlineData("Outage: Busy, Panics would no longer notify any receiver: the routes change", "receiver: sales", "receiver: none")]
     [InlineData("AtRisk: Busy, Panics would no longer reach sales: the job shop changes the label \"team\"", "team: sales", "team: sale")]
     [InlineData(
-        "AtRisk: Errors, Down would lose a notification: pager loses a pagerduty integration, or has an error in its template",
+        "AtRisk: Errors, Down would lose a notification: pager loses a pagerduty integration",
         ", pagerduty_configs: [{routing_key: k}]",
         ""
     )]
@@ -169,11 +183,6 @@ public sealed class AlertImpactTests(ScrapedShop shop) : IClassFixture<ScrapedSh
     )]
     [InlineData("AtRisk: Heartbeat would no longer reach switch: the rule's name or labels change", "alert: Watchdog", "alert: Heartbeat")]
     [InlineData(
-        "Outage: Backlog, BackupLate, InventoryMissing would no longer notify any receiver: the routes change",
-        "title: Alert",
-        "title: '{{ .Status'"
-    )]
-    [InlineData(
         "AtRisk: Watchdog would be inhibited: an inhibition rule has no \"equal\", so any Down suppresses them",
         "inhibit_rules: []",
         "inhibit_rules: [{source_match: {alertname: Down}, target_match: {severity: none}}]"
@@ -190,8 +199,7 @@ public sealed class AlertImpactTests(ScrapedShop shop) : IClassFixture<ScrapedSh
         "  - {action: drop, source_labels: [zone], regex: west}\n  - {action: drop,"
     )]
     [InlineData("Watchdog", "http://switch", "http://other")]
-    [InlineData("Backlog, BackupLate, InventoryMissing", "title: Alert", "title: '{{ template \"slack.titel\" . }}'")]
-    [InlineData("Backlog, BackupLate, InventoryMissing", "title: Alert", "fields: [{title: a, value: '{{ .Annotations.summary }}'}]")]
+    [InlineData("Backlog, InventoryMissing, Down", InventoryTarget, InventoryRule + "__scrape_native_histograms__, replacement: 'true'}]")]
     public async Task Change_that_only_a_request_can_test_names_the_alerts_at_stake(string expected, params string[] edits)
     {
         var losses = (await shop.PreviewAsync(edits)).Losses;
@@ -202,7 +210,7 @@ public sealed class AlertImpactTests(ScrapedShop shop) : IClassFixture<ScrapedSh
 
     [Theory]
     [InlineData(
-        "AtRisk: Extra may no longer fire: the job shop drops unread_total",
+        "AtRisk: Extra may no longer fire: the job shop drops some series of unread_total",
         "unread_total{status=~\"5..\"}",
         LastRule,
         LastRule + @"  - {action: drop, source_labels: [status], regex: '5\d\d'}" + "\n"
@@ -237,6 +245,12 @@ public sealed class AlertImpactTests(ScrapedShop shop) : IClassFixture<ScrapedSh
         "messages",
         "- {job_name: serviceMonitor/shop/broker/1",
         "# "
+    )]
+    [InlineData(
+        "Outage: Extra can no longer fire: the job inventory drops scrape_errors_total",
+        "scrape_errors_total > 0",
+        InventoryTarget,
+        InventoryTarget + "\n  metric_relabel_configs: [{action: drop, source_labels: [__name__], regex: scrape_.*}]"
     )]
     public async Task Alert_of_another_shape_is_followed_too(string expected, string expression, params string[] edits)
     {

@@ -268,6 +268,8 @@ public sealed class RuleChangeTests : IAsyncLifetime
     {
         public string Digest => "team";
 
+        public IEnumerable<string> TemplateDigests => [];
+
         public IReadOnlyList<string> Labels => ["team"];
 
         public IReadOnlyList<InhibitionRule> Inhibitions => [];
@@ -276,6 +278,13 @@ public sealed class RuleChangeTests : IAsyncLifetime
             labels.IsUnknown("team")
                 ? new AlertRoute([]) { ConditionalReceivers = [Create("db"), Create("chat")], DecidingLabels = ["team"] }
                 : new AlertRoute([Create(labels.KnownValues.GetValueOrDefault("team", "chat"))]);
+
+        public Task<List<AlertLoss>> CompareMessagesAsync(
+            IAlertRoutes routesBefore,
+            SentAlert alertBefore,
+            SentAlert alertAfter,
+            CancellationToken cancellationToken
+        ) => Task.FromResult<List<AlertLoss>>([]);
 
         private static AlertReceiver Create(string name) => new(name, Integrations: $"webhook:{name}");
     }

@@ -35,6 +35,10 @@ public sealed class ScrapedShop : IAsyncDisposable
           metric_relabel_configs: [{action: drop, source_labels: [__name__], regex: nothing}]
         - {job_name: serviceMonitor/shop/broker/0, metrics_path: /unused, static_configs: [{targets: [EXPORTER], labels: {job: broker}}]}
         - {job_name: serviceMonitor/shop/broker/1, metrics_path: /detailed, static_configs: [{targets: [EXPORTER], labels: {job: broker}}]}
+        - job_name: pods
+          metrics_path: /pods
+          file_sd_configs: [{files: [FOLDER/pods.yaml]}]
+          relabel_configs: [{target_label: __address__, replacement: EXPORTER}]
         - {job_name: unused, metrics_path: /unused, static_configs: [{targets: [EXPORTER]}]}
 
         """;
@@ -74,6 +78,12 @@ public sealed class ScrapedShop : IAsyncDisposable
 
         """;
 
+    /// <summary>Two containers that Prometheus merges into one target.</summary>
+    private const string Containers = """
+        - {targets: ['pod:80'], labels: {__meta_kubernetes_pod_container_name: app, __meta_kubernetes_pod_container_init: 'false'}}
+        - {targets: [pod], labels: {__meta_kubernetes_pod_container_name: setup, __meta_kubernetes_pod_container_init: 'true'}}
+        """;
+
     private static readonly Dictionary<string, string> MetricsByPath = new()
     {
         ["/shop"] = """
@@ -85,9 +95,10 @@ public sealed class ScrapedShop : IAsyncDisposable
             debug_a 1
             debug_b 1
             """,
-        ["/inventory"] = """stock_info{owner="ops"} 1""",
+        ["/inventory"] = "stock_info{owner=\"ops\"} 1\nscrape_errors_total 0",
         ["/gateway"] = """backup_seconds{job="backup",instance=""} 1""",
         ["/detailed"] = "messages 1",
+        ["/pods"] = "workers 1",
         ["/unused"] = "other_total 1",
     };
 
@@ -106,22 +117,24 @@ public sealed class ScrapedShop : IAsyncDisposable
     }
 
     /// <param name="edits">Pairs of an old and a new text, which apply to the jobs, the rules and the routes.</param>
-    /// <param name="baseline">Edits of the rules and routes that precede the change.</param>
+    /// <param name="baseline">Edits that precede the change. The server does not load them.</param>
     /// <param name="readsAll">True to include the old samples of the job <c>batch</c>, which has no target now.</param>
     public async Task<AlertPreview> PreviewAsync(string[] edits, string[]? baseline = null, int maxQueries = 60, bool readsAll = false)
     {
         static string Apply(string[] pairs, string text) =>
             pairs.Chunk(2).Aggregate(text, (result, edit) => result.Replace(edit[0], edit[1], StringComparison.Ordinal));
         static AlertRuleSet ParseRules(string text) => RemotePreview.Parse(text, resource: new("prometheusrule", "shop", "alerts"));
-        var (rules, routing) = (Apply(baseline ?? [], Rules), Apply(baseline ?? [], Routes));
+        var (jobs, rules, routing) = (Apply(baseline ?? [], Jobs), Apply(baseline ?? [], Rules), Apply(baseline ?? [], Routes));
         string Edit(string text) => Apply(edits, text);
-        string Render(string jobs) => ConfigWriter.Write((ConfigMapping)ConfigParser.Parse(AddAddress(jobs))!);
-        static RoutingTree? ParseRoutes(string text) => RoutingTree.Create(RouteNode.ReadRoot(ConfigParser.Parse(text)));
+        string Render(string text) => ConfigWriter.Write((ConfigMapping)ConfigParser.Parse(AddAddress(text))!);
+        var amtool = Path.Combine(Binaries.Folder, "alertmanager", Binaries.Alertmanager(Binaries.Newest), "amtool");
+        RoutingTree? ParseRoutes(string text) =>
+            RoutingTree.Create(RouteNode.ReadRoot(ConfigParser.Parse(text)), new(amtool, [], TimeProvider.System) { HasAllFiles = true });
 
-        Assert.All(edits.Chunk(2), edit => Assert.Contains(edit[0], Jobs + rules + routing, StringComparison.Ordinal));
+        Assert.All(edits.Chunk(2), edit => Assert.Contains(edit[0], jobs + rules + routing, StringComparison.Ordinal));
         await _start.Value;
         using var server = new RemoteServer(new HttpClient { BaseAddress = new(_prometheus!.Url) }, "prometheus");
-        var tracer = new AlertTracer(server, (_, selector) => selector, () => new([Render(Jobs)], [Render(Edit(Jobs))]));
+        var tracer = new AlertTracer(server, (_, selector) => selector, () => new([Render(jobs)], [Render(Edit(jobs))]));
         var rulesAfter = ParseRules(Edit(rules)) with { ExpectsNewSeries = tracer.AddsTargets };
         var change = new RuleChange(null, ParseRules(rules), rulesAfter, new RuleReplayer(server, (_, text) => text), tracer);
         var routes = new RouteChange(ParseRoutes(routing), ParseRoutes(Edit(routing)), "the routes are unknown");
@@ -144,7 +157,9 @@ public sealed class ScrapedShop : IAsyncDisposable
         _folder.Delete(recursive: true);
     }
 
-    private string AddAddress(string jobs) => jobs.Replace("EXPORTER", $"'127.0.0.1:{_exporter!.Port}'", StringComparison.Ordinal);
+    private string AddAddress(string jobs) =>
+        jobs.Replace("EXPORTER", $"'127.0.0.1:{_exporter!.Port}'", StringComparison.Ordinal)
+            .Replace("FOLDER", _folder.FullName, StringComparison.Ordinal);
 
     private async Task StartAsync()
     {
@@ -155,6 +170,7 @@ public sealed class ScrapedShop : IAsyncDisposable
             return context.Response.WriteAsync($"{MetricsByPath[context.Request.Path!]}\n", context.RequestAborted);
         });
         await File.WriteAllTextAsync($"{_folder}/rules.yaml", Rules, cancellationToken);
+        await File.WriteAllTextAsync($"{_folder}/pods.yaml", Containers, cancellationToken);
         var configuration = $"{AddAddress(Jobs)}rule_files: [{_folder}/rules.yaml]";
         _prometheus = await BackfilledPrometheus.StartAsync(
             Binaries.FindLatest("prometheus"),
@@ -165,7 +181,7 @@ public sealed class ScrapedShop : IAsyncDisposable
 
         using var http = new HttpClient();
         const string IsReady =
-            "count(up == 1) == 6 and count(messages) and count(other_total) == 2 "
+            "count(up == 1) == 7 and count(messages) and count(other_total) == 2 "
             + "and count(ALERTS{alertname='Errors'}) == 2 and count(instance:queue:sum) == 2 unless count(ALERTS{alertname=~'Down|Inv.*'})";
         await Eventually.ReturnsAsync(
             () =>

@@ -72,7 +72,7 @@ public sealed class AlertmanagerDomain : ServerDomain<AlertmanagerDesired, Alert
     )
     {
         var (_, live) = await ObserveProposalAsync(manifest, objects, cancellationToken);
-        return LiveRoutes.ReadRouterState(live);
+        return LiveRoutes.ReadRouterState(live, _amtool.FindProgram(((AlertmanagerManifest)manifest).Version), Services.Time);
     }
 
     public Task<bool> ReceivesAsync(ClusterManifest manifest, AlertDestination destination, CancellationToken cancellationToken) =>

@@ -105,14 +105,27 @@ public static partial class ConfigurationTool
         CancellationToken cancellationToken
     )
     {
+        var (isDone, error, _) = await RunAsync(program, texts, files => [.. command, .. files], limits, cancellationToken);
+        return (isDone, error);
+    }
+
+    /// <summary>Runs a program on some files, with the same limits as a validation.</summary>
+    /// <param name="createArguments">Receives the path of each text's file.</param>
+    public static async Task<ToolRun> RunAsync(
+        string program,
+        IReadOnlyList<string> texts,
+        Func<string[], string[]> createArguments,
+        ParsingLimits limits,
+        CancellationToken cancellationToken
+    )
+    {
         try
         {
-            var (isDone, error, _) = await QueueRunAsync(program, texts, command, limits, cancellationToken);
-            return (isDone, error);
+            return await QueueRunAsync(program, texts, createArguments, limits, cancellationToken);
         }
         catch (Win32Exception error)
         {
-            return (IsDone: false, DescribeStartError(program, error));
+            return new(IsDone: false, DescribeStartError(program, error));
         }
     }
 
@@ -128,12 +141,12 @@ public static partial class ConfigurationTool
         string[] command,
         ParsingLimits limits,
         CancellationToken cancellationToken
-    ) => (await QueueRunAsync(program, [text], command, limits, cancellationToken)).Output;
+    ) => (await QueueRunAsync(program, [text], files => [.. command, .. files], limits, cancellationToken)).Output;
 
-    private static async Task<RunResult> QueueRunAsync(
+    private static async Task<ToolRun> QueueRunAsync(
         string program,
         IReadOnlyList<string> texts,
-        string[] command,
+        Func<string[], string[]> createArguments,
         ParsingLimits limits,
         CancellationToken cancellationToken
     )
@@ -144,8 +157,12 @@ public static partial class ConfigurationTool
             return new(IsDone: true, $"the configuration is too large to validate. Reduce its size to {MaxTextBytes >> 20} MiB or less");
         }
 
-        Task<RunResult> RunInGlobalQueueAsync() =>
-            RunThrottledAsync(GlobalQueue, () => RunToolAsync(program, texts, command, limits, cancellationToken), cancellationToken);
+        Task<ToolRun> RunInGlobalQueueAsync() =>
+            RunThrottledAsync(
+                GlobalQueue,
+                () => RunToolAsync(program, texts, createArguments, limits, cancellationToken),
+                cancellationToken
+            );
 
         var accountQueue = QueuesByAccount.GetOrAdd(Impersonation.Account ?? "", _ => new(MaxConcurrentRuns));
         return await RunThrottledAsync(accountQueue, RunInGlobalQueueAsync, cancellationToken);
@@ -164,10 +181,10 @@ public static partial class ConfigurationTool
         }
     }
 
-    private static async Task<RunResult> RunToolAsync(
+    private static async Task<ToolRun> RunToolAsync(
         string program,
         IReadOnlyList<string> texts,
-        string[] command,
+        Func<string[], string[]> createArguments,
         ParsingLimits limits,
         CancellationToken cancellationToken
     )
@@ -183,7 +200,7 @@ public static partial class ConfigurationTool
                 await File.WriteAllTextAsync(file, text, cancellationToken);
             }
 
-            var toolCommand = CreateCommand(program, [.. command, .. files], limits);
+            var toolCommand = CreateCommand(program, createArguments(files), limits);
             var exit = await RunWithinSharedMemoryAsync(toolCommand, limits.Memory, cancellationToken);
             return ClassifyExit(exit, toolName, files, limits);
         }
@@ -239,7 +256,7 @@ public static partial class ConfigurationTool
         return await RunThrottledAsync(RestartQueue, WaitForMemoryAndRunAgainAsync, cancellationToken);
     }
 
-    private static RunResult ClassifyExit(ChildExit exit, string toolName, string[] files, ParsingLimits limits) =>
+    private static ToolRun ClassifyExit(ChildExit exit, string toolName, string[] files, ParsingLimits limits) =>
         exit switch
         {
             { ExceededLimit: ChildLimit.CpuTime } => new(
@@ -287,7 +304,7 @@ public static partial class ConfigurationTool
 
     [GeneratedRegex("^[0-9]{4}/[0-9]{2}/[0-9]{2} .*(?:\\n\\t.*)*", RegexOptions.Multiline | RegexOptions.CultureInvariant)]
     private static partial Regex LogLineRegex();
-
-    /// <param name="Output">The standard output of a successful run, or null if the run failed.</param>
-    private sealed record RunResult(bool IsDone, string? Error, string? Output = null);
 }
+
+/// <param name="Output">The standard output of a successful run, or null if the run failed.</param>
+public sealed record ToolRun(bool IsDone, string? Error, string? Output = null);

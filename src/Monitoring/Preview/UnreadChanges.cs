@@ -114,7 +114,11 @@ public sealed class UnreadChanges
             return mayHoldRules ? $"the preview cannot read submodules, symbolic links, or binary and very large files. {Fix}" : null;
         }
 
-        if (ValueEdits.UpdateOnlyImages(fileVersions) || MovesWithItsBuild(fileVersions))
+        if (
+            fileVersions.TrueForAll(_readerReport.ComparedFiles.Contains)
+            || ValueEdits.UpdateOnlyImages(fileVersions)
+            || MovesWithItsBuild(fileVersions)
+        )
         {
             return null;
         }

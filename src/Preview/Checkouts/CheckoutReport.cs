@@ -48,13 +48,16 @@ public sealed class CheckoutReport
     /// <summary>The compared values, so that no other change goes unnoticed. Those of an embedded file belong to the outer file.</summary>
     public HashSet<(CheckoutFile File, YamlNode Node)> ComparedNodes { get; private init; } = [];
 
+    /// <summary>The compared files that are not YAML.</summary>
+    public HashSet<CheckoutFile> ComparedFiles { get; private init; } = [];
+
     /// <summary>The kinds of the compared manifests that each file defines or patches.</summary>
     public HashSet<(CheckoutFile File, string Kind)> ComparedKinds { get; private init; } = [];
 
     /// <summary>Why rules or routes in a file were skipped, as a clause.</summary>
     public Dictionary<CheckoutFile, string> SkipReasons { get; private init; } = [];
 
-    public bool HasComparedNodes(CheckoutFile file) => ComparedNodes.Any(compared => compared.File == file);
+    public bool HasComparedNodes(CheckoutFile file) => ComparedFiles.Contains(file) || ComparedNodes.Any(compared => compared.File == file);
 
     public bool HasComparedKinds(CheckoutFile file) => ComparedKinds.Any(compared => compared.File == file);
 
@@ -76,6 +79,7 @@ public sealed class CheckoutReport
             Implausible = [.. Implausible, .. other.Implausible],
             IgnoredPaths = [.. IgnoredPaths, .. other.IgnoredPaths],
             ComparedNodes = [.. ComparedNodes, .. other.ComparedNodes],
+            ComparedFiles = [.. ComparedFiles, .. other.ComparedFiles],
             ComparedKinds = [.. ComparedKinds, .. other.ComparedKinds],
             SkipReasons = SkipReasons.UnionBy(other.SkipReasons, skipped => skipped.Key).ToDictionary(),
         };

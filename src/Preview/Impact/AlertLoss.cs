@@ -11,6 +11,9 @@ public sealed record AlertLoss(AlertLossKind Kind, string Harm, string Cause)
     /// <inheritdoc cref="RulePreview.Alert"/>
     public string Alert { get; init; } = "";
 
+    /// <summary>The series that other servers lose, if the loss concerns their alerts and the metrics are known.</summary>
+    public LostExport? Export { get; init; }
+
     public static AlertLoss CannotFire(string cause) => new(AlertLossKind.Outage, "can no longer fire", cause);
 
     public static AlertLoss MayNotFire(string cause) => new(AlertLossKind.Undecided, "can still fire", cause);

@@ -82,12 +82,36 @@ internal sealed class DeliveryCheck
             }
 
             losses.AddRange(routeLosses.Select(loss => loss.Kind == AlertLossKind.Outage && stillNotifies ? ToPartialLoss(loss) : loss));
+            losses.AddRange(TimingComparison.FindDelays(route.Before, route.After));
             losses.AddRange(FindUnverifiableChange(alert, route, cause) is { } change ? [AlertLoss.MayNotNotify(change)] : []);
         }
 
-        var isDecided = losses.Exists(loss => loss.Kind != AlertLossKind.Undecided);
-        losses.RemoveAll(loss => isDecided && loss.Kind == AlertLossKind.Undecided);
-        return ([.. routes.DistinctBy(route => (Describe(route.Before), Describe(route.After)))], losses);
+        return (routes, losses);
+    }
+
+    /// <summary>Renders the messages of one alert for each combination of receivers.</summary>
+    /// <param name="alerts">Null if only the rule's own labels are known.</param>
+    public async Task<List<AlertLoss>> CompareMessagesAsync(RulePair pair, List<AlertInstance>? alerts, CancellationToken cancellationToken)
+    {
+        var losses = new List<AlertLoss>();
+        var candidates = MayReroute(pair) || pair.IsChanged ? alerts ?? [new(pair.PreviousRule!.Labels, pair.Rule!.Labels)] : [];
+        foreach (var alert in candidates.DistinctBy(candidate => Describe(After.Route(candidate.After))))
+        {
+            foreach (var hop in After.Hops)
+            {
+                var formerHop = Before.Hops.FirstOrDefault(candidate => candidate.Delivery.Destination == hop.Delivery.Destination);
+                if (
+                    (formerHop?.Routes, formerHop?.Send(alert.Before, out _), hop.Routes, hop.Send(alert.After, out _)) is
+                    ({ } oldRoutes, { } oldLabels, { } newRoutes, { } newLabels)
+                )
+                {
+                    var (oldAlert, newAlert) = (new SentAlert(pair.PreviousRule!, oldLabels), new SentAlert(pair.Rule!, newLabels));
+                    losses.AddRange(await newRoutes.CompareMessagesAsync(oldRoutes, oldAlert, newAlert, cancellationToken));
+                }
+            }
+        }
+
+        return losses;
     }
 
     /// <summary>Finds the server settings that harm an alert whatever its route is.</summary>
@@ -159,7 +183,8 @@ internal sealed class DeliveryCheck
         var hasUnknownRelabeling = Before
             .Hops.Concat(After.Hops)
             .Any(hop => hop.Send(pair.Rule!.Labels, out var error) is null && error is not null);
-        return (isConditional && !isSame) || relabelsUnknownLabels || hasUnknownRelabeling;
+        var mayBeLate = TimingComparison.FindDelays(before, after).Any(loss => loss.Kind == AlertLossKind.Undecided);
+        return (isConditional && !isSame) || mayBeLate || relabelsUnknownLabels || hasUnknownRelabeling;
     }
 
     private bool HasUnknownSourceLabel(AlertLabels labels) =>
@@ -168,5 +193,5 @@ internal sealed class DeliveryCheck
     private static string ListSentLabels(AlertPath path, AlertLabels labels, IEnumerable<InhibitionRule> inhibitions) =>
         string.Join('\n', path.Hops.Select(hop => hop.Send(labels, out _)?.ToKey(inhibitions.SelectMany(rule => rule.Labels))));
 
-    private static string Describe(AlertRoute route) => PreviewMessages.DescribeRoute(route, maxNames: int.MaxValue);
+    public static string Describe(AlertRoute route) => PreviewMessages.DescribeRoute(route, maxNames: int.MaxValue);
 }

@@ -28,10 +28,11 @@ internal sealed class ImpactAnalysis(
         );
         foreach (var server in servers)
         {
+            var heartbeats = new HeartbeatCheck(server.Change, server.Delivery, budget);
             foreach (var pair in server.Change.Pairs.Where(pair => pair.IsKept))
             {
                 cancellationToken.ThrowIfCancellationRequested();
-                CompareDeliveries(server, pair, inhibitions);
+                await CompareDeliveriesAsync(server, pair, inhibitions, heartbeats, cancellationToken);
             }
         }
 
@@ -71,6 +72,13 @@ internal sealed class ImpactAnalysis(
         var routedRules = change
             .Pairs.Where(pair => pair.RestartsPendingPeriod || (pair.IsKept && delivery.MayReroute(pair) && delivery.NeedsSeries(pair)))
             .ToHashSet();
+        foreach (var pair in change.Pairs.Where(pair => pair.IsKept && !routedRules.Contains(pair)))
+        {
+            // The series show which receivers get a broken message.
+            var messageLosses = await delivery.CompareMessagesAsync(pair, alerts: null, cancellationToken);
+            routedRules.UnionWith(messageLosses.Exists(loss => loss.Kind == AlertLossKind.Undecided) ? [pair] : []);
+        }
+
         var request = new TraceRequest(change, routedRules, delivery.RoutedLabels, unselected)
         {
             NeedsFiringAlerts = change.Pairs.Any(pair => pair.IsKept && delivery.MayRelabel(pair)),
@@ -80,7 +88,13 @@ internal sealed class ImpactAnalysis(
         return new(change, delivery, routedRules, trace);
     }
 
-    private void CompareDeliveries(TracedServer server, RulePair pair, InhibitionCheck inhibitions)
+    private async Task CompareDeliveriesAsync(
+        TracedServer server,
+        RulePair pair,
+        InhibitionCheck inhibitions,
+        HeartbeatCheck heartbeats,
+        CancellationToken cancellationToken
+    )
     {
         var (change, delivery, routedRules, trace) = server;
         var tracedAlerts = trace.Instances.GetValueOrDefault(pair);
@@ -93,13 +107,18 @@ internal sealed class ImpactAnalysis(
 
         List<AlertInstance> alerts = tracedAlerts ?? (delivery.MayReroute(pair) ? [new(pair.PreviousRule!.Labels, pair.Rule!.Labels)] : []);
         var (routes, losses) = delivery.Compare(pair, alerts, trace.Failure?.Reason);
-        _routes.AddRange(routes.Select(route => (pair, route)));
+        var distinctRoutes = routes.DistinctBy(route => (DeliveryCheck.Describe(route.Before), DeliveryCheck.Describe(route.After)));
+        _routes.AddRange(distinctRoutes.Select(route => (pair, route)));
         if (losses.Count == 0 && tracedAlerts is not null)
         {
             var notifyingAlerts = tracedAlerts.Where(alert => !delivery.Before.Route(alert.Before).IsUndelivered);
             losses.AddRange(notifyingAlerts.Select(alert => inhibitions.FindLoss(delivery, alert)).OfType<AlertLoss>().Take(1));
         }
 
+        losses.AddRange(await heartbeats.FindLossesAsync(pair, routes, cancellationToken));
+        losses.AddRange(await delivery.CompareMessagesAsync(pair, trace.Instances.GetValueOrDefault(pair), cancellationToken));
+        var isDecided = losses.Exists(loss => loss.Kind != AlertLossKind.Undecided);
+        losses.RemoveAll(loss => isDecided && loss.Kind == AlertLossKind.Undecided);
         if (
             pair.RestartsPendingPeriod
             && trace.Firing.Exists(alert => pair.PreviousRule!.MayHaveFired(alert) && !delivery.Before.Route(alert).IsUndelivered)

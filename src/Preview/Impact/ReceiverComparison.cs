@@ -30,8 +30,9 @@ internal static class ReceiverComparison
 
         var after = routes.After!.Route(AlertLabels.Any);
         var addsInhibition = routes.After.Inhibitions.ExceptBy(routes.Before.Inhibitions.Select(rule => rule.Key), rule => rule.Key).Any();
-        var losses = Compare(before, after, "the routes change").ToList();
-        if (losses.Count == 0 && (addsInhibition || before.ConditionsDigest != after.ConditionsDigest))
+        var losses = Compare(before, after, "the routes change").Concat(TimingComparison.FindDelays(before, after)).ToList();
+        var changesMessages = routes.After.TemplateDigests.Except(routes.Before.TemplateDigests).Any();
+        if (losses.Count == 0 && (addsInhibition || changesMessages || before.ConditionsDigest != after.ConditionsDigest))
         {
             losses.Add(AlertLoss.MayNotNotify("their rules are not in these manifests"));
         }
@@ -70,9 +71,9 @@ internal static class ReceiverComparison
             [var namesake, ..] when CountOfType(namesake) < CountOfType(receiver) => new(
                 AlertLossKind.AtRisk,
                 "would lose a notification",
-                $"{receiver.Name} loses a {type} integration, or has an error in its template"
+                $"{receiver.Name} loses a {type} integration"
             ),
-            _ => AlertLoss.MayNotNotify($"the {type} address, credentials or templates of {receiver.Name} change"),
+            _ => AlertLoss.MayNotNotify($"the {type} address, credentials or options of {receiver.Name} change"),
         };
     }
 

@@ -44,6 +44,9 @@ public sealed class AmtoolCheck : IDisposable
     public AlertmanagerVersion? FindToolVersion(AlertmanagerVersion version) =>
         _versions.Length == 0 ? null : _versions.Where(candidate => candidate >= version).DefaultIfEmpty(_versions[^1]).First();
 
+    /// <summary>Returns the path of the amtool for an Alertmanager version, or null if amtool is not installed.</summary>
+    public string? FindProgram(AlertmanagerVersion version) => FindToolVersion(version) is { } toolVersion ? GetPath(toolVersion) : null;
+
     /// <returns>The result, with secrets masked. It does not cover template files.</returns>
     public async Task<ToolResult> ValidateAsync(AlertmanagerVersion version, string text, CancellationToken cancellationToken)
     {
@@ -90,10 +93,12 @@ public sealed class AmtoolCheck : IDisposable
     )
     {
         const string FailureSummary = "amtool: error: failed to validate 1 file(s)";
-        var program = _standalonePath ?? Path.Combine(_folder, $"{toolVersion}", "amtool");
+        var program = GetPath(toolVersion);
         var (hasFinished, output) = await ConfigurationTool.ValidateAsync(program, [text], ["check-config"], Limits, cancellationToken);
         return (hasFinished, output?.Replace(FailureSummary, "", StringComparison.Ordinal).Trim());
     }
+
+    private string GetPath(AlertmanagerVersion toolVersion) => _standalonePath ?? Path.Combine(_folder, $"{toolVersion}", "amtool");
 
     private static int CompareMinorReleases(AlertmanagerVersion left, AlertmanagerVersion right) =>
         (left.Major, left.Minor).CompareTo((right.Major, right.Minor));

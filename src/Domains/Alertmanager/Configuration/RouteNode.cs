@@ -3,7 +3,7 @@ using static GitOpsOperator.Domains.Alertmanager.Configuration.RouteTargets;
 
 namespace GitOpsOperator.Domains.Alertmanager.Configuration;
 
-/// <summary>A route with only the fields that select receivers. It contains none of the configuration's credentials.</summary>
+/// <summary>A route with only the fields that select receivers, and that decide when and what they are sent.</summary>
 /// <param name="Receiver">The route's own receiver, or the receiver that it inherits.</param>
 internal sealed record RouteNode(
     AlertReceiver Receiver,
@@ -18,6 +18,13 @@ internal sealed record RouteNode(
     /// <summary>The configuration's inhibition rules. Only the root route has them.</summary>
     public IReadOnlyList<InhibitionRule> Inhibitions { get; init; } = [];
 
+    /// <summary>The entries of the configuration's section <c>templates</c>. Only the root route has them.</summary>
+    public IReadOnlyList<string> TemplatePatterns { get; init; } = [];
+
+    public required RouteTimes Times { get; init; }
+
+    public required ImmutableArray<Integration> Integrations { get; init; }
+
     public IEnumerable<RouteNode> SelfAndDescendants => Routes.SelectMany(route => route.SelfAndDescendants).Prepend(this);
 
     /// <summary>Returns the root route of a configuration, or null if the configuration has no route.</summary>
@@ -26,7 +33,11 @@ internal sealed record RouteNode(
         if (configuration is ConfigMapping root && root["route"] is ConfigMapping route)
         {
             var tree = ReadRouteTree(route, inheritedReceiverName: "", new(root));
-            return tree with { Inhibitions = [.. ListItems(root, "inhibit_rules").Select(ReadInhibition)] };
+            return tree with
+            {
+                Inhibitions = [.. ListItems(root, "inhibit_rules").Select(ReadInhibition)],
+                TemplatePatterns = [.. ListTexts(root, "templates")],
+            };
         }
 
         return null;
@@ -49,7 +60,11 @@ internal sealed record RouteNode(
             Matchers: [.. RouteMatcher.ReadAll(route)],
             Continues: TrueValues.Contains(GetText(route, "continue")),
             Routes: [.. childRoutes]
-        );
+        )
+        {
+            Times = RouteTimes.Read(route),
+            Integrations = targets.ReadIntegrations(receiverName),
+        };
     }
 
     private static string GetText(ConfigMapping parent, string key) => (parent[key] as ConfigScalar)?.Text ?? "";

@@ -36,6 +36,8 @@ internal sealed class CheckoutRoutes(string imageFolder) : ICheckoutReader<Route
         var amtoolPath = ConfigurationTool.FindProgram("amtool", parsed.GetValue(_amtoolOption), imageFolder);
         var comparison = new RoutingComparison(checkout, report);
         await comparison.ReportAndValidateChangesAsync(new RoutingValidation(checkout, report, amtoolPath), cancellationToken);
+        var templates = new CheckoutTemplates(checkout, report, amtoolPath);
+        templates.ReportAsNotPreviewed(comparison.TemplatePatterns);
         if (checkout.IsOffline)
         {
             return (CreateUnknownRoutes("receivers are unknown, because --validate-only is set"), report);
@@ -55,8 +57,9 @@ internal sealed class CheckoutRoutes(string imageFolder) : ICheckoutReader<Route
 
         var (baseRootBefore, baseRootAfter) = comparison.SelectBaseRoutesAndAddNotes(liveRoot);
         var merger = new RouteMerger(checkout, report, liveRoot);
-        var routesBefore = RoutingTree.Create(merger.Merge(baseRootBefore, isAfterChange: false));
-        var routesAfter = RoutingTree.Create(merger.Merge(baseRootAfter, isAfterChange: true));
+        var (rendererBefore, rendererAfter) = templates.CreateRenderersAndMarkCompared(baseRootBefore, baseRootAfter);
+        var routesBefore = RoutingTree.Create(merger.Merge(baseRootBefore, isAfterChange: false), rendererBefore);
+        var routesAfter = RoutingTree.Create(merger.Merge(baseRootAfter, isAfterChange: true), rendererAfter);
         report.ChangesRoutes |= routesBefore?.Digest != routesAfter?.Digest;
         return (new(routesBefore, routesAfter, "receivers are unknown without the routes. Set --alertmanager-url"), report);
     }

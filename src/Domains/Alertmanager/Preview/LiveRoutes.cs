@@ -1,4 +1,5 @@
 using System.Net;
+using GitOpsOperator.Domains.Alertmanager.Assembling;
 using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Drift.Owners;
 using GitOpsOperator.Reconcile.Objects.Writing;
@@ -12,21 +13,11 @@ namespace GitOpsOperator.Domains.Alertmanager.Preview;
 internal sealed class LiveRoutes(IKubernetes client, KubernetesView view)
 {
     /// <summary>Returns the routes that the operator would publish, or null if the manifests produce no configuration.</summary>
-    public static RouteNode? ReadProposedRootRoute(AlertmanagerLive live)
-    {
-        // If the base configuration disappears, the operator keeps the last known good one instead of publishing the default.
-        var rendered = live.Rendered;
-        var hasUsableBase = rendered is { Files: not null, MissingBase: null };
-        if (hasUsableBase)
-        {
-            return ParseRootRoute(rendered.Files);
-        }
+    public static RouteNode? ReadProposedRootRoute(AlertmanagerLive live) => ParseRootRoute(SelectProposedFiles(live.Rendered));
 
-        return ParseRootRoute(rendered.Fallback ?? rendered.Files);
-    }
-
-    public static AlertRouterState ReadRouterState(AlertmanagerLive live) =>
-        new(RoutingTree.Create(ReadProposedRootRoute(live)), RoutingTree.Create(ParseRootRoute(live.Confirmed)));
+    /// <param name="amtoolPath">Null if the program is not installed.</param>
+    public static AlertRouterState ReadRouterState(AlertmanagerLive live, string? amtoolPath, TimeProvider time) =>
+        new(CreateTree(SelectProposedFiles(live.Rendered), amtoolPath, time), CreateTree(live.Confirmed, amtoolPath, time));
 
     /// <summary>Returns true if a Service selects the Alertmanager's pods. Helm charts create their own Services.</summary>
     /// <exception cref="KubernetesCallException">The API server refused to return the Service.</exception>
@@ -79,6 +70,33 @@ internal sealed class LiveRoutes(IKubernetes client, KubernetesView view)
             .Spec["podMetadata"]["labels"]
             .Fields.Select(label => KeyValuePair.Create(label.Key, label.Value.Text ?? ""));
         return manifestLabels.Concat([new(ObjectLabels.Application, "alertmanager"), new("alertmanager", manifest.Key.Name)]);
+    }
+
+    /// <summary>If the base configuration disappears, the operator keeps the last known good one instead of the default.</summary>
+    private static ConfigurationFiles? SelectProposedFiles(RenderedConfiguration rendered) =>
+        rendered is { Files: not null, MissingBase: null } ? rendered.Files : rendered.Fallback ?? rendered.Files;
+
+    private static RoutingTree? CreateTree(ConfigurationFiles? files, string? amtoolPath, TimeProvider time)
+    {
+        if (ParseRootRoute(files) is not { } root)
+        {
+            return null;
+        }
+
+        var availableFiles = files!
+            .OtherFiles.Select(file => (Path: $"{ConfigurationFiles.Folder}/{file.Key}", Text: file.Value))
+            .Concat(files.Templates.Select(template => (template.Path, template.Text)))
+            .ToList();
+        var patterns = root.TemplatePatterns.Select(text => new TemplatePattern(text)).ToList();
+        var templateFiles =
+            from pattern in patterns
+            from file in availableFiles
+            where pattern.Matches(file.Path)
+            select new TemplateFile(Path.GetFileName(file.Path), file.Text);
+        var hasAllFiles = patterns.TrueForAll(pattern =>
+            pattern.CanMatchBelow(ConfigurationFiles.Folder) || availableFiles.Exists(file => pattern.Matches(file.Path))
+        );
+        return new(root, new(amtoolPath, [.. templateFiles], time) { HasAllFiles = hasAllFiles });
     }
 
     private static RouteNode? ParseRootRoute(ConfigurationFiles? files)

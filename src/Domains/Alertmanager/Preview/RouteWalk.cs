@@ -9,15 +9,20 @@ namespace GitOpsOperator.Domains.Alertmanager.Preview;
 internal sealed class RouteWalk(AlertLabels labels)
 {
     private readonly List<AlertReceiver> _possibleReceivers = [];
+    private readonly List<Notification> _notifications = [];
     private readonly List<string> _decidingLabels = [];
     private readonly List<string> _missingLabels = [];
     private readonly List<string> _conditions = [];
 
     public AlertRoute ResolveRoute(RouteNode root)
     {
-        var certainReceivers = WalkAndListCertainReceivers(root, condition: "");
+        var certainReceivers = WalkAndListCertainReceivers(root, condition: "", NotificationTimes.Default);
         var conditionalReceivers = _possibleReceivers.Except(certainReceivers).ToList();
-        var route = new AlertRoute([.. _possibleReceivers.Distinct()]) { MissingLabels = [.. _missingLabels.Distinct()] };
+        var route = new AlertRoute([.. _possibleReceivers.Distinct()])
+        {
+            Notifications = [.. _notifications.Distinct()],
+            MissingLabels = [.. _missingLabels.Distinct()],
+        };
         var dependsOnUnknownLabels = conditionalReceivers.Count > 0 && _possibleReceivers.Distinct().Count() > 1;
         if (!dependsOnUnknownLabels)
         {
@@ -35,8 +40,9 @@ internal sealed class RouteWalk(AlertLabels labels)
 
     /// <summary>Visits a route that can match, and returns the receivers that are certain if it does.</summary>
     /// <param name="condition">Identifies the assumptions about unknown labels under which the route matches.</param>
-    private List<AlertReceiver> WalkAndListCertainReceivers(RouteNode route, string condition)
+    private List<AlertReceiver> WalkAndListCertainReceivers(RouteNode route, string condition, NotificationTimes parentTimes)
     {
+        var times = route.Times.Override(parentTimes);
         List<AlertReceiver> certainReceivers = [];
         var hasCertainChild = false;
         var hasPossibleChild = false;
@@ -48,13 +54,13 @@ internal sealed class RouteWalk(AlertLabels labels)
             var unknownMatchers = child.Matchers.Where(matcher => matcher.Condition.Matches(labels) is null).ToList();
             if (unknownMatchers.Count > 0)
             {
-                fallThroughCondition = WalkUncertainRouteAndGetNextCondition(child, unknownMatchers, fallThroughCondition);
+                fallThroughCondition = WalkUncertainRouteAndGetNextCondition(child, unknownMatchers, fallThroughCondition, times);
                 mayStopAtEarlierSibling |= !child.Continues;
                 continue;
             }
 
             hasCertainChild = true;
-            var childReceivers = WalkAndListCertainReceivers(child, fallThroughCondition);
+            var childReceivers = WalkAndListCertainReceivers(child, fallThroughCondition, times);
             if (!mayStopAtEarlierSibling)
             {
                 certainReceivers.AddRange(childReceivers);
@@ -70,6 +76,7 @@ internal sealed class RouteWalk(AlertLabels labels)
         if (!hasCertainChild)
         {
             _possibleReceivers.Add(route.Receiver);
+            _notifications.Add(new(route.Receiver, fallThroughCondition, times));
             _conditions.Add($"{route.Receiver.Name} {route.Receiver.Mutings} {fallThroughCondition}");
         }
 
@@ -77,11 +84,16 @@ internal sealed class RouteWalk(AlertLabels labels)
     }
 
     /// <summary>Visits a route with matchers on unknown labels, and returns the condition for reaching its next sibling.</summary>
-    private string WalkUncertainRouteAndGetNextCondition(RouteNode route, List<RouteMatcher> unknownMatchers, string condition)
+    private string WalkUncertainRouteAndGetNextCondition(
+        RouteNode route,
+        List<RouteMatcher> unknownMatchers,
+        string condition,
+        NotificationTimes parentTimes
+    )
     {
         var assumption = string.Join(',', unknownMatchers.Select(matcher => matcher.Text).Order(StringComparer.Ordinal));
         _decidingLabels.AddRange(unknownMatchers.Select(matcher => matcher.Label));
-        WalkAndListCertainReceivers(route, ContentDigest.Compute([condition, "if", assumption]));
+        WalkAndListCertainReceivers(route, ContentDigest.Compute([condition, "if", assumption]), parentTimes);
         return route.Continues ? condition : ContentDigest.Compute([condition, "unless", assumption]);
     }
 

@@ -1,4 +1,3 @@
-using System.IO.Enumeration;
 using GitOpsOperator.Preview.Checkouts;
 
 namespace GitOpsOperator.Domains.Alertmanager.Preview;
@@ -20,10 +19,13 @@ internal sealed class RoutingComparison
         _sourcePairs = [.. allIds.Select(id => new SourcePair(oldSourcesById.GetValueOrDefault(id), newSourcesById.GetValueOrDefault(id)))];
     }
 
+    /// <summary>The entries of <c>templates</c> in all configurations of the checkout.</summary>
+    public IEnumerable<string> TemplatePatterns =>
+        _sourcePairs.SelectMany(pair => RouteTargets.ListTexts(pair.Latest.Settings, "templates"));
+
     public async Task ReportAndValidateChangesAsync(RoutingValidation validation, CancellationToken cancellationToken)
     {
         ReportSettingChanges();
-        ReportTemplateChanges();
         await ValidateEditedSourcesAsync(validation, cancellationToken);
     }
 
@@ -40,14 +42,6 @@ internal sealed class RoutingComparison
             _report.Notes.AddRange(_checkout.IsOffline ? [] : changes.DescribeNotifications());
             var unknownChanges = changes.DescribeOtherSections().Concat(_checkout.IsOffline ? changes.DescribeNotifications() : []);
             _report.NotPreviewed.UnionWith(unknownChanges.Select(change => (pair.Latest.Location.Path, change)));
-        }
-    }
-
-    private void ReportTemplateChanges()
-    {
-        foreach (var path in _checkout.ChangedPaths.Where(IsTemplateFile))
-        {
-            _report.NotPreviewed.Add((path, "a notification template changes. Test it with amtool template render"));
         }
     }
 
@@ -92,21 +86,6 @@ internal sealed class RoutingComparison
                 : "several routing configurations change. Preview each environment's folder separately";
             _report.NotPreviewed.Add((pair.Latest.Location.Path, reason));
         }
-    }
-
-    private bool IsTemplateFile(string path)
-    {
-        var definesTemplates = _checkout.ListVersions(path).Any(file => file.Text.Contains("define \"", StringComparison.Ordinal));
-        if (!definesTemplates)
-        {
-            return false;
-        }
-
-        var fileName = Path.GetFileName(path);
-        var templateGlobs = _sourcePairs
-            .SelectMany(pair => pair.Latest.Settings["templates"] as ConfigSequence ?? [])
-            .OfType<ConfigScalar>();
-        return templateGlobs.Any(glob => FileSystemName.MatchesSimpleExpression(Path.GetFileName(glob.Text), fileName));
     }
 
     internal sealed record BaseRoutes(RouteNode? Before, RouteNode? After);

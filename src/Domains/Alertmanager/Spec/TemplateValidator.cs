@@ -80,7 +80,7 @@ internal static class TemplateValidator
         }
     }
 
-    private static bool IsLiteralField(string field)
+    public static bool IsLiteralField(string field)
     {
         var name = field.Replace("_", "", StringComparison.Ordinal);
         return LiteralFieldEndings.Any(ending => name.EndsWith(ending, StringComparison.OrdinalIgnoreCase));

@@ -72,6 +72,7 @@ internal sealed class RuleFileParser(ServerSettings settings)
         return new(name, resource, expression, definition, PredictLabels(facts, labels).With("alertname", name))
         {
             ResourceName = resource is { } key ? $"{MonitoringKind.PrometheusRule.Name} {key.Namespace}/{key.Name}" : "",
+            ReadsNoSeries = facts?.Selectors.IsEmpty == true,
             Evaluation = evaluation,
             LabelTemplates = labels,
             Fields = fields,

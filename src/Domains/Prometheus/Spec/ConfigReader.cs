@@ -35,6 +35,9 @@ internal static partial class ConfigReader
         return RemoteWriteRegex().Match(text).Groups[1].Captures.Select(queue => queue.Value + externalLabels);
     }
 
+    public static IEnumerable<ConfigMapping> ReadWriteQueues(string text) =>
+        RemoteWriteRegex().Match(text) is { Success: true } section ? ListItems(Read($"{section.Value}\n"), "remote_write") : [];
+
     /// <summary>Returns the text of each scrape job of a rendered configuration.</summary>
     public static IEnumerable<string> SplitJobs(string text) => JobRegex().Matches(text).Select(match => match.Value);
 

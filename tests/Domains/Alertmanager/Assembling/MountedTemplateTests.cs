@@ -1,5 +1,6 @@
 using GitOpsOperator.Domains.Alertmanager.Assembling;
 using GitOpsOperator.Domains.Alertmanager.Checking;
+using GitOpsOperator.Domains.Alertmanager.Preview;
 using static GitOpsOperator.Domains.Alertmanager.Tests.AlertmanagerTestStates;
 
 namespace GitOpsOperator.Domains.Alertmanager.Tests.Assembling;
@@ -36,6 +37,20 @@ public sealed class MountedTemplateTests
 
         Assert.Equal(isLoaded ? [0, 1] : [], _steps.OfType<ServerStep.Reload>().Select(step => step.Ordinal).Order());
         Assert.All(_steps, step => Assert.True(step is ServerStep.Publish or ServerStep.Reload or ServerStep.Confirm, $"{step}"));
+    }
+
+    [Theory]
+    [InlineData("/etc/alertmanager/configmaps/texts/*.tmpl", "a.tmpl", true)]
+    [InlineData("*.tmpl", "", true)]
+    [InlineData("/usr/share/templates/*.tmpl", "", false)]
+    public async Task Plan_renders_messages_with_the_loaded_templates(string pattern, string expectedFiles, bool hasAllFiles)
+    {
+        _pattern = pattern;
+
+        var state = LiveRoutes.ReadRouterState(await FollowAsync(null), amtoolPath: null, TimeProvider.System);
+
+        var renderer = Assert.IsType<RoutingTree>(state.Proposed).Renderer;
+        Assert.Equal((expectedFiles, hasAllFiles), (string.Concat(renderer.Files.Select(file => file.Name)), renderer.HasAllFiles));
     }
 
     /// <summary>Earlier releases rendered the configuration as if the mounted templates did not exist.</summary>

@@ -25,9 +25,13 @@ internal sealed class AlertTracer(
         var existingAlerts = request.Change.Pairs.Where(pair => pair.IsKept).ToList();
         var change = _scrapeChange.Value;
         var changedJobs = change?.Before.Count > 0 || (change?.After.Count > 0 && RuleGraph.HasJoins(request.Change.After)) ? change : null;
+        ScrapeImpact? impact = null;
+        async Task<List<AlertLoss>> ListRemoteLossesAsync() =>
+            change is null ? [] : await new RemoteImpact(change, request, server).ListLossesAsync(impact, cancellationToken);
+
         if (existingAlerts.Count == 0)
         {
-            result.Losses.AddRange(ListRemoteDoubts(change, request));
+            result.Losses.AddRange(await ListRemoteLossesAsync());
             return result;
         }
 
@@ -35,7 +39,7 @@ internal sealed class AlertTracer(
         var alertsAtStake = existingAlerts.Where(pair => ExpressionAnalysis.Analyze(pair.Rule!.Expression)?.Selectors.IsEmpty != true);
         try
         {
-            var impact = changedJobs is null
+            impact = changedJobs is null
                 ? ScrapeImpact.None
                 : await ScrapeImpact.ReadAsync(changedJobs, request, server, cancellationToken);
             var rules = new RuleGraph(request.Change, impact.MayAffect);
@@ -61,22 +65,8 @@ internal sealed class AlertTracer(
             result.Losses.AddRange(alertsAtStake.Select(pair => AlertLoss.MayNotFire(error.Message) with { Alert = pair.Title }));
         }
 
+        result.Losses.AddRange(await ListRemoteLossesAsync());
         result.Losses.AddRange(AddsShards ? ShardImpact.ListLosses(existingAlerts, request.Change.After) : []);
         return result;
-    }
-
-    /// <summary>If a server has no alerts but forwards its samples, as an agent does, unknown rules elsewhere read them.</summary>
-    private static IEnumerable<AlertLoss> ListRemoteDoubts(ScrapeChange? change, TraceRequest request)
-    {
-        if (change is not { WritesRemotely: true })
-        {
-            return [];
-        }
-
-        var editedJobs = change.Before.Values.Where(job =>
-            request.Change.After.Selection.ContainsKey(job.Title) || change.After.ContainsKey(job.Name)
-        );
-        var subjects = editedJobs.Select(job => job.Title).Concat(change.ChangesRemoteSeries ? ["the relabeled series"] : []);
-        return subjects.Select(subject => AlertLoss.MayNotFire("their rules are unknown") with { Alert = $"remote alerts on {subject}" });
     }
 }

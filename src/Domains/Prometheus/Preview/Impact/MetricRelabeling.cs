@@ -42,6 +42,9 @@ internal sealed class MetricRelabeling
     public bool DropsByName(string metric) =>
         _added.Any(rule => rule is { Action: "drop", SourceLabels: [Selector.NameLabel] } && Drops(rule, metric));
 
+    public bool RejectsName(string metric) =>
+        _added.Any(rule => rule is { IsFilter: true, SourceLabels: [Selector.NameLabel] } && Drops(rule, metric));
+
     /// <param name="metric">Null for any metric.</param>
     public bool MayAffect(string? metric) =>
         RewritesLabels || _added.Any(rule => metric is null || rule.SourceLabels is not [Selector.NameLabel] || Drops(rule, metric));
@@ -77,7 +80,8 @@ internal sealed class MetricRelabeling
                 );
             if ((applies ? rule.Apply(result) : result) is not { } relabeled)
             {
-                return (null, new(certainty, $"{_after.Title} drops {metric}"));
+                var subject = rule.SourceLabels is [Selector.NameLabel] ? metric : $"some series of {metric}";
+                return (null, new(certainty, $"{_after.Title} drops {subject}"));
             }
 
             result = relabeled;

@@ -24,8 +24,7 @@ internal sealed partial class ScrapeChange
         Before = oldJobs.Where(job => changedTitles.Contains(job.Title)).ToDictionary(job => job.Name);
         After = newJobs.Where(job => changedTitles.Contains(job.Title)).ToDictionary(job => job.Name);
         _runningJobs = new(() => CreateJobs(before, oldDefaults).ToDictionary(job => job.Name));
-        ChangesRemoteSeries = ListWriteRelabelings(after[0]).Except(ListWriteRelabelings(before[0])).Any();
-        WritesRemotely = before[0].Contains("\nremote_write:\n", StringComparison.Ordinal);
+        (QueuesBefore, QueuesAfter) = (WriteQueue.ReadAll(before[0]), WriteQueue.ReadAll(after[0]));
     }
 
     /// <summary>The running versions of the changed and removed jobs, by name.</summary>
@@ -34,10 +33,9 @@ internal sealed partial class ScrapeChange
     /// <summary>The changed and new jobs, by name.</summary>
     public Dictionary<string, ScrapeJob> After { get; }
 
-    public bool WritesRemotely { get; }
+    public List<WriteQueue> QueuesBefore { get; }
 
-    /// <summary>True if remote write gets new relabeling rules.</summary>
-    public bool ChangesRemoteSeries { get; }
+    public List<WriteQueue> QueuesAfter { get; }
 
     public bool AddsTargets =>
         After.Values.Any(job =>
@@ -61,9 +59,6 @@ internal sealed partial class ScrapeChange
     public static Dictionary<string, string> ReadDefaults(string configuration) =>
         ScrapeJob.SplitFields(GlobalRegex().Match(configuration).Value, []).ExceptBy(FieldsOfRules, field => field.Key).ToDictionary();
 
-    private static IEnumerable<string> ListWriteRelabelings(string configuration) =>
-        WriteRelabelingRegex().Matches(configuration).Select(match => match.Value);
-
     private static List<ScrapeJob> CreateJobs(IEnumerable<string> files, Dictionary<string, string> defaults) =>
         [
             .. files
@@ -72,9 +67,6 @@ internal sealed partial class ScrapeChange
                 .Where(job => !IsMarker(job.Name))
                 .DistinctBy(job => job.Name),
         ];
-
-    [GeneratedRegex(@"write_relabel_configs:\n(?>(?:  [- ].*\n)*)")]
-    private static partial Regex WriteRelabelingRegex();
 
     [GeneratedRegex(@"^global:\n(?>(?: .*\n)*)", RegexOptions.Multiline)]
     private static partial Regex GlobalRegex();

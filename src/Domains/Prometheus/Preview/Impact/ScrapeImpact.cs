@@ -35,6 +35,9 @@ internal sealed class ScrapeImpact
     /// <summary>The targets whose series can have another job or instance than the target.</summary>
     public List<TargetChange> OverridingTargets { get; }
 
+    /// <summary>The metrics that the rewritten jobs may store.</summary>
+    public IEnumerable<string> Metrics => _metrics.Union(_renamedJobMetrics);
+
     public static async Task<ScrapeImpact> ReadAsync(
         ScrapeChange change,
         TraceRequest request,

@@ -1,3 +1,5 @@
+using GitOpsOperator.Specs.Values;
+
 namespace GitOpsOperator.Domains.Prometheus.Preview.Impact;
 
 /// <summary>
@@ -7,6 +9,9 @@ namespace GitOpsOperator.Domains.Prometheus.Preview.Impact;
 /// <param name="defaults">The text of each field of the section <c>global</c> that jobs inherit.</param>
 internal sealed partial class ScrapeJob(string text, Dictionary<string, string> defaults)
 {
+    public const string IntervalLabel = "__scrape_interval__";
+    public const string TimeoutLabel = "__scrape_timeout__";
+
     private const string NamespaceLabel = "__meta_kubernetes_namespace";
 
     /// <summary>The fields whose effect the analysis computes, and those that cannot remove a series. Any other one can.</summary>
@@ -71,6 +76,8 @@ internal sealed partial class ScrapeJob(string text, Dictionary<string, string> 
             ["job"] = Name,
             ["__scheme__"] = GetText("scheme") ?? "http",
             ["__metrics_path__"] = GetText("metrics_path") ?? "/metrics",
+            [IntervalLabel] = Duration.Format(Interval),
+            [TimeoutLabel] = Duration.Format(Timeout),
         };
 
     public static string FormatTitle(string jobName) => RenderingWithValues.FindMonitorName(jobName) ?? $"the job {jobName}";
@@ -131,16 +138,16 @@ internal sealed partial class ScrapeJob(string text, Dictionary<string, string> 
         : Scope.Value is null ? []
         : from labels in discovered
         where labels.Find(NamespaceLabel) is { Length: > 0 } name && MayDiscoverIn(name)
-        select AddDefaultLabels(labels.Without(["job", "__scheme__", "__metrics_path__", .. ListParameters(labels)]));
+        select AddDefaultLabels(
+            labels.Without(["job", "__scheme__", "__metrics_path__", IntervalLabel, TimeoutLabel, .. ListParameters(labels)])
+        );
 
     /// <summary>Predicts this job's discovered targets from those of its predecessor. Returns null if they are unrelated.</summary>
     public IEnumerable<AlertLabels>? Rediscover(ScrapeJob previous, IEnumerable<AlertLabels> discovered)
     {
         if (HasSameDiscovery(previous) && !IsStatic)
         {
-            return discovered.Select(labels =>
-                AddDefaultLabels(labels.Without([.. previous.DefaultLabels.Intersect(labels.KnownValues).Select(label => label.Key)]))
-            );
+            return discovered.Select(labels => AddDefaultLabels(labels.Without([.. previous.ListDefaultedLabels(labels)])));
         }
 
         return IsStatic || (Scope.Value is { } scope && scope.Settings == previous.Scope.Value?.Settings) ? Discover(discovered) : null;
@@ -151,6 +158,19 @@ internal sealed partial class ScrapeJob(string text, Dictionary<string, string> 
         Scope.Value is { Namespaces: var names } && (names.Length == 0 || names.Contains(namespaceName));
 
     public bool HasSameDiscovery(ScrapeJob other) => DiscoveryFields.Union(other.DiscoveryFields).All(field => HasSameField(other, field));
+
+    /// <summary>Prometheus has its own format for durations, so they are compared by value.</summary>
+    private IEnumerable<string> ListDefaultedLabels(AlertLabels labels) =>
+        from label in DefaultLabels
+        let value = labels.Find(label.Key)
+        where
+            value == label.Value
+            || (
+                label.Key is IntervalLabel or TimeoutLabel
+                && PrometheusDuration.TryParse(value, out var duration)
+                && Duration.Format(duration) == label.Value
+            )
+        select label.Key;
 
     private static IEnumerable<string> ListParameters(AlertLabels labels) =>
         labels.KnownValues.Keys.Where(name => name.StartsWith("__param_", StringComparison.Ordinal));

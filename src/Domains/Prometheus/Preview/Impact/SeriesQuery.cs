@@ -5,6 +5,7 @@ namespace GitOpsOperator.Domains.Prometheus.Preview.Impact;
 internal sealed class SeriesQuery(ServerEvidence server, HashSet<string>? groupLabels)
 {
     private const int MaxLength = 16 << 10;
+    private const string TermLabel = "gitops_operator_term";
 
     /// <param name="selectors">Each selector, with its text as the tenant may query it.</param>
     public async Task<List<AlertLabels>> ReadAsync(
@@ -18,7 +19,7 @@ internal sealed class SeriesQuery(ServerEvidence server, HashSet<string>? groupL
         var series = new List<AlertLabels>();
         foreach (var query in CombineTerms(termsByHasName[true]).Concat(termsByHasName[false]))
         {
-            series.AddRange((await server.QueryAsync(query, cancellationToken)).Select(sample => sample.Labels));
+            series.AddRange((await server.QueryAsync(query, cancellationToken)).Select(sample => sample.Labels.Without([TermLabel])));
         }
 
         return series;
@@ -41,11 +42,14 @@ internal sealed class SeriesQuery(ServerEvidence server, HashSet<string>? groupL
             ? string.Join(" or ", queries)
             : $"({Unite(queries[..(queries.Length / 2)])}) or ({Unite(queries[(queries.Length / 2)..])})";
 
-    /// <summary>Without its clause, <c>or</c> would omit a series that differs from an earlier one only in its metric name.</summary>
+    /// <summary>
+    /// <c>or</c> omits a series that differs from an earlier one only in its metric name, so each further term gets its own label.
+    /// VictoriaMetrics does not support <c>or on(__name__)</c>.
+    /// </summary>
     private static IEnumerable<string> CombineTerms(IEnumerable<string> terms)
     {
         var query = "";
-        foreach (var term in terms)
+        foreach (var (index, term) in terms.Index())
         {
             if (query.Length > 0 && query.Length + term.Length > MaxLength)
             {
@@ -53,7 +57,7 @@ internal sealed class SeriesQuery(ServerEvidence server, HashSet<string>? groupL
                 query = "";
             }
 
-            query = query.Length == 0 ? term : $"{query} or on(__name__) {term}";
+            query = query.Length == 0 ? term : $"{query} or label_replace({term},\"{TermLabel}\",\"{index}\",\"\",\"\")";
         }
 
         if (query.Length > 0)

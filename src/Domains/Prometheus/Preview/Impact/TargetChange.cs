@@ -13,6 +13,19 @@ internal sealed record TargetChange(
 {
     private const string ExportedPrefix = "exported_";
 
+    /// <summary>Prometheus writes these series itself, also for a failed scrape, and does not relabel them.</summary>
+    private static readonly HashSet<string> ReportMetrics =
+    [
+        "up",
+        "scrape_duration_seconds",
+        "scrape_samples_scraped",
+        "scrape_samples_post_metric_relabeling",
+        "scrape_series_added",
+        "scrape_timeout_seconds",
+        "scrape_sample_limit",
+        "scrape_body_size_bytes",
+    ];
+
     /// <summary>The reason why the server no longer scrapes the target, or may get other series from it. Null if it remains.</summary>
     public LossCause? Loss { get; init; }
 
@@ -52,9 +65,8 @@ internal sealed record TargetChange(
             CopyCause = IsCopy ? $"{After.Title} scrapes a target of {Before.Title} a second time" : null,
         };
 
-        // Prometheus writes these series itself, also for a failed scrape, and does not relabel them.
         var metric = series.Labels.Find(Selector.NameLabel)!;
-        var isReport = metric == "up" || metric.StartsWith("scrape_", StringComparison.Ordinal);
+        var isReport = ReportMetrics.Contains(metric);
         var loss = Loss ?? (isReport && Failure?.Certainty != Certainty.Possible ? null : Failure);
         if (loss is not null)
         {

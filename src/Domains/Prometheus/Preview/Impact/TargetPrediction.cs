@@ -7,13 +7,13 @@ namespace GitOpsOperator.Domains.Prometheus.Preview.Impact;
 /// <param name="request">Shows whether a removed job's monitor still exists.</param>
 internal sealed class TargetPrediction(ScrapeChange change, TraceRequest request, ServerEvidence server)
 {
-    private const string IntervalLabel = "__scrape_interval__";
-
     private readonly Dictionary<(ScrapeJob, ScrapeJob), MetricRelabeling> _relabelings = [];
 
     public async Task<List<TargetChange>> PredictAsync(CancellationToken cancellationToken)
     {
-        var activeTargets = await server.ListTargetsAsync("active", change.Before.Keys, cancellationToken);
+        var activeTargets = (await server.ListTargetsAsync("active", change.Before.Keys, cancellationToken))
+            .SelectMany(targets => targets)
+            .ToLookup(target => target.Pool, target => MergedContainers.PreferRegularContainer(target, change.Before[target.Pool]));
         var changes = await FollowTargetsAsync(activeTargets, cancellationToken);
         var urlsByLabels = changes
             .Where(target => target.Loss is null)
@@ -108,7 +108,13 @@ internal sealed class TargetPrediction(ScrapeChange change, TraceRequest request
     private IEnumerable<TargetChange> PredictWithinJob(ScrapeJob job, List<LiveTarget> targets)
     {
         var newJob = change.After.GetValueOrDefault(job.Name);
-        if (newJob?.SelectsSameTargets(job) == true)
+        var keepsTimes =
+            newJob is not null
+            && (
+                (newJob.Interval, newJob.Timeout) == (job.Interval, job.Timeout)
+                || !newJob.Text.Contains("__scrape_", StringComparison.Ordinal)
+            );
+        if (keepsTimes && newJob!.SelectsSameTargets(job))
         {
             return targets.Select(target => Keep(target, job, newJob, target.Labels));
         }
@@ -138,7 +144,7 @@ internal sealed class TargetPrediction(ScrapeChange change, TraceRequest request
         var oldLabels = job.Relabel(target.Discovered) ?? throw CreateMismatchError(job);
         IEnumerable<string> ListChangedLabels(Successor successor) =>
             from name in oldLabels.KnownValues.Keys.Union(successor.Labels.KnownValues.Keys)
-            where !name.StartsWith("__", StringComparison.Ordinal) && oldLabels.Find(name) != successor.Labels.Find(name)
+            where !InternalLabels.Contains(name) && oldLabels.Find(name) != successor.Labels.Find(name)
             select name;
 
         if (successors[GetUrl(oldLabels)].MinBy(successor => ListChangedLabels(successor).Count()) is not { } closest)
@@ -147,14 +153,7 @@ internal sealed class TargetPrediction(ScrapeChange change, TraceRequest request
         }
 
         var labels = ListChangedLabels(closest).Aggregate(target.Labels, (result, name) => result.CopyFrom(closest.Labels, name));
-        var keptTarget = Keep(target, job, closest.Job, labels);
-        var newInterval = closest.Labels.Find(IntervalLabel);
-        return newInterval != oldLabels.Find(IntervalLabel) && PrometheusDuration.TryParse(newInterval, out var interval)
-            ? keptTarget with
-            {
-                NewInterval = interval,
-            }
-            : keptTarget;
+        return InternalLabels.Apply(Keep(target, job, closest.Job, labels), oldLabels, closest.Labels);
     }
 
     /// <summary>A target that is down has no series to lose.</summary>
@@ -188,6 +187,10 @@ internal sealed class TargetPrediction(ScrapeChange change, TraceRequest request
             _ when request.Change.After.Selection.GetValueOrDefault(job.Title, true) is false => new(
                 Certainty.Deliberate,
                 $"{job.Title} moves to another server"
+            ),
+            _ when ownHeirs.Exists(MergedContainers.ReadsContainerLabels) && MergedContainers.MayBeMerged(target, job) => new(
+                Certainty.Possible,
+                $"{job.Title} selects containers, and the server reports only one container of each pod"
             ),
             _ when newTargets.Count > 0
                     || ownHeirs.Exists(heir => !heir.HasSameDiscovery(job))
