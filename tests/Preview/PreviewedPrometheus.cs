@@ -16,6 +16,8 @@ internal sealed class PreviewedPrometheus(string running, params ServerAddress[]
     /// <summary>The clock of the preview's time limit.</summary>
     public TimeProvider Time { get; init; } = TimeProvider.System;
 
+    public string Version { get; init; } = "3.5.3";
+
     public Task<AlertPreview> PreviewAsync(string proposed) =>
         new AlertPreviewBuilder([(new(PreviewManifests.Read<PrometheusManifest>(proposed), null), this)], [], Limits, Time).BuildAsync(
             TestContext.Current.CancellationToken
@@ -39,9 +41,9 @@ internal sealed class PreviewedPrometheus(string running, params ServerAddress[]
 
     public void Dispose() => _rules.Dispose();
 
-    private static ReplicaLive CreateReplica(ServerAddress address, int ordinal) =>
+    private ReplicaLive CreateReplica(ServerAddress address, int ordinal) =>
         new(ordinal, $"uid-{ordinal}", null, Running: true, Ready: true, Terminating: false, address)
         {
-            Server = new PrometheusProcess("3.5.3", true, null, [], true, 0),
+            Server = new PrometheusProcess(Version, true, null, [], true, 0),
         };
 }

@@ -119,21 +119,6 @@ public sealed class SeriesPreviewTests : IAsyncLifetime
         Assert.Empty(series.MissingMetrics);
     }
 
-    [Fact]
-    public async Task Additional_shard_leaves_the_alerts_that_combine_targets_undecided()
-    {
-        var rules = Rules(Down, "alert: Few, expr: sum(up) < 2", "alert: Gone, expr: absent(up)", "alert: Watchdog, expr: vector(1)");
-        using var server = new PreviewedPrometheus(Prometheus() + rules, [_mock.Address]);
-
-        var preview = await server.PreviewAsync(Prometheus("shards: 2") + rules);
-
-        Assert.StartsWith(
-            "Not checked: whether Few, Gone can still fire",
-            Assert.Single(PreviewMessages.ListLosses(preview, 5)),
-            StringComparison.Ordinal
-        );
-    }
-
     [Theory]
     [InlineData("shards: 2", false, "no replica of shard 1")]
     [InlineData("listenLocal: true", false, "spec.listenLocal")]

@@ -1,4 +1,5 @@
-using GitOpsOperator.Domains.Prometheus.Configuration.Rules;
+using GitOpsOperator.Domains.Prometheus.Preview;
+using GitOpsOperator.Domains.Prometheus.Preview.Impact;
 using GitOpsOperator.Domains.Prometheus.Rendering;
 
 namespace GitOpsOperator.Domains.Prometheus.Planning;
@@ -7,7 +8,7 @@ namespace GitOpsOperator.Domains.Prometheus.Planning;
 /// Warns about settings that behave differently in the desired version than in the running version. The sources are
 /// https://prometheus.io/docs/prometheus/latest/migration/ and the Prometheus changelog. This class has no side effects.
 /// </summary>
-internal static partial class UpgradeAdvice
+internal static class UpgradeAdvice
 {
     private static readonly ImmutableHashSet<string> RemovedFeatures =
     [
@@ -131,56 +132,17 @@ internal static partial class UpgradeAdvice
         }
     }
 
-    private static IEnumerable<string> ListRuleWarnings(MonitoringManifest manifest)
-    {
-        foreach (var (groupIndex, group) in manifest.Spec["groups"].Items.Index())
-        {
-            foreach (var (ruleIndex, rule) in group["rules"].Items.Index())
-            {
-                foreach (var warning in ListExpressionWarnings(rule["expr"].ScalarText ?? ""))
-                {
-                    yield return FormatWarning(manifest, $"spec.groups[{groupIndex}].rules[{ruleIndex}].expr", warning);
-                }
-            }
-        }
-    }
-
-    private static IEnumerable<string> ListExpressionWarnings(string expression)
-    {
-        var phrases = ListPhrases(expression);
-        var matchers = phrases.Where(phrase => phrase.UnquotedValue is not null).ToList();
-        var boundMatchers = matchers.Where(matcher => matcher.FirstToken is "le" or "quantile").ToList();
-        if (phrases.Any(phrase => phrase is { FirstToken: "holt_winters", SecondToken: "(" }))
-        {
-            yield return "Prometheus 3 renames holt_winters to double_exponential_smoothing, which requires the "
-                + "promql-experimental-functions feature flag";
-        }
-
-        foreach (var matcher in boundMatchers.Where(matcher => matcher.SecondToken == "=" && IsInteger(matcher.UnquotedValue!)))
-        {
-            yield return $"Prometheus 3 appends .0 to integer le and quantile values, so {matcher.Text} does not match newly scraped "
-                + $"series. Use {matcher.FirstToken}=\"{matcher.UnquotedValue}.0\"";
-        }
-
-        foreach (var matcher in boundMatchers.Where(matcher => matcher.IsRegex))
-        {
-            if (FindIntegerAlternative(matcher.UnquotedValue!) is { } integer)
-            {
-                yield return $"Prometheus 3 appends .0 to integer le and quantile values, so {matcher.Text} does not match those values. "
-                    + $"Use {integer}(\\.0)? instead of {integer}";
-            }
-        }
-
-        foreach (var subquery in phrases.Where(phrase => phrase.IsSingleStepSubquery))
-        {
-            yield return $"{subquery.Text} returns one fewer sample in Prometheus 3, because ranges now exclude their start time";
-        }
-
-        if (matchers.Any(matcher => matcher.IsRegex && UnescapedDotRegex().IsMatch(matcher.UnquotedValue!)))
-        {
-            yield return "in Prometheus 3, a dot in a regex also matches newlines. Use [^\\n] to exclude newlines";
-        }
-    }
+    /// <summary>The alert preview finds the rules that remain valid but lose their series.</summary>
+    private static IEnumerable<string> ListRuleWarnings(MonitoringManifest manifest) =>
+        from ruleGroup in manifest.Spec["groups"].Items.Index()
+        from rule in ruleGroup.Item["rules"].Items.Index()
+        where ExpressionAnalysis.Analyze(rule.Item["expr"].ScalarText ?? "")?.Functions.Contains(UpgradeImpact.RemovedFunction) == true
+        select FormatWarning(
+            manifest,
+            $"spec.groups[{ruleGroup.Index}].rules[{rule.Index}].expr",
+            "Prometheus 3 renames holt_winters to double_exponential_smoothing, which requires the "
+                + "promql-experimental-functions feature flag"
+        );
 
     private static IEnumerable<string> ListContentTypeWarnings(PrometheusDesired desired)
     {
@@ -194,63 +156,4 @@ internal static partial class UpgradeAdvice
 
     private static string FormatWarning(MonitoringManifest manifest, string field, string message) =>
         $"{manifest.Location.Path}:{manifest.Location.Line}: {manifest.Kind} {manifest.Key.Name} {field}: {message}";
-
-    private static List<Phrase> ListPhrases(string expression)
-    {
-        var tokens = ReadNonBlankTokens(expression);
-        var phrases = new List<Phrase>();
-        for (var index = 0; index + 2 < tokens.Count; index++)
-        {
-            var firstToken = tokens[index];
-            var lastToken = firstToken.Text == "[" ? FindClosingBracketOrSelf(tokens, index) : tokens[index + 2];
-            var unquotedValue = lastToken.Kind == PromqlToken.Quoted ? lastToken.Text[1..^1] : null;
-            phrases.Add(new(firstToken.Text, tokens[index + 1].Text, unquotedValue, expression[firstToken.Start..lastToken.End]));
-        }
-
-        return phrases;
-    }
-
-    private static Token FindClosingBracketOrSelf(List<Token> tokens, int openingIndex)
-    {
-        var closingIndex = tokens.FindIndex(openingIndex, token => token.Text == "]");
-        return closingIndex < 0 ? tokens[openingIndex] : tokens[closingIndex];
-    }
-
-    private static List<Token> ReadNonBlankTokens(string expression)
-    {
-        var tokens = new List<Token>();
-        var start = 0;
-        while (start < expression.Length)
-        {
-            var (kind, end) = PromqlTokenizer.ReadToken(expression, start);
-            if (kind != PromqlToken.Blank)
-            {
-                tokens.Add(new(kind, start, end, expression[start..end]));
-            }
-
-            start = end;
-        }
-
-        return tokens;
-    }
-
-    private static bool IsInteger(string text) => text.Length > 0 && text.All(char.IsAsciiDigit);
-
-    /// <summary>Finds an integer among the alternatives of a regex, such as the <c>1</c> in <c>0.1|1</c>.</summary>
-    private static string? FindIntegerAlternative(string regex) =>
-        regex.Split('|').Select(part => part.Trim('(', ')')).LastOrDefault(IsInteger);
-
-    [GeneratedRegex(@"(?<!\\)\.")]
-    private static partial Regex UnescapedDotRegex();
-
-    private sealed record Token(PromqlToken Kind, int Start, int End, string Text);
-
-    /// <summary>Three consecutive tokens, or a range in brackets. The value is the content of a string at the end.</summary>
-    private sealed record Phrase(string FirstToken, string SecondToken, string? UnquotedValue, string Text)
-    {
-        public bool IsRegex => SecondToken is "=~" or "!~";
-
-        public bool IsSingleStepSubquery =>
-            FirstToken == "[" && Text.Trim('[', ']').Split(':', StringSplitOptions.TrimEntries) is [var range, var step] && range == step;
-    }
 }

@@ -34,7 +34,11 @@ internal sealed class LiveRules(TimeProvider time, PodConnections? connections) 
             new RuleReplayer(transport, restriction.RestrictExpression),
             new AlertTracer(transport, restriction.RestrictExpression, CompareJobs)
             {
-                AddsShards = (spec["shards"].WholeNumber ?? 1) > (activeSpec["shards"].WholeNumber ?? 1),
+                SplitsTargets = spec["shards"].WholeNumber is > 1 and var shardCount && shardCount != activeSpec["shards"].WholeNumber,
+                UpgradesToVersion3 =
+                    live.EffectiveVersion?.Major == 2
+                    && PrometheusVersion.TryParse(spec["version"].Text, out var version)
+                    && version.Major > 2,
             }
         )
         {

@@ -41,9 +41,6 @@ public sealed class UpgradeAdviceTests
             "spec.remoteWrite[0]: Prometheus 3 uses HTTP/2 only",
             "spec.nameValidationScheme: Prometheus 3 accepts any UTF-8",
             "spec.groups[0].rules[0].expr: Prometheus 3 renames holt_winters to double_exponential_smoothing",
-            "spec.groups[0].rules[1].expr: Prometheus 3 appends .0 to integer le and quantile values, so le=\"1\" does not match",
-            "spec.groups[0].rules[2].expr: [1m:1m] returns one fewer sample",
-            "spec.groups[0].rules[3].expr: in Prometheus 3, a dot in a regex",
             "Content-Type",
         ];
         var advice = await AdviceAsync("v2.53.3", "v3.5.3");
@@ -60,17 +57,6 @@ public sealed class UpgradeAdviceTests
     [InlineData("v3.0.0", "v3.5.3")]
     public async Task Upgrade_within_a_major_version_produces_no_advice(string from, string to) =>
         Assert.Empty(await AdviceAsync(from, to));
-
-    /// <summary>An integer bucket bound is also easy to overlook when it is one of several alternatives in a regular expression.</summary>
-    [Fact]
-    public async Task Integer_bucket_bound_in_a_regex_alternation_is_detected()
-    {
-        var text = Documents.Replace("le=\\\"1\\\"", "le=~\\\"0.1|1\\\"", StringComparison.Ordinal);
-
-        var advice = await AdviceAsync("v2.53.3", "v3.5.3", text);
-
-        Assert.Single(advice, line => line.Contains("1(\\.0)? instead of 1", StringComparison.Ordinal));
-    }
 
     [Theory]
     [InlineData("v3.5.3", "v3.9.0", 1)]

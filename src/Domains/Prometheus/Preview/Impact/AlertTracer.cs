@@ -13,10 +13,12 @@ internal sealed class AlertTracer(
 {
     private readonly Lazy<ScrapeChange?> _scrapeChange = new(compareJobs);
 
-    public bool AddsTargets => _scrapeChange.Value?.AddsTargets == true;
+    public bool AddsTargets => UpgradesToVersion3 || _scrapeChange.Value?.AddsTargets == true;
 
-    /// <summary>True if the change spreads the targets over more servers.</summary>
-    public bool AddsShards { get; init; }
+    /// <summary>True if the change divides the targets among several shards in a new way.</summary>
+    public bool SplitsTargets { get; init; }
+
+    public bool UpgradesToVersion3 { get; init; }
 
     public async Task<TraceResult> TraceAsync(TraceRequest request, QueryBudget budget, CancellationToken cancellationToken)
     {
@@ -35,6 +37,8 @@ internal sealed class AlertTracer(
             return result;
         }
 
+        var upgrade = UpgradesToVersion3 ? new UpgradeImpact(request.Change.After) : null;
+
         // Until the changed targets are known, every alert that reads a series is at stake.
         var alertsAtStake = existingAlerts.Where(pair => ExpressionAnalysis.Analyze(pair.Rule!.Expression)?.Selectors.IsEmpty != true);
         try
@@ -42,7 +46,7 @@ internal sealed class AlertTracer(
             impact = changedJobs is null
                 ? ScrapeImpact.None
                 : await ScrapeImpact.ReadAsync(changedJobs, request, server, cancellationToken);
-            var rules = new RuleGraph(request.Change, impact.MayAffect);
+            var rules = new RuleGraph(request.Change, selector => impact.MayAffect(selector) || upgrade?.MayAffect(selector) == true);
             alertsAtStake = [.. rules.ListAffectedAlerts()];
             List<RulePair> tracedAlerts = [.. alertsAtStake.Union(request.RoutedRules)];
             if (tracedAlerts.Count > 0)
@@ -51,6 +55,7 @@ internal sealed class AlertTracer(
                 {
                     AddsTargets = AddsTargets,
                     CanListTargets = change is not null,
+                    Upgrade = upgrade,
                 };
                 await tracing.RunAsync(tracedAlerts, result, cancellationToken);
             }
@@ -66,7 +71,12 @@ internal sealed class AlertTracer(
         }
 
         result.Losses.AddRange(await ListRemoteLossesAsync());
-        result.Losses.AddRange(AddsShards ? ShardImpact.ListLosses(existingAlerts, request.Change.After) : []);
+        result.Losses.AddRange(upgrade?.ListInvalidAlerts(existingAlerts) ?? []);
+        if (SplitsTargets)
+        {
+            result.Losses.AddRange(await new ShardImpact(request.Change, server, restrictToTenant).ListLossesAsync(cancellationToken));
+        }
+
         return result;
     }
 }

@@ -17,6 +17,9 @@ internal sealed class SeriesTracing(
     /// <summary>False for a server that may not scrape targets itself, such as Thanos Query.</summary>
     public required bool CanListTargets { get; init; }
 
+    /// <summary>Null unless the server is upgraded to Prometheus 3.</summary>
+    public UpgradeImpact? Upgrade { get; init; }
+
     public async Task RunAsync(List<RulePair> alerts, TraceResult result, CancellationToken cancellationToken)
     {
         var selectorsBefore = ListSelectors(alerts.Select(pair => pair.PreviousRule!), isAfterChange: false);
@@ -40,6 +43,7 @@ internal sealed class SeriesTracing(
                 former.Selector.Metric == selector.Metric && former.Selector.MaxInterval <= selector.MaxInterval
             );
         var series = new SeriesSnapshot(targets, impact, rules).Build(storedLabels, selectorsBefore.Select(item => item.Selector));
+        series.ForEach(item => Upgrade?.NormalizeBounds(item));
         var before = new SeriesEvaluator(series, groupLabels, rules, isAfterChange: false);
         var after = new SeriesEvaluator(series, groupLabels, rules, isAfterChange: true)
         {
