@@ -26,7 +26,7 @@ internal static class TimingComparison
     /// <summary>Returns the losses that an alert has if it always fires.</summary>
     public static IEnumerable<(AlertReceiver Receiver, AlertLoss Loss)> FindLongerPauses(AlertRoute before, AlertRoute after) =>
         from slowdown in ListSlowdowns(before, after, times => times.Pause, (oldPause, newPause) => newPause > oldPause * PauseTolerance)
-        let pauses = $"every {Duration.Format(slowdown.After)} instead of every {Duration.Format(slowdown.Before)}"
+        let pauses = $"every {FormatPause(slowdown.After)} instead of every {FormatPause(slowdown.Before)}"
         select (
             slowdown.Receiver,
             slowdown.ToLoss(
@@ -34,6 +34,9 @@ internal static class TimingComparison
                 "the alert always fires, so a dead man's switch may expect it"
             )
         );
+
+    private static string FormatPause(TimeSpan pause) =>
+        Duration.Format(pause > MaxDelay ? TimeSpan.FromMinutes((long)pause.TotalMinutes) : pause);
 
     private static bool IsNewlyLate(TimeSpan before, TimeSpan after) =>
         after > MaxDelay && (before <= MaxDelay || after - before > MaxDelay);
