@@ -86,13 +86,13 @@ public sealed class AlertOracleTests
             {title}
             {results.Count} cases: {harmful.Count} harmful, {harmless.Count} harmless, and the others only make an alert fire
             Harmful but Safe: {missed} (must be 0)
-            Harmful with an alarm that names every lost alert: {FormatShare(named, harmful.Count)} (must be at least 80%)
+            Harmful with an alarm that names every lost alert: {FormatShare(named, harmful.Count)} (must be at least 90%)
             Harmless and Safe: {FormatShare(safe, harmless.Count)} (must be at least 90%)
             Outage without a loss: {falseOutages} (must be 0)
             """;
         Console.WriteLine(string.Join('\n', [.. results.Where(result => result.Mismatch is not null), rates]));
 
-        Assert.True(missed == 0 && named * 100 >= harmful.Count * 80 && safe * 100 >= harmless.Count * 90 && falseOutages == 0, rates);
+        Assert.True(missed == 0 && named * 100 >= harmful.Count * 90 && safe * 100 >= harmless.Count * 90 && falseOutages == 0, rates);
     }
 
     private static string FormatShare(int count, int total) => total == 0 ? "no cases" : $"{count} of {total}, {100 * count / total}%";

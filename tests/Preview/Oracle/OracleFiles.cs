@@ -52,7 +52,7 @@ internal sealed partial class OracleFiles(string folder, ManifestSet manifests)
         var text = rendered.Replace(WebhookReceiver.GetUrl(""), WebhookReceiver.GetUrl("", sender), StringComparison.Ordinal);
         var configuration = ParseMapping(text);
         var root = (ConfigMapping)configuration["route"]!;
-        var heartbeatRoute = ParseMapping($"{{receiver: {Heartbeat}, matchers: [alertname={Heartbeat}]}}");
+        var heartbeatRoute = ParseMapping($"{{receiver: {Heartbeat}, matchers: [alertname={Heartbeat}], group_wait: 100ms}}");
         var heartbeatReceiver = ParseMapping(
             $"{{name: {Heartbeat}, webhook_configs: [{{url: '{WebhookReceiver.GetUrl(Heartbeat, sender)}'}}]}}"
         );

@@ -1,7 +1,7 @@
 namespace GitOpsOperator.Preview.Tests.Oracle;
 
 /// <summary>The difference between the webhook's deliveries before and after a change.</summary>
-/// <param name="Lost">The deliveries that stopped, although their rule still exists.</param>
+/// <param name="Lost">The deliveries that stopped.</param>
 /// <param name="Started">The deliveries of alerts that did not fire for their target before.</param>
 internal sealed record OracleResult(List<Delivery> Lost, List<Delivery> Started)
 {
@@ -12,10 +12,9 @@ internal sealed record OracleResult(List<Delivery> Lost, List<Delivery> Started)
 
     public IEnumerable<string> LostAlerts => Lost.Select(delivery => delivery.Alert).Distinct().Order(StringComparer.Ordinal);
 
-    public static OracleResult Compare(HashSet<Delivery> before, HashSet<Delivery> after, ManifestSet proposed)
+    public static OracleResult Compare(HashSet<Delivery> before, HashSet<Delivery> after)
     {
-        var remainingAlerts = proposed.AlertNames.ToHashSet();
-        var lost = before.Where(old => remainingAlerts.Contains(old.Alert) && !after.Any(delivery => delivery.Covers(old)));
+        var lost = before.Where(old => !after.Any(delivery => delivery.Covers(old)));
         var started = after.Where(delivery => !before.Any(old => delivery.Covers(old with { Receiver = delivery.Receiver })));
         return new([.. lost], [.. started]);
     }

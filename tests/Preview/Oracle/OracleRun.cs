@@ -36,11 +36,7 @@ internal sealed class OracleRun(string folder)
         var (before, after, judgements) = (await baseline, await observing, await judging);
         return judgements.ToLookup(
             item => item.Command,
-            item => new JudgedCase(
-                cases[item.Index],
-                OracleResult.Compare(before, after[item.Index], proposals[item.Index].Manifests),
-                item.Judgement
-            )
+            item => new JudgedCase(cases[item.Index], OracleResult.Compare(before, after[item.Index]), item.Judgement)
         );
 
         async Task<(string Command, int Index, Judgement Judgement)[]> JudgeAllAsync()

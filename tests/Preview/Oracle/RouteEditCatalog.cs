@@ -4,13 +4,20 @@ using static GitOpsOperator.Preview.Tests.Oracle.ShopManifests;
 
 namespace GitOpsOperator.Preview.Tests.Oracle;
 
-/// <summary>Lists valid edits of the routes. The notification intervals stay the same, because the oracle relies on repeats.</summary>
+/// <summary>Lists valid edits of the routes.</summary>
 internal static class RouteEditCatalog
 {
     private const string Routes = "spec/route/routes";
 
     public static IEnumerable<ManifestEdit> List() =>
-        [.. ListTreeEdits(), .. ListMatcherEdits(), .. ListReceiverEdits(), .. ListSuppressionEdits(), .. VaryLabels(PaymentsRoutes)];
+        [
+            .. ListTreeEdits(),
+            .. ListMatcherEdits(),
+            .. ListReceiverEdits(),
+            .. ListSuppressionEdits(),
+            .. ListTimeEdits(),
+            .. VaryLabels(PaymentsRoutes),
+        ];
 
     private static IEnumerable<ManifestEdit> ListTreeEdits()
     {
@@ -71,6 +78,16 @@ internal static class RouteEditCatalog
             Set(RootRoutes, "spec/receivers/2/webhookConfigs/0/sendResolved", "false"),
             Set(RootRoutes, "spec/receivers/2/webhookConfigs/-", $"{{url: '{WebhookReceiver.GetUrl("backup")}'}}"),
             Set(RootRoutes, "spec/receivers/-", $"{{name: search, webhookConfigs: [{{url: '{WebhookReceiver.GetUrl("search")}'}}]}}"),
+        ];
+
+    /// <summary>The oracle sees only repeated notifications, so only the dead man's switch gets a longer repeat interval.</summary>
+    private static IEnumerable<ManifestEdit> ListTimeEdits() =>
+        [
+            .. Vary(RootRoutes, "spec/route/groupWait", "30h", "300ms"),
+            .. Vary(RootRoutes, $"{Routes}/1/groupWait", "20m", "500ms"),
+            .. Vary(RootRoutes, $"{Routes}/2/groupInterval", "1h", "250ms"),
+            Set(PaymentsRoutes, "spec/route/groupWait", "2h"),
+            Set(RootRoutes, $"{Routes}/0/repeatInterval", "12h"),
         ];
 
     private static IEnumerable<ManifestEdit> ListSuppressionEdits() =>

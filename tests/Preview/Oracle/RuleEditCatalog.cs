@@ -4,7 +4,7 @@ using static GitOpsOperator.Preview.Tests.Oracle.ShopManifests;
 
 namespace GitOpsOperator.Preview.Tests.Oracle;
 
-/// <summary>Lists valid edits of the rules. No threshold is raised above its value, because that silences an alert on purpose.</summary>
+/// <summary>Lists valid edits of the rules.</summary>
 internal static class RuleEditCatalog
 {
     private const string Rules = "spec/groups/0/rules";
@@ -14,6 +14,7 @@ internal static class RuleEditCatalog
             .. new[] { CheckoutRules, RecordingRules, PlatformRules }.SelectMany(VaryLabels),
             .. ListLabelEdits(),
             .. ListExpressionEdits(),
+            .. ListTuningEdits(),
             .. ListRecordingEdits(),
             Remove(CheckoutRules, $"{Rules}/2"),
             Remove(PlatformRules, $"{Rules}/1"),
@@ -66,8 +67,51 @@ internal static class RuleEditCatalog
             .. Vary(PlatformRules, $"{Rules}/3/expr", "'database_lag > 30'", "'max_over_time(database_lag_seconds[30s]) > 30'"),
         ];
 
+    private static IEnumerable<ManifestEdit> ListTuningEdits() =>
+        [
+            .. Vary(
+                CheckoutRules,
+                $"{Rules}/2/expr",
+                "'histogram_quantile(0.9, sum by (namespace) (rate(checkout_duration_seconds_bucket[30s]))) > 0.5'",
+                "'histogram_quantile(0.5, sum by (namespace, le) (rate(checkout_duration_seconds_bucket[30s]))) > 0.5'",
+                "'histogram_quantile(0.99, sum by (namespace, le) (rate(checkout_duration_seconds_bucket[30s]))) > 0.5'"
+            ),
+            .. Vary(
+                CheckoutRules,
+                $"{Rules}/3/expr",
+                "'namespace:checkout_errors:rate30s > 100'",
+                "'namespace:checkout_errors:rate30s < 0.1'"
+            ),
+            .. Vary(PlatformRules, $"{Rules}/0/expr", "'queue_depth / on (pod, queue) queue_capacity > 80'"),
+            .. Vary(
+                PlatformRules,
+                $"{Rules}/3/expr",
+                "'database_lag_seconds > 300'",
+                "'database_lag_seconds > 60'",
+                "'database_lag_seconds > 10'",
+                "'database_lag_seconds / 1000 > 30'"
+            ),
+            .. Vary(PlatformRules, $"{Rules}/2/for", "1h", "10h", "1s"),
+            .. Vary(CheckoutRules, $"{Rules}/3/for", "30m", "1s"),
+            Set(PlatformRules, $"{Rules}/5/keep_firing_for", "5m"),
+            .. Vary(PlatformRules, "spec/groups/0/limit", "1", "100"),
+        ];
+
     private static IEnumerable<ManifestEdit> ListRecordingEdits() =>
         [
+            .. Vary(
+                RecordingRules,
+                $"{Rules}/0/expr",
+                """'sum by (namespace, pod) (rate(checkout_requests_total{code="500"}[30s])) / 1000'""",
+                """'sum by (namespace, pod) (rate(checkout_debug_cache_entries[30s]))'""",
+                """'sum by (namespace, pod) (rate(checkout_requests_total{code=~"5.."}[20s]))'"""
+            ),
+            .. Vary(
+                RecordingRules,
+                $"{Rules}/1/expr",
+                "'max by (namespace) (pod:checkout_errors:rate30s)'",
+                "'stddev by (namespace) (pod:checkout_errors:rate30s) / 100'"
+            ),
             Set(RecordingRules, $"{Rules}/0/record", "'pod:checkout_failures:rate30s'"),
             Set(RecordingRules, $"{Rules}/1/record", "'namespace:checkout_failures:rate30s'"),
             Set(RecordingRules, $"{Rules}/2/record", "'namespace:checkout_traffic:rate30s'"),
