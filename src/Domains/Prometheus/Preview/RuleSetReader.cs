@@ -74,7 +74,13 @@ internal sealed class RuleSetReader(PrometheusManifest prometheusManifest, SpecN
         var filesWithLocations = files.Select(file => file with { Locations = FindRuleLocations(file.Resource) });
         var ruleSet = new RuleFileParser(settings).Parse(filesWithLocations);
         var rules = ruleSet.Rules.Select(rule => rule with { IsRestricted = TenantRestriction.FindEnforcedLabel(spec, rule) is not null });
-        return ruleSet with { Rules = [.. rules] };
+        return ruleSet with
+        {
+            Rules = [.. rules],
+            HasThanosSidecar = spec["thanos"].Exists,
+            ExportsSamples = spec["thanos"].Exists || spec["remoteWrite"].Count > 0,
+            ReceivesSamples = spec["enableRemoteWriteReceiver"].Boolean == true,
+        };
     }
 
     private RuleLocations? FindRuleLocations(ClusterKey? resource) =>
