@@ -65,7 +65,7 @@ internal sealed partial class OracleFiles(string folder, ManifestSet manifests)
     public static async Task<string> RenderAlertmanagerAsync(ManifestSet manifests)
     {
         using var amtool = new AmtoolCheck(folder: "");
-        var assembly = new ConfigurationAssembly(amtool, new NoReferencedObjects(), TimeProvider.System);
+        var assembly = new ConfigurationAssembly(amtool, new SlackSecret(), TimeProvider.System);
         var rendered = await assembly.RenderAsync(PreviewManifests.Read<AlertmanagerManifest>(manifests.Text), live: null, Token);
         Assert.True(rendered.Files is not null, rendered.Refusal);
         return rendered.Files.Text;
@@ -76,9 +76,11 @@ internal sealed partial class OracleFiles(string folder, ManifestSet manifests)
     [GeneratedRegex("^( *)- role: .+$", RegexOptions.Multiline)]
     private static partial Regex DiscoveryRole();
 
-    private sealed class NoReferencedObjects : IReferencedObjects
+    private sealed class SlackSecret : IReferencedObjects
     {
         public Task<IReadOnlyDictionary<string, string>?> ReadAsync(ReferencedObject reference, CancellationToken cancellationToken) =>
-            Task.FromResult<IReadOnlyDictionary<string, string>?>(null);
+            Task.FromResult<IReadOnlyDictionary<string, string>?>(
+                new Dictionary<string, string> { ["url"] = WebhookReceiver.GetUrl(WebhookReceiver.Slack) }
+            );
     }
 }

@@ -16,6 +16,7 @@ internal static class RouteEditCatalog
             .. ListReceiverEdits(),
             .. ListSuppressionEdits(),
             .. ListTimeEdits(),
+            .. ListTemplateEdits(),
             .. VaryLabels(PaymentsRoutes),
         ];
 
@@ -88,6 +89,21 @@ internal static class RouteEditCatalog
             .. Vary(RootRoutes, $"{Routes}/2/groupInterval", "1h", "250ms"),
             Set(PaymentsRoutes, "spec/route/groupWait", "2h"),
             Set(RootRoutes, $"{Routes}/0/repeatInterval", "12h"),
+        ];
+
+    private static IEnumerable<ManifestEdit> ListTemplateEdits() =>
+        [
+            .. Vary(
+                RootRoutes,
+                "spec/receivers/3/slackConfigs/0/text",
+                "'{{ .Labels.alertname }}'",
+                "'{{ .CommonAnnotations.runbook }}'",
+                "'{{ range .Alerts.Resolved }}{{ .Labels.alertname }}{{ end }}'",
+                "'{{ (index .Alerts 9).Labels.alertname }}'",
+                "'{{ range .Alerts.Firing }}{{ .Labels.alertname | toUpper }}{{ end }}'",
+                "'{{ len .Alerts }} alerts for {{ .CommonLabels.team }}'"
+            ),
+            Set(RootRoutes, "spec/receivers/3/slackConfigs/0/title", "'{{ .Status }}: {{ .CommonLabels.team }}'"),
         ];
 
     private static IEnumerable<ManifestEdit> ListSuppressionEdits() =>

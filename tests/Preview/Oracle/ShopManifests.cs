@@ -185,7 +185,12 @@ internal static class ShopManifests
               - {name: chat, webhookConfigs: [{url: '{{{WebhookReceiver.GetUrl("chat")}}}'}]}
               - {name: deadman, webhookConfigs: [{url: '{{{WebhookReceiver.GetUrl("deadman")}}}'}]}
               - {name: pager, webhookConfigs: [{url: '{{{WebhookReceiver.GetUrl("pager")}}}'}]}
-              - {name: data, webhookConfigs: [{url: '{{{WebhookReceiver.GetUrl("data")}}}'}]}
+              - name: data
+                webhookConfigs: [{url: '{{{WebhookReceiver.GetUrl("data")}}}'}]
+                slackConfigs:
+                - apiURL: {name: slack, key: url}
+                  footer: '{{ range .Alerts.Firing }}{{ .Labels.alertname }} {{ end }}'
+                  text: '{{ range .Alerts }}{{ .Labels.alertname }} is {{ .Status }}{{ end }}'
               - {name: audit, webhookConfigs: [{url: '{{{WebhookReceiver.GetUrl("audit")}}}'}]}
               - {name: discard}
             ---

@@ -5,28 +5,34 @@ namespace GitOpsOperator.Preview.Tests.Oracle;
 /// <summary>The exporters of a shop in which everything fails all the time. Only the staging environment is healthy.</summary>
 internal static class ShopPods
 {
-    public const string Objects = """
-        {apiVersion: v1, kind: Namespace, metadata: {name: monitoring}}
-        ---
-        {apiVersion: v1, kind: Namespace, metadata: {name: shop}}
-        ---
-        {apiVersion: v1, kind: Namespace, metadata: {name: staging}}
-        ---
-        apiVersion: v1
-        kind: Service
-        metadata: {name: checkout, namespace: shop, labels: {app: checkout, tier: frontend, unit: payments}}
-        spec: {selector: {app: checkout}, ports: [{name: metrics, port: 8080}, {name: admin, port: 8081}]}
-        ---
-        apiVersion: v1
-        kind: Service
-        metadata: {name: checkout, namespace: staging, labels: {app: checkout, tier: frontend}}
-        spec: {selector: {app: checkout}, ports: [{name: metrics, port: 8080}]}
-        ---
-        apiVersion: v1
-        kind: Service
-        metadata: {name: ledger, namespace: shop, labels: {app: ledger, tier: backend}}
-        spec: {selector: {app: ledger}, ports: [{name: metrics, port: 8080}]}
-        """;
+    public static string Objects =>
+        $$$"""
+            {apiVersion: v1, kind: Namespace, metadata: {name: monitoring}}
+            ---
+            {apiVersion: v1, kind: Namespace, metadata: {name: shop}}
+            ---
+            {apiVersion: v1, kind: Namespace, metadata: {name: staging}}
+            ---
+            apiVersion: v1
+            kind: Secret
+            metadata: {name: slack, namespace: monitoring}
+            stringData: {url: '{{{WebhookReceiver.GetUrl(WebhookReceiver.Slack)}}}'}
+            ---
+            apiVersion: v1
+            kind: Service
+            metadata: {name: checkout, namespace: shop, labels: {app: checkout, tier: frontend, unit: payments}}
+            spec: {selector: {app: checkout}, ports: [{name: metrics, port: 8080}, {name: admin, port: 8081}]}
+            ---
+            apiVersion: v1
+            kind: Service
+            metadata: {name: checkout, namespace: staging, labels: {app: checkout, tier: frontend}}
+            spec: {selector: {app: checkout}, ports: [{name: metrics, port: 8080}]}
+            ---
+            apiVersion: v1
+            kind: Service
+            metadata: {name: ledger, namespace: shop, labels: {app: ledger, tier: backend}}
+            spec: {selector: {app: ledger}, ports: [{name: metrics, port: 8080}]}
+            """;
 
     private const string Runtime = """
         go_goroutines 20

@@ -8,6 +8,9 @@ internal sealed class WebhookReceiver
     /// <summary>The sender in the manifests' URLs.</summary>
     public const string Installation = "installation";
 
+    /// <summary>This receiver gets Slack's messages, whose footer lists the alerts. A message without a text is no delivery.</summary>
+    public const string Slack = "slack";
+
     private const int Host = 1;
     private const int Port = 9000;
 
@@ -25,6 +28,18 @@ internal sealed class WebhookReceiver
     {
         var path = request.Path.Value!.Split('/');
         var notification = await JsonNode.ParseAsync(request.Body, cancellationToken: request.HttpContext.RequestAborted);
+        if (path[2] == Slack)
+        {
+            var message = notification!["attachments"]![0]!;
+            var alerts = string.IsNullOrWhiteSpace($"{message["text"]}") ? "" : $"{message["footer"]}";
+            foreach (var alert in alerts.Split(' ', StringSplitOptions.RemoveEmptyEntries))
+            {
+                GetDeliveries(path[1]).Enqueue(new(alert, Slack, ""));
+            }
+
+            return "ok";
+        }
+
         foreach (var alert in notification!["alerts"]!.AsArray().Where(alert => $"{alert!["status"]}" == "firing"))
         {
             var labels = alert!["labels"]!;
