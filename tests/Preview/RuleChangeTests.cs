@@ -171,7 +171,7 @@ public sealed class RuleChangeTests : IAsyncLifetime
     [InlineData("1.5 - one", "1.5 - one")]
     public async Task Alert_name_does_not_start_a_nested_list(string name, string expected)
     {
-        var preview = await PreviewAsync([], ["record: ratio, expr: up", $"alert: '{name}', expr: ratio > 1"]);
+        var preview = await PreviewAsync([], ["record: loop, expr: loop + 1", $"alert: '{name}', expr: loop > 1"]);
 
         Assert.Contains($"\n- {expected}: firings are unknown", WriteComment(preview), StringComparison.Ordinal);
     }

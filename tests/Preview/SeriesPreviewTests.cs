@@ -54,7 +54,7 @@ public sealed class SeriesPreviewTests : IAsyncLifetime
 
         var series = Assert.Single(preview.Rules).Latest.History;
         Assert.Equal(missing, string.Join(' ', series.MissingMetrics));
-        Assert.Equal(expression.StartsWith("job:", StringComparison.Ordinal) ? null : 0, series.LastSeriesCount);
+        Assert.Equal(0, series.LastSeriesCount);
     }
 
     [Fact]

@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using GitOpsOperator.Preview;
 using GitOpsOperator.Preview.Impact;
 using GitOpsOperator.Reconcile.Reviews.Text;
@@ -95,7 +96,7 @@ public sealed class VerdictRulesTests
     }
 
     [Fact]
-    public void Lost_alert_leads_the_headline_and_appears_in_the_effects_and_the_table()
+    public void Lost_alert_leads_the_headline_and_is_printed_once()
     {
         var review = CreateReview(WithEffects(Change, EffectKind.Outage)) with
         {
@@ -103,7 +104,7 @@ public sealed class VerdictRulesTests
         };
 
         Assert.Matches(@"^Outage: .*TargetDown.* \(and 1 more effect\)$", ReviewMessages.DescribeVerdict(review));
-        Assert.Matches(@"(?s)on alerts\n\n- outage: [^\n]*TargetDown.*\| alerts \| \| \*\*outage", ReviewMarkdown.Render(review, 10_000));
+        Assert.Equal(1, Regex.Count(ReviewMarkdown.Render(review, 10_000), "TargetDown"));
     }
 
     [Fact]
