@@ -87,6 +87,9 @@ internal sealed class ReviewedRepository : IAsyncDisposable
 
     public string? RolloutRecord { get; set; }
 
+    /// <summary>Runs during a pass, after the comments and before the rollout statuses are updated.</summary>
+    public Action? BeforeRolloutStatuses { get; set; }
+
     public PullReports Pulls { get; private set; } = new();
 
     public ModeledLiveClusters Clusters { get; } = new();
@@ -278,7 +281,11 @@ internal sealed class ReviewedRepository : IAsyncDisposable
             new(_mirror, Modules.AllKinds, ManifestPolicy.Everything),
             Clusters,
             _ => Task.FromResult(RolloutRecord),
-            (text, _) => Task.FromResult(RolloutRecord = text),
+            (text, _) =>
+            {
+                BeforeRolloutStatuses?.Invoke();
+                return Task.FromResult(RolloutRecord = text);
+            },
             Time,
             new RecordingLogger<RolloutStatuses>(),
             NewChartReviewer()

@@ -186,6 +186,27 @@ public sealed class RolloutStatusTests : IAsyncDisposable
     }
 
     [GitHubTheory]
+    [InlineData(ClusterPhase.Converged, 5)]
+    [InlineData(ClusterPhase.Progressing, 5)]
+    [InlineData(ClusterPhase.Converged, 7)]
+    public async Task Status_agrees_with_the_comment_if_the_next_commit_arrives_between_them(ClusterPhase phase, int laterSize)
+    {
+        await StartAsync();
+        var head = _repository.Propose(7, files: (File, Document(5)));
+        await _repository.PassAsync();
+        var merge = _repository.Clusters.AppliedRevision = await _repository.MergeAsync(7);
+        var later = _repository.Git.Commit("Later", (File, Document(laterSize).Replace("512Mi", "1Gi", StringComparison.Ordinal)));
+        await _repository.FollowAsync();
+        _repository.BeforeRolloutStatuses = () => _repository.Clusters.AppliedRevision = later;
+
+        await ReportAsync(head, phase);
+        await ReportAsync(later, ClusterPhase.Converged);
+
+        Assert.StartsWith("**Done", _repository.Headline(7), StringComparison.Ordinal);
+        Assert.Equal("success", State(merge));
+    }
+
+    [GitHubTheory]
     [InlineData(true, "success")]
     [InlineData(false, "pending")]
     public async Task Hold_of_a_later_commit_does_not_fail_the_earlier_commit(bool hasCompleted, string state)

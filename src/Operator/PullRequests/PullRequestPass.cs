@@ -50,7 +50,10 @@ internal sealed partial class PullRequestPass(
     private ReviewScheduler Scheduler => field ??= new(settings.Repository, forge, mirror, PullReviewer, _tracker, time, logger);
 
     private MergedPulls MergedPullUpdater =>
-        field ??= new(settings, forge, mirror, proposals, clusters, reviewedPlans, pullReports, _tracker, _comments, reviewer.Charts, time);
+        field ??= new(settings, forge, mirror, proposals, clusters, reviewedPlans, pullReports, _tracker, _comments, reviewer.Charts, time)
+        {
+            Histories = Rollouts?.Histories ?? new(time),
+        };
 
     /// <summary>Processes every pull request once. Calls to this method never overlap.</summary>
     public async Task RunPassAsync(CancellationToken cancellationToken)

@@ -27,6 +27,8 @@ internal sealed class MergedPulls(
     /// <summary>The target branch's revision at the time of the last search by <c>ResumeTrackingAsync</c>.</summary>
     private string? _searchedRevision;
 
+    public required MergeHistories Histories { get; init; }
+
     /// <summary>
     /// After a restart, reads the comments of recently merged pull requests. A final result restores the web UI's page, and any other
     /// pull request is tracked again.
@@ -153,7 +155,7 @@ internal sealed class MergedPulls(
             return;
         }
 
-        cache.MergeHistory ??= new(time.GetUtcNow());
+        cache.MergeHistory ??= Histories.GetOrAdd(mergeCommit);
         var reviewedChartClusters = cache
             .Review?.Clusters.Where(cluster => cluster.ChartManifest is not null)
             .Select(cluster => cluster.Cluster);

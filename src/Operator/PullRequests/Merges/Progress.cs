@@ -2,6 +2,7 @@ using GitOpsOperator.Operator.ChangeControl;
 using GitOpsOperator.Operator.PullRequests.Changes;
 using GitOpsOperator.Operator.Rollouts;
 using GitOpsOperator.Reconcile.Decisions;
+using GitOpsOperator.Reconcile.Decisions.Approvals;
 using GitOpsOperator.Reconcile.Objects.Pods;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Reviews;
@@ -53,17 +54,40 @@ internal sealed class Progress(
         var manifests = proposals.ReadManifests(revision);
         var files = proposal.Changes.Select(change => manifests.GetValueOrDefault(change.Cluster)?.Files).OfType<ManifestFiles>();
         var lastCommitsByFiles = mirror.FindLastChanges(revision, files);
-        var clusterProgress = proposal.Changes.Select(change =>
-            EvaluateCluster(change, mergeCommit, revision, manifests.GetValueOrDefault(change.Cluster), lastCommitsByFiles)
-        );
+        var results = proposal
+            .Changes.Select(change =>
+                KeepFinalResult(
+                    change,
+                    EvaluateCluster(change, mergeCommit, revision, manifests.GetValueOrDefault(change.Cluster), lastCommitsByFiles)
+                )
+            )
+            .ToList();
+        var clusterProgress = results.Select(result => result.Progress);
 
         // The merge of an approval is not done while the chart that needs the approval may still be pending.
         var trackedProgress = clusterProgress.Where(item => item.Stage != ProgressStage.Done || !ChartClusters.Contains(item.Cluster));
-        return new(mergeCommit, [.. trackedProgress.UnionBy(chartProgress, item => item.Cluster)])
+        var progress = new MergeProgress(mergeCommit, [.. trackedProgress.UnionBy(chartProgress, item => item.Cluster)])
         {
             Errors = proposals.FindRemainingErrors(proposal, revision),
             IsInvalid = proposal.Blocker is not null || !errors.IsEmpty,
         };
+        if (progress.Done)
+        {
+            results.ForEach(result => history.Results.TryAdd(result.Progress.Cluster, result));
+        }
+
+        return progress;
+    }
+
+    /// <summary>
+    /// Returns the result that the comment or the status has already published. A status can also cover earlier commits of the same poll,
+    /// and then waits for their changes too.
+    /// </summary>
+    private (string Scope, ClusterProgress Progress) KeepFinalResult(ProposedChange change, ClusterProgress progress)
+    {
+        var scope = ContentDigest.Compute(change.Fields.Select(field => field.Path));
+        var hasResult = history.Results.TryGetValue(change.Cluster, out var result);
+        return hasResult && (result.Scope == scope || progress.IsFinished) ? result : (scope, progress);
     }
 
     /// <summary>A server that has loaded a change can still fail its health checks, which need some time to notice.</summary>
@@ -153,7 +177,7 @@ internal sealed class Progress(
         {
             history.RanWell[progress.Cluster] = false;
         }
-        else if (progress is { Stage: ProgressStage.Underway, Blocker: null })
+        else if (progress is { Stage: ProgressStage.Underway or ProgressStage.Done, Blocker: null })
         {
             history.RanWell.TryAdd(progress.Cluster, true);
         }

@@ -29,6 +29,8 @@ internal sealed class RolloutStatuses(
     private readonly RebasedMerges _rebasedMerges = new(forge, mirror);
     private TrackedCommits? _tracked;
 
+    public MergeHistories Histories { get; } = new(time);
+
     public string? Error =>
         _cachesByCommit
             .Values.Select(cache =>
@@ -203,7 +205,7 @@ internal sealed class RolloutStatuses(
         OptionalRequest CreateRequest(string action) =>
             new(settings.Repository, $"{action} of commit {PlanText.ShortenCommit(commit.Id)}", time, logger);
         return _cachesByCommit[commit.Id] = _cachesByCommit.GetValueOrDefault(commit.Id)
-            ?? new(CreateRequest("set the status"), CreateRequest("comment on the failure"), new(time.GetUtcNow()));
+            ?? new(CreateRequest("set the status"), CreateRequest("comment on the failure"), Histories.GetOrAdd(commit.Id));
     }
 
     /// <summary>The status and the comment have separate backoffs, because a token may permit only one of them.</summary>
