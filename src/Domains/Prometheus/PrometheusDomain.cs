@@ -58,7 +58,13 @@ public sealed class PrometheusDomain : ServerDomain<PrometheusDesired, Prometheu
         _promtool = new(options.Promtool, options.PromtoolOnPath);
         _liveRules = new(services.Time, services.Connections);
         _assembly = new(_promtool, Referenced, Selectable, services.Time);
-        var replicas = new ReplicaObserver(View, _endpoints, ServerCertificates.FromReferences(Referenced), services.Time);
+        var replicas = new ReplicaObserver(
+            View,
+            _endpoints,
+            ServerCertificates.FromReferences(Referenced),
+            AlertInputReader.Read,
+            services.Time
+        );
         _codec = new(View, new(services.Kubernetes), services.Time);
         Observer = new(services.Kubernetes, View, _codec, replicas, services.Time);
         Output = new(View, PrometheusNames.ConfigurationKey, ConfigurationSecrets.MaskMessage);

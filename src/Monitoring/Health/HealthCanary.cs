@@ -21,7 +21,8 @@ public static class HealthCanary
             _ => restart,
         };
 
-    private static Decision<ServerStep>? DecideRolloutHold(ServerComparison context)
+    /// <summary>Returns the shard that restarts next, or null if no comparison may hold its restart.</summary>
+    public static CanaryRollout? FindRollout(ServerComparison context)
     {
         var shard = context.Pods.OutdatedReplicas.Select(shardReplica => shardReplica.Shard).FirstOrDefault();
         if (shard is null)
@@ -35,13 +36,17 @@ public static class HealthCanary
 
         // Restarting a replica that is down loses nothing, and may be its fix.
         var isOutdatedReplicaDown = outdatedReplicas.Exists(replica => ProcessComparison.GetAvailability(replica) == Availability.Down);
-        if (IsRollback(context, canaries, outdatedReplicas) || isOutdatedReplicaDown)
+        return IsRollback(context, canaries, outdatedReplicas) || isOutdatedReplicaDown ? null : new(shard, canaries, outdatedReplicas);
+    }
+
+    private static Decision<ServerStep>? DecideRolloutHold(ServerComparison context)
+    {
+        if (FindRollout(context) is not { } rollout)
         {
             return null;
         }
 
-        var comparisons = CompareCanaries(context, shard, canaries, outdatedReplicas).ToList();
-
+        var comparisons = CompareCanaries(context, rollout.Shard, rollout.Canaries, rollout.OutdatedReplicas).ToList();
         return DecideHoldForProblems(context, AddStoppedWorkUnlessAlreadyHeld(comparisons, context.Desired));
     }
 
@@ -150,3 +155,5 @@ public static class HealthCanary
 
     private sealed record CanaryComparison(string PodName, HealthResult Result, List<HealthResult> Baselines);
 }
+
+public sealed record CanaryRollout(ShardLive Shard, List<ReplicaLive> Canaries, List<ReplicaLive> OutdatedReplicas);

@@ -44,7 +44,10 @@ internal static class PullOutcome
             {
                 { Verdict: ReviewVerdict.Unknown } or { Plan.Verdict: PlanVerdict.Unknown } => findEarlierPlan(manifest),
                 { Plan: { } plan } when OmitsBlockedSteps(plan) => null,
-                { Plan: { } plan } => PlanReview.Summarize(plan, $"pull request {number}"),
+                { Plan: { } plan } => PlanReview.Summarize(plan, $"pull request {number}") with
+                {
+                    LostAlerts = PlanReview.ListLostAlerts(review.Alerts, manifest.Key),
+                },
                 _ => null,
             };
             if (reviewedPlan is not null)

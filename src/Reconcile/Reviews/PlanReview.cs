@@ -1,4 +1,7 @@
+using GitOpsOperator.Preview;
+using GitOpsOperator.Preview.Impact;
 using GitOpsOperator.Specs.Text;
+using GitOpsOperator.Specs.Values;
 
 namespace GitOpsOperator.Reconcile.Reviews;
 
@@ -10,6 +13,9 @@ public static class PlanReview
 {
     /// <summary>The label of the plan figure that shows how many more member failures the cluster can tolerate.</summary>
     internal const string ToleranceFigureName = "tolerates";
+
+    /// <summary>A reviewed plan must fit in an annotation.</summary>
+    private const int MaxLostAlerts = 500;
 
     /// <param name="reviewedIn">Where the plan was shown, such as <c>pull request 7</c>.</param>
     public static ReviewedPlan Summarize(PlanForecast plan, string reviewedIn) =>
@@ -26,6 +32,14 @@ public static class PlanReview
         {
             HasOutage = plan.Effects.Any(effect => effect.Kind == EffectKind.Outage),
         };
+
+    /// <summary>Returns the value of <see cref="ReviewedPlan.LostAlerts"/>. A doubt is no loss that a reviewer could accept.</summary>
+    public static ValueList<string>? ListLostAlerts(AlertPreview preview, ClusterKey cluster)
+    {
+        var losses = preview.Losses.Where(loss => loss.Cluster == cluster && loss.Kind != AlertLossKind.Undecided);
+        ValueList<string> titles = [.. losses.Select(loss => loss.Alert).Distinct().Order(StringComparer.Ordinal).Take(MaxLostAlerts)];
+        return titles.Count > 0 ? titles : null;
+    }
 
     /// <summary>
     /// Returns the reason why the current plan is worse than the reviewed plan, or null if the current plan is not worse. The text has no

@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using GitOpsOperator.Specs.Values;
 
 namespace GitOpsOperator.Reconcile.Reviews;
 
@@ -29,4 +30,9 @@ public sealed record ReviewedPlan(
     [JsonPropertyName("HasOutage")]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public bool? HasOutage { get; init; }
+
+    /// <summary>The alerts that the review named in an <c>Outage</c> or <c>At risk</c> result, or null if it named none.</summary>
+    [JsonPropertyName("LostAlerts")]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public ValueList<string>? LostAlerts { get; init; }
 }

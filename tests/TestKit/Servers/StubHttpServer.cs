@@ -20,6 +20,9 @@ internal sealed class StubHttpServer : IAsyncDisposable
 
     public Uri Root { get; }
 
+    /// <summary>The URL of the request that the handler answers. Requests are answered one at a time.</summary>
+    public Uri? RequestUrl { get; private set; }
+
     /// <summary>The number of bytes that were written before the client disconnected.</summary>
     public long Written { get; private set; }
 
@@ -50,6 +53,7 @@ internal sealed class StubHttpServer : IAsyncDisposable
             {
                 var context = await _listener.GetContextAsync().WaitAsync(_over.Token);
                 using var response = context.Response;
+                RequestUrl = context.Request.Url;
                 response.SendChunked = true;
                 await handler(response);
             }

@@ -2,62 +2,76 @@ namespace GitOpsOperator.Domains.Prometheus.Live;
 
 /// <summary>
 /// Finds the alerts that a recently started replica does not fire yet, although its peers do. A new process waits for <c>for</c> again,
-/// and Alertmanager resolves an alert that no replica resends, so the peers must keep running until then.
+/// and Alertmanager resolves an alert that no replica resends, so the peers must keep running until then. This wait has a time limit.
+/// <see cref="AlertLossCheck"/> finds the alerts for which a rollout waits without a limit.
 /// </summary>
-/// <param name="getReadyTime">Returns the time since a replica's pod became ready.</param>
-internal sealed class AlertCatchUp(PrometheusEndpoints endpoints, Func<ReplicaLive, TimeSpan> getReadyTime)
+internal sealed class AlertCatchUp(PrometheusEndpoints endpoints, ReadAlertInputs readInputs, AlertLossCheck lossCheck)
 {
-    /// <summary>The time to discover the targets and to fill a common range, such as <c>rate(errors[5m])</c>, on an empty volume.</summary>
-    private static readonly TimeSpan SampleTime = TimeSpan.FromMinutes(5);
-
     /// <param name="replicas">The replicas of one shard.</param>
-    public async Task<ReplicaLive[]> AddAwaitedAlertsAsync(ReplicaLive[] replicas, CancellationToken cancellationToken)
+    public async Task<ReplicaLive[]> AddMissingAlertsAsync(ReplicaAlerts[] replicas, CancellationToken cancellationToken)
     {
         // One missed response must not end the wait. The unresponsive replica may fire any alert that is pending on its peers.
-        var isAnyUnknown = replicas.Any(HasMissedResponse);
-        var rules = replicas.SelectMany(replica => replica.ListAlertRules());
+        var isAnyUnknown = replicas.Any(replica => replica.HasMissedResponse);
+        var rules = replicas.SelectMany(replica => replica.Replica.ListAlertRules());
         var firingNames = rules.Where(rule => isAnyUnknown ? rule.IsActive : rule.IsFiring).Select(rule => rule.Name).ToHashSet();
 
-        IEnumerable<LoadedAlertRule> ListRulesInTime(ReplicaLive replica) =>
-            from rule in replica.ListAlertRules()
-            where firingNames.Contains(rule.Name) && getReadyTime(replica) < GetActivationLimit(rule) + rule.PendingPeriod
+        IEnumerable<LoadedAlertRule> ListRulesInTime(ReplicaAlerts replica) =>
+            from rule in replica.Replica.ListAlertRules()
+            where firingNames.Contains(rule.Name) && replica.ReadyTime < AlertInputs.CommonRange + (2 * rule.Interval) + rule.PendingPeriod
             select rule;
 
-        if (replicas.Length < 2 || !replicas.SelectMany(ListRulesInTime).Any())
+        var hasCanary = firingNames.Count > 0 && replicas.Any(replica => replicas.Any(replica.IsCanaryFor));
+        if (replicas.Length < 2 || !(hasCanary || replicas.SelectMany(ListRulesInTime).Any()))
         {
-            return replicas;
+            return [.. replicas.Select(replica => replica.Replica)];
         }
 
-        var alertsByReplica = await Task.WhenAll(replicas.Select(replica => ListAlertsAsync(replica, cancellationToken)));
-        var hasAllAlerts = !isAnyUnknown && alertsByReplica.All(alerts => alerts is not null);
-        var firingAlerts = alertsByReplica.SelectMany(alerts => alerts ?? []).Where(alert => alert.IsFiring).ToLookup(alert => alert.Name);
+        var shard = await Task.WhenAll(replicas.Select(replica => AddAlertsAsync(replica, cancellationToken)));
+        var hasAllAlerts = !isAnyUnknown && shard.All(replica => replica.Alerts is not null);
+        var allAlerts = shard.SelectMany(replica => replica.Alerts?.Values.ToList() ?? []);
+        var firingAlerts = allAlerts.Where(alert => alert.IsFiring).ToLookup(alert => alert.Name);
 
-        ReplicaLive AddAwaitedAlerts(ReplicaLive replica, HashSet<ActiveAlert>? ownAlerts)
+        async Task<ReplicaLive> AddMissingAsync(ReplicaAlerts replica)
         {
             bool IsExpected(ActiveAlert alert, LoadedAlertRule rule) =>
-                ownAlerts!.Contains(alert with { IsFiring = false }) || getReadyTime(replica) < GetActivationLimit(rule);
+                replica.Alerts!.TryGetValue(alert.Selector, out var ownAlert)
+                    ? !ownAlert.IsFiring
+                    : replica.ReadyTime < GetActivationLimit(replica, rule, shard);
+
+            if (replica.Replica.GetProcess() is not { } process)
+            {
+                return replica.Replica;
+            }
 
             var awaitedRules = ListRulesInTime(replica)
-                .Where(rule =>
-                    !hasAllAlerts || firingAlerts[rule.Name].Any(alert => !ownAlerts!.Contains(alert) && IsExpected(alert, rule))
-                );
-            return replica.GetProcess() is { } process
-                ? replica with
-                {
-                    Server = process with { AwaitedAlerts = [.. awaitedRules.Select(rule => rule.Name)] },
-                }
-                : replica;
+                .Where(rule => !hasAllAlerts || firingAlerts[rule.Name].Any(alert => IsExpected(alert, rule)));
+            var lostAlerts = await lossCheck.ListLostAlertsAsync(replica, shard, cancellationToken);
+            return replica.Replica with
+            {
+                Server = process with { AwaitedAlerts = [.. awaitedRules.Select(rule => rule.Name)], LostAlerts = lostAlerts },
+            };
         }
 
-        return [.. replicas.Zip(alertsByReplica, AddAwaitedAlerts)];
+        return await Task.WhenAll(shard.Select(AddMissingAsync));
     }
 
-    /// <summary>An alert that is not even pending after this time belongs to the peer alone, and must not stop the rollout.</summary>
-    private static TimeSpan GetActivationLimit(LoadedAlertRule rule) => SampleTime + (2 * rule.Interval);
+    /// <summary>
+    /// Returns the time after which an alert that is not even pending is no longer awaited. A canary needs no margin, because the check for
+    /// lost alerts holds its rollout.
+    /// </summary>
+    private TimeSpan GetActivationLimit(ReplicaAlerts replica, LoadedAlertRule rule, ReplicaAlerts[] shard)
+    {
+        var sampleTime = shard.Any(replica.IsCanaryFor)
+            ? replica.ScrapeTime + readInputs(rule, replica.Replica.GetProcess()!.Work).FillTime
+            : AlertInputs.CommonRange;
+        return new[] { sampleTime, AlertInputs.CommonRange }.Min() + (2 * rule.Interval);
+    }
 
-    private static bool HasMissedResponse(ReplicaLive replica) =>
-        replica is { Ready: true, Terminating: false, Server: null, IsUnreachable: false };
-
-    private async Task<HashSet<ActiveAlert>?> ListAlertsAsync(ReplicaLive replica, CancellationToken cancellationToken) =>
-        replica is { Server.Ready: true, Address: { } address } ? await endpoints.ListAlertsAsync(address, cancellationToken) : [];
+    private async Task<ReplicaAlerts> AddAlertsAsync(ReplicaAlerts replica, CancellationToken cancellationToken) =>
+        replica with
+        {
+            Alerts = replica.Replica is { Server.Ready: true, Address: { } address }
+                ? await endpoints.ListAlertsAsync(address, cancellationToken)
+                : [],
+        };
 }

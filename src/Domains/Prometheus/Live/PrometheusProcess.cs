@@ -43,6 +43,9 @@ public sealed record PrometheusProcess(
     /// <summary>The names of the alerts that another replica fires, and that this recently started process has yet to fire.</summary>
     public ImmutableSortedSet<string> AwaitedAlerts { get; init; } = [];
 
+    /// <summary>The alerts that a replica with an earlier pod template fires, and that this process may have lost.</summary>
+    public ImmutableArray<LostAlert> LostAlerts { get; init; } = [];
+
     /// <summary>
     /// The target counts, or null if the operator did not query them. The operator queries the counts only while the replicas of a shard
     /// run different versions.
@@ -54,6 +57,15 @@ public sealed record PrometheusProcess(
     /// shortened.
     /// </summary>
     public HistoryLive? History { get; init; }
+}
+
+/// <param name="IsCertain">False while the alert may still appear, or resolve on the other replica.</param>
+public sealed record LostAlert(string Name, bool IsCertain)
+{
+    public string? Severity { get; init; }
+
+    /// <summary>A selector that the alert reads and that has no new samples, or null.</summary>
+    public string? MissingInput { get; init; }
 }
 
 /// <param name="Age">The age of the oldest sample.</param>

@@ -9,6 +9,7 @@ internal sealed class ReplicaObserver(
     KubernetesView view,
     PrometheusEndpoints endpoints,
     ServerCertificates certificates,
+    ReadAlertInputs readInputs,
     TimeProvider time
 ) : ReplicaReader(view, PrometheusServer.Container, PrometheusNames.DataFolder, certificates, time)
 {
@@ -28,6 +29,8 @@ internal sealed class ReplicaObserver(
     /// <summary>The time at which each pod was first observed with its current configuration, keyed by pod UID.</summary>
     private readonly ConcurrentDictionary<string, (string? Mark, long Since)> _loadsByPodUid = [];
 
+    private AlertLossCheck LossCheck { get; } = new(endpoints, readInputs, time);
+
     public override async Task<ServerLive?> GetStatusAsync(ServerAddress server, CancellationToken cancellationToken) =>
         await endpoints.GetStatusAsync(server, cancellationToken);
 
@@ -43,9 +46,8 @@ internal sealed class ReplicaObserver(
     )
     {
         var replicas = await base.ReadAsync(desired, pods, filesWrittenAt, inferStatus, cancellationToken);
-        var readyTimesByUid = pods.ToDictionary(numberedPod => numberedPod.Pod.Uid(), numberedPod => GetReadyTime(numberedPod.Pod));
-        var catchUp = new AlertCatchUp(endpoints, replica => readyTimesByUid[replica.PodUid]);
-        replicas = await catchUp.AddAwaitedAlertsAsync(replicas, cancellationToken);
+        var shard = replicas.Zip(pods, (replica, item) => new ReplicaAlerts(replica, item.Pod.Name(), GetReadyTime(item.Pod)));
+        replicas = await new AlertCatchUp(endpoints, readInputs, LossCheck).AddMissingAlertsAsync([.. shard], cancellationToken);
         return await AddTargetCountsIfVersionsDifferAsync(replicas, cancellationToken);
     }
 
@@ -137,6 +139,7 @@ internal sealed class ReplicaObserver(
         foreach (var deletedUid in _loadsByPodUid.Keys.Where(uid => !liveUids.Contains(uid)))
         {
             _loadsByPodUid.TryRemove(deletedUid, out _);
+            LossCheck.Forget(deletedUid);
         }
     }
 }

@@ -24,7 +24,10 @@ public static class PrometheusPlanner
             ],
             BeforePods = [new("unsafe-downgrade", UpgradeRules.DecideUnsafeDowngrade)],
             DecideOutdatedRestart = context =>
-                HealthCanary.HoldRestartUnlessCanariesAreHealthy(context, UpgradeRules.DecideOutdatedReplicaRestart(context)),
+                AlertLossRules.HoldRestartIfAlertsAreLost(
+                    context,
+                    HealthCanary.HoldRestartUnlessCanariesAreHealthy(context, UpgradeRules.DecideOutdatedReplicaRestart(context))
+                ),
             AfterReplicas = [new("shares", ShardRules.DecideWaitForNewShards), new("removed-shards", ShardRules.DecideSurplusWorkloadStop)],
         },
         context =>

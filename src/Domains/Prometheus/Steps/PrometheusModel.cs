@@ -84,10 +84,10 @@ public sealed class PrometheusModel(PrometheusDesired desired, PrometheusHashes 
     }
 
     private static ReplicaLive SimulateFiring(ReplicaLive replica) =>
-        replica.GetProcess() is { AwaitedAlerts.IsEmpty: false } process
+        replica.GetProcess() is { } process && (!process.AwaitedAlerts.IsEmpty || process.LostAlerts.Any(loss => !loss.IsCertain))
             ? replica with
             {
-                Server = process with { AwaitedAlerts = [] },
+                Server = process with { AwaitedAlerts = [], LostAlerts = process.LostAlerts.RemoveAll(loss => !loss.IsCertain) },
             }
             : replica;
 

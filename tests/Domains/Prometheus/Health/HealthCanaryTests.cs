@@ -1,3 +1,4 @@
+using GitOpsOperator.Reconcile.Reviews;
 using GitOpsOperator.Reconcile.Status.Health;
 using static GitOpsOperator.Domains.Prometheus.Tests.Health.HealthTestStates;
 using static GitOpsOperator.Domains.Prometheus.Tests.Planning.PrometheusTestStates;
@@ -121,6 +122,73 @@ public sealed class HealthCanaryTests
         Assert.IsType<Decision<ServerStep>.Blocked>(
             PrometheusPlanner.DecideNext(Desired(Change, HealthApproval.ComputeDigest(Desired().Source)), live)
         );
+    }
+
+    [Fact]
+    public async Task Lost_alert_blocks_the_rollout_until_a_revert_a_fix_or_an_approval()
+    {
+        var live = await WithLostAlertAsync(isCertain: true);
+
+        var blocker = PrometheusPlanner.DecideNext(Changed, live).Blocker;
+
+        Assert.Equal("canary-worse", blocker?.Rule);
+        Assert.Contains(
+            "prometheus-main-1 has lost alerts that another replica still fires: \"Slow\"",
+            blocker!.Reason,
+            StringComparison.Ordinal
+        );
+        Assert.NotNull(PrometheusForecast.ComputeForecast(Changed, live).Stop);
+        AssertRestarts(0, Desired(Change, HealthApproval.ComputeDigest(Changed.Source)), live);
+        foreach (var exit in new[] { Desired(), Desired("serviceAccountName: third") })
+        {
+            var (end, steps) = Walk(exit, await live.SeenByAsync(exit));
+            Assert.Equal(1, steps.OfType<ServerStep.Restart>().First().Ordinal);
+            Assert.IsType<Decision<ServerStep>.Converged>(PrometheusPlanner.DecideNext(exit, end));
+        }
+    }
+
+    [Theory]
+    [InlineData("Slow", true)]
+    [InlineData("Slow (critical)", true)]
+    [InlineData("Slow (warning)", false)]
+    [InlineData("Slower", false)]
+    public async Task Lost_alert_does_not_block_if_the_review_named_it(string title, bool restarts)
+    {
+        var plan = PrometheusForecast.ComputeForecast(Changed, await (await RunningAsync(Desired())).SeenByAsync(Changed));
+        var reviewed = Changed with { Reviewed = PlanReview.Summarize(plan, "pull request 7") with { LostAlerts = [title] } };
+
+        var decision = PrometheusPlanner.DecideNext(reviewed, await WithLostAlertAsync(isCertain: true));
+
+        Assert.Equal((restarts, restarts ? null : "canary-worse"), (decision is Decision<ServerStep>.Act, decision.Blocker?.Rule));
+    }
+
+    [Fact]
+    public async Task Rollout_waits_for_a_suspected_loss_and_its_plan_completes()
+    {
+        var live = await WithLostAlertAsync(isCertain: false);
+
+        Assert.IsType<Decision<ServerStep>.Progress>(PrometheusPlanner.DecideNext(Changed, live));
+        Assert.Null(PrometheusForecast.ComputeForecast(Changed, live).Stop);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Old_replica_with_unknown_alerts_restarts_only_if_it_stays_unreachable(bool isUnreachable)
+    {
+        var work = LoadedWork.None with { AlertRules = [new("Slow", "inactive", TimeSpan.Zero, TimeSpan.Zero)] };
+        var live = (await HalfWayAsync(Passing(HealthCheck.Rules), Passing(HealthCheck.Rules)))
+            .With(0, 0, replica => replica with { Server = null, IsUnreachable = isUnreachable })
+            .With(0, 1, replica => replica with { Server = replica.GetProcess()! with { Work = work } });
+
+        Assert.Equal(isUnreachable, PrometheusPlanner.DecideNext(Changed, live) is Decision<ServerStep>.Act);
+    }
+
+    private static async Task<PrometheusLive> WithLostAlertAsync(bool isCertain)
+    {
+        var live = await HalfWayAsync(Passing(HealthCheck.Rules), Passing(HealthCheck.Rules));
+        var loss = new LostAlert("Slow", isCertain) { Severity = "critical" };
+        return live.With(0, 1, replica => replica with { Server = replica.GetProcess()! with { LostAlerts = [loss] } });
     }
 
     private static void AssertRestarts(int ordinal, PrometheusDesired desired, PrometheusLive live)

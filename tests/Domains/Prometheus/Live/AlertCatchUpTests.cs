@@ -64,10 +64,14 @@ public sealed class AlertCatchUpTests
         await using var ownServer = Serve(ownStates);
         using var endpoints = new PrometheusEndpoints(TimeProvider.System);
         var peer = CreateReplica(0, peerServer, "Down", peerStates);
-        var catchUp = new AlertCatchUp(endpoints, replica => TimeSpan.FromMinutes(replica.Ordinal == 0 ? 600 : readyMinutes));
+        ReadAlertInputs readInputs = (_, _) => AlertInputs.Unknown;
+        var catchUp = new AlertCatchUp(endpoints, readInputs, new(endpoints, readInputs, TimeProvider.System));
 
-        var replicas = await catchUp.AddAwaitedAlertsAsync(
-            [changePeer?.Invoke(peer) ?? peer, CreateReplica(1, ownServer, ownRule, ownStates)],
+        var replicas = await catchUp.AddMissingAlertsAsync(
+            [
+                new(changePeer?.Invoke(peer) ?? peer, "main-0", TimeSpan.FromHours(10)),
+                new(CreateReplica(1, ownServer, ownRule, ownStates), "main-1", TimeSpan.FromMinutes(readyMinutes)),
+            ],
             TestContext.Current.CancellationToken
         );
 
@@ -91,7 +95,17 @@ public sealed class AlertCatchUpTests
     {
         var alerts = states
             .Split(' ', StringSplitOptions.RemoveEmptyEntries)
-            .Select((state, index) => $$"""{"labels": {"alertname": "Down", "instance": "{{index}}"}, "state": "{{state}}"}""");
+            .Select(
+                (state, index) =>
+                    JsonSerializer.Serialize(
+                        new
+                        {
+                            labels = new { alertname = "Down", instance = $"{index}" },
+                            state,
+                            activeAt = DateTimeOffset.UnixEpoch,
+                        }
+                    )
+            );
         var body = Encoding.UTF8.GetBytes($$"""{"data": {"alerts": [{{string.Join(',', alerts)}}]} }""");
         return new(async response =>
         {

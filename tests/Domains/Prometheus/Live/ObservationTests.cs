@@ -149,7 +149,13 @@ public sealed class ObservationTests : IAsyncLifetime
     private async Task<PrometheusLive> ObserveAsync(PrometheusDesired desired)
     {
         using var endpoints = new PrometheusEndpoints(TimeProvider.System);
-        var replicas = new ReplicaObserver(_cluster.View, endpoints, ObservedCluster.NoCertificates, TimeProvider.System);
+        var replicas = new ReplicaObserver(
+            _cluster.View,
+            endpoints,
+            ObservedCluster.NoCertificates,
+            (_, _) => AlertInputs.Unknown,
+            TimeProvider.System
+        );
         var observer = new ServerObserver<PrometheusLive>(_cluster.Client, _cluster.View, Codec, replicas, TimeProvider.System);
         var live = await (await observer.ObserveAsync(desired, Token)).SeenByAsync(desired);
         var context = new PrometheusComparison(desired.AdjustTo(live), live, Hashes);

@@ -14,6 +14,8 @@ public sealed partial record LoadedWork(
 {
     public static readonly LoadedWork None = new([], false, [], []);
 
+    public ImmutableArray<LoadedRecording> Recordings { get; init; } = [];
+
     /// <summary>True if any alert is pending or firing. After a restart, an alert with <c>for</c> is pending.</summary>
     public bool HasActiveAlerts => AlertRules.Any(rule => rule.IsActive);
 
@@ -24,13 +26,20 @@ public sealed partial record LoadedWork(
     {
         var unhealthyRules = new List<UnhealthyRule>();
         var alertRules = new List<LoadedAlertRule>();
+        var recordings = new List<LoadedRecording>();
         foreach (var group in groups)
         {
+            var interval = GetSeconds(group, "interval");
             foreach (var rule in group.GetProperty("rules").EnumerateArray())
             {
+                var (name, expression) = (GetText(rule, "name"), GetText(rule, "query"));
                 if (GetText(rule, "state") is { Length: > 0 } state)
                 {
-                    alertRules.Add(new(GetText(rule, "name"), state, GetSeconds(rule, "duration"), GetSeconds(group, "interval")));
+                    alertRules.Add(new(name, state, GetSeconds(rule, "duration"), interval) { Expression = expression });
+                }
+                else
+                {
+                    recordings.Add(new(name, expression, ReadLabels(rule), interval));
                 }
 
                 var health = GetText(rule, "health");
@@ -38,14 +47,22 @@ public sealed partial record LoadedWork(
                 {
                     var errorKind = health == "err" ? ClassifyError(GetText(rule, "lastError")) : null;
                     var fileName = Path.GetFileName(GetText(group, "file"));
-                    unhealthyRules.Add(new(fileName, GetText(group, "name"), GetText(rule, "name"), errorKind));
+                    unhealthyRules.Add(new(fileName, GetText(group, "name"), name, errorKind));
                 }
             }
         }
 
         var jobNames = JobNameRegex().Matches(configuration).Select(match => match.Groups[1].Value).Union(pools);
-        return new([.. jobNames], AlertmanagersRegex().IsMatch(configuration), [.. unhealthyRules], [.. alertRules]);
+        return new([.. jobNames], AlertmanagersRegex().IsMatch(configuration), [.. unhealthyRules], [.. alertRules])
+        {
+            Recordings = [.. recordings],
+        };
     }
+
+    internal static ImmutableSortedDictionary<string, string> ReadLabels(JsonElement item) =>
+        item.TryGetProperty("labels", out var labels) && labels.ValueKind == JsonValueKind.Object
+            ? labels.EnumerateObject().ToImmutableSortedDictionary(label => label.Name, label => $"{label.Value}", StringComparer.Ordinal)
+            : ImmutableSortedDictionary<string, string>.Empty;
 
     /// <summary>Prometheus quotes series in its errors. Their labels may be confidential, so only the kind of error is kept.</summary>
     private static string ClassifyError(string error)
@@ -79,10 +96,14 @@ public sealed partial record LoadedWork(
 /// <param name="PendingPeriod">The rule's <c>for</c>.</param>
 public sealed record LoadedAlertRule(string Name, string State, TimeSpan PendingPeriod, TimeSpan Interval)
 {
+    public string Expression { get; init; } = "";
+
     public bool IsFiring => State == "firing";
 
     public bool IsActive => State is "pending" or "firing";
 }
+
+public sealed record LoadedRecording(string Metric, string Expression, ImmutableSortedDictionary<string, string> Labels, TimeSpan Interval);
 
 /// <param name="File">The name of the rule file, without its folder.</param>
 /// <param name="Error">The kind of error, or null if the rule has not been evaluated yet.</param>

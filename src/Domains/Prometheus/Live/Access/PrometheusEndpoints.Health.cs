@@ -29,20 +29,32 @@ public sealed partial class PrometheusEndpoints
             cancellationToken
         );
 
-    /// <summary>Returns the pending and firing alerts, or null if the request fails.</summary>
-    internal Task<HashSet<ActiveAlert>?> ListAlertsAsync(ServerAddress server, CancellationToken cancellationToken) =>
-        _client.TryQueryAsync<HashSet<ActiveAlert>>(
+    /// <summary>Returns the pending and firing alerts by their selectors, or null if the request fails.</summary>
+    internal Task<Dictionary<string, ActiveAlert>?> ListAlertsAsync(ServerAddress server, CancellationToken cancellationToken) =>
+        _client.TryQueryAsync<Dictionary<string, ActiveAlert>>(
             server,
             async (session, token) =>
-                [.. (await GetApiDataAsync(session, "api/v1/alerts", token)).GetProperty("alerts").EnumerateArray().Select(ReadAlert)],
+                (await GetApiDataAsync(session, "api/v1/alerts", token))
+                    .GetProperty("alerts")
+                    .EnumerateArray()
+                    .Select(ActiveAlert.Read)
+                    .OrderByDescending(alert => alert.IsFiring)
+                    .DistinctBy(alert => alert.Selector)
+                    .ToDictionary(alert => alert.Selector),
             cancellationToken
         );
 
-    private static ActiveAlert ReadAlert(JsonElement alert)
+    /// <summary>Returns whether a selector has a sample within a range that ends now, or null if the request fails.</summary>
+    internal async Task<bool?> HasSamplesAsync(ServerAddress server, string selector, TimeSpan range, CancellationToken cancellationToken)
     {
-        var labels = alert.GetProperty("labels");
-        var pairs = labels.EnumerateObject().Select(label => $"{label.Name}={label.Value}").Order(StringComparer.Ordinal);
-        return new(GetText(labels, "alertname") ?? "", string.Join('\n', pairs), IsFiring: GetText(alert, "state") == "firing");
+        var seconds = Math.Max(1, (long)range.TotalSeconds);
+        var query = string.Create(CultureInfo.InvariantCulture, $"count(last_over_time({selector}[{seconds}s]))");
+        var result = await _client.TryQueryAsync<object>(
+            server,
+            async (session, token) => await QueryCountAsync(session, query, token) > 0,
+            cancellationToken
+        );
+        return (bool?)result;
     }
 
     /// <summary>Returns the result of each active target's last scrape, or null if the request fails.</summary>
@@ -85,8 +97,6 @@ public sealed partial class PrometheusEndpoints
     private static ILookup<string, string> ReadDiscoveredLabels(JsonElement target) =>
         target.GetProperty("discoveredLabels").EnumerateObject().ToLookup(label => label.Name, label => label.Value.GetString() ?? "");
 }
-
-internal sealed record ActiveAlert(string Name, string Labels, bool IsFiring);
 
 /// <param name="Health"><c>up</c>, <c>down</c>, or <c>unknown</c> before the first scrape.</param>
 /// <param name="StartedAt">The Unix time at which the scrape started.</param>
