@@ -36,7 +36,7 @@ internal sealed class AlertCatchUp(PrometheusEndpoints endpoints, ReadAlertInput
             bool IsExpected(ActiveAlert alert, LoadedAlertRule rule) =>
                 replica.Alerts!.TryGetValue(alert.Selector, out var ownAlert)
                     ? !ownAlert.IsFiring
-                    : replica.ReadyTime < GetActivationLimit(replica, rule, shard);
+                    : replica.ReadyTime < GetActivationLimit(replica, rule, alert, shard);
 
             if (replica.Replica.GetProcess() is not { } process)
             {
@@ -57,11 +57,11 @@ internal sealed class AlertCatchUp(PrometheusEndpoints endpoints, ReadAlertInput
 
     /// <summary>
     /// Returns the time after which an alert that is not even pending is no longer awaited. A canary needs no margin, because the check for
-    /// lost alerts holds its rollout.
+    /// lost alerts holds its rollout. Neither does an alert about a replica, which may never appear.
     /// </summary>
-    private TimeSpan GetActivationLimit(ReplicaAlerts replica, LoadedAlertRule rule, ReplicaAlerts[] shard)
+    private TimeSpan GetActivationLimit(ReplicaAlerts replica, LoadedAlertRule rule, ActiveAlert alert, ReplicaAlerts[] shard)
     {
-        var sampleTime = shard.Any(replica.IsCanaryFor)
+        var sampleTime = shard.Any(other => replica.IsCanaryFor(other) || other.IsSubjectOf(alert))
             ? replica.ScrapeTime + readInputs(rule, replica.Replica.GetProcess()!.Work).FillTime
             : AlertInputs.CommonRange;
         return new[] { sampleTime, AlertInputs.CommonRange }.Min() + (2 * rule.Interval);

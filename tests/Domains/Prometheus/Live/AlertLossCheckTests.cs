@@ -140,10 +140,12 @@ public sealed class AlertLossCheckTests
     }
 
     [Theory]
-    [InlineData(5, Waits)]
-    [InlineData(6, Continues)]
-    public async Task Restart_with_the_same_template_only_waits(int readyMinutes, string expected)
+    [InlineData("shop", 5, Waits)]
+    [InlineData("shop", 6, Continues)]
+    [InlineData("main-0", 3, Continues)]
+    public async Task Restart_with_the_same_template_only_waits(string instance, int readyMinutes, string expected)
     {
+        _old.Alerts = [new(instance)];
         _canary.Change = replica => replica with { TemplateHash = "hash-0" };
 
         Assert.Equal(expected, await CompareAsync(readyMinutes: readyMinutes));
