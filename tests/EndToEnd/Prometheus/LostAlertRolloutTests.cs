@@ -72,7 +72,7 @@ public sealed class LostAlertRolloutTests
             ("Steady", "sum(rate(prometheus_http_requests_total[1m])) > 0"),
             ("Flapping", "vector(time() % 14) < 7"),
             ("Churning", "count_values(\"number\", floor(vector(time() / 5)))"),
-            ("ReplicaRestarted", "time() - max_over_time(process_start_time_seconds[6h]) < 600"),
+            ("ReplicaRestarted", "time() - max_over_time(process_start_time_seconds[6s]) < 600"),
             ("SixHours", "max_over_time(test:event[6h]) > 0")
         );
         await run.CommitAsync("event.yaml", PrometheusManifests.Rule("event", "vector(1)"), Token);
