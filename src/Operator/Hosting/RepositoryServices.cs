@@ -10,6 +10,8 @@ using GitOpsOperator.Operator.PullRequests.Merges;
 using GitOpsOperator.Operator.Records;
 using GitOpsOperator.Operator.Repositories;
 using GitOpsOperator.Operator.Rollouts;
+using GitOpsOperator.Preview;
+using GitOpsOperator.Reconcile.Objects.Writing;
 using GitOpsOperator.Sync.Backoffs;
 using GitOpsOperator.Sync.Charts;
 using GitOpsOperator.Sync.Forges;
@@ -50,6 +52,7 @@ internal static class RepositoryServices
             .AddScoped((provider, repository) => OpenGitMirror(provider, configuration, repository))
             .AddScoped<RenderChoice>()
             .AddScoped<LostSourceGuard>()
+            .AddScoped(CreateCombinedMergeCheck)
             .AddScoped<RevisionHandover>()
             .AddScoped<RepositoryFollower>()
             .AddScoped<RepositoryUpkeep>()
@@ -103,6 +106,21 @@ internal static class RepositoryServices
     {
         Func<bool> isOperatorStopped = () => provider.GetRequiredService<StopSwitch>().StopDenial is not null;
         return provider.Create<RepositoryRecords>(@namespace, configMapName, isOperatorStopped);
+    }
+
+    private static CombinedMergeCheck CreateCombinedMergeCheck(IServiceProvider provider, RepositoryConfiguration repository)
+    {
+        var (previewer, records) = (provider.GetRequiredService<AlertPreviewer>(), provider.GetRequiredService<RepositoryRecords>());
+        var key = $"{repository.Name}.held-merges";
+        return new(
+            provider.GetRequiredService<ReviewedPlans>(),
+            (servers, token) =>
+                previewer.IsEnabled
+                    ? Impersonation.RunAsync(repository.Scope.ServiceAccount, () => previewer.PreviewAsync(() => servers, token))
+                    : Task.FromResult(AlertPreview.Empty),
+            token => records.ReadAsync(key, token),
+            (text, token) => records.WriteRequiredAsync(key, text, token)
+        );
     }
 
     private static GitMirror OpenGitMirror(

@@ -107,8 +107,11 @@ internal sealed partial class ReviewPublisher(
         }
     }
 
-    private void StoreReviewedPlans(PullRequest pull, Proposal proposal, Review review) =>
+    private void StoreReviewedPlans(PullRequest pull, Proposal proposal, Review review)
+    {
         reviewedPlans.SetPlans(pull.Number, PullOutcome.ListReviewedPlans(pull.Number, proposal, review, reviewedPlans.Find));
+        reviewedPlans.SetReview(pull.Number, review);
+    }
 
     private CommitStatus CreateStatus(Review review, PullRequestCache cache)
     {

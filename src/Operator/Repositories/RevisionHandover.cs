@@ -21,7 +21,8 @@ internal sealed class RevisionHandover(
     BulkChangeLimit limit,
     RepositoryRollout rollout,
     MaintenanceWindows windows,
-    RepositoryRecords records
+    RepositoryRecords records,
+    CombinedMergeCheck combinedMerges
 )
 {
     private readonly MissingManifestCheck _missingCheck = new(scope, mirror, clusters);
@@ -88,11 +89,16 @@ internal sealed class RevisionHandover(
         var outcome = RevisionEvaluation.Evaluate(input);
         var assignments = CreateAssignments(input, outcome, owners, conflicts);
 
+        var validManifests = await HoldCombinedMergesAsync(
+            assignments,
+            outcome.SelectAcceptedManifests(manifests.Manifests),
+            cancellationToken
+        );
+
         // Only existing clusters take part in a rollout, so exclude invalid manifests of new clusters, monitors and rules.
         ImmutableArray<ClusterKey> invalidKeys = [.. assignments.Blockers.Keys.Where(assignments.WasAccepted)];
         ReportUnusedPatterns(assignments, manifests);
         HoldBulkChange(assignments, input, outcome);
-        var validManifests = outcome.SelectAcceptedManifests(manifests.Manifests);
         await UpdateBaselineAsync(revision, validManifests, outcome, cancellationToken);
 
         // No request may fail after the decision. The rollout would otherwise treat a cluster's old report as the result of the change.
@@ -198,6 +204,26 @@ internal sealed class RevisionHandover(
         var validManifests = manifests.Manifests.Select(manifest => manifest.Manifest).ToImmutableArray();
         var warnings = UnusedPatterns.FindWarnings(rollout.Waves, windows, validManifests, invalidKeys: [.. assignments.Blockers.Keys]);
         assignments.Findings = assignments.Findings.AddRange(warnings);
+    }
+
+    /// <returns>The manifests that are not held.</returns>
+    private async Task<ImmutableArray<SourcedManifest>> HoldCombinedMergesAsync(
+        Assignments assignments,
+        ImmutableArray<SourcedManifest> manifests,
+        CancellationToken cancellationToken
+    )
+    {
+        var holds = await combinedMerges.DecideHoldsAsync(
+            manifests.Select(item => item.Manifest),
+            clusters.FindLastManifest,
+            cancellationToken
+        );
+        foreach (var (cluster, blocker) in holds)
+        {
+            assignments.Blockers[cluster] = blocker;
+        }
+
+        return manifests.RemoveAll(manifest => holds.ContainsKey(manifest.Cluster));
     }
 
     private void HoldBulkChange(Assignments assignments, RevisionInput input, RevisionOutcome outcome)

@@ -11,6 +11,7 @@ internal sealed class ReviewedPlans
 {
     private readonly Dictionary<(int Number, bool IsQueued), ImmutableArray<(ClusterManifest Manifest, ReviewedPlan Plan)>> _plansByPull =
     [];
+    private readonly Dictionary<int, Review> _reviewsByPull = [];
     private readonly Lock _lock = new();
 
     /// <param name="isQueued">True for the plans of its merge queue entry, which include the entries ahead of it.</param>
@@ -22,10 +23,28 @@ internal sealed class ReviewedPlans
         }
     }
 
+    public void SetReview(int pullNumber, Review review)
+    {
+        lock (_lock)
+        {
+            _reviewsByPull[pullNumber] = review;
+        }
+    }
+
+    /// <summary>Returns the published reviews that used the live state.</summary>
+    public List<Review> ListReviews()
+    {
+        lock (_lock)
+        {
+            return [.. _reviewsByPull.Values.Where(review => review.MissingLiveStateReason is null)];
+        }
+    }
+
     public void RemovePlans(int pullNumber)
     {
         lock (_lock)
         {
+            _reviewsByPull.Remove(pullNumber);
             _plansByPull.Remove((pullNumber, IsQueued: false));
             _plansByPull.Remove((pullNumber, IsQueued: true));
         }

@@ -119,6 +119,12 @@ internal sealed class FollowedRepository : IAsyncDisposable
         reader ??= new(Modules.AllKinds);
         records ??= RepositoryRecordsFixture.OpenDenied();
         rollout ??= new(name, new([], 1), records, new(), time);
+        CombinedMergeCheck combinedMerges = new(
+            reviewed ?? new(),
+            (_, _) => Task.FromResult(GitOpsOperator.Preview.AlertPreview.Empty),
+            _ => Task.FromResult<string?>(null),
+            (_, _) => Task.CompletedTask
+        );
         return new(
             scope,
             mirror,
@@ -127,7 +133,7 @@ internal sealed class FollowedRepository : IAsyncDisposable
             new(mirror, reader, DriftMode.Correct, reviewed ?? new(), windows, _ =>
                 Task.FromResult(readStatuses?.Invoke() ?? statuses ?? RecordedClusterStatuses.None)
             ),
-            new(scope, mirror, clusters, known, new(limit), rollout, windows, records),
+            new(scope, mirror, clusters, known, new(limit), rollout, windows, records, combinedMerges),
             clusters,
             known,
             new(records),

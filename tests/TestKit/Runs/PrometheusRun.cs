@@ -1,5 +1,7 @@
+using GitOpsOperator.Demo;
 using GitOpsOperator.Demo.Environments;
 using GitOpsOperator.Specs.Kubernetes;
+using GitOpsOperator.TestKit.GitHub;
 
 namespace GitOpsOperator.TestKit.Runs;
 
@@ -20,6 +22,8 @@ internal sealed class PrometheusRun : IAsyncDisposable
 
     public RunWatchdog Watchdog => _sandbox.Watchdog;
 
+    public DesiredStateClone Clone => _sandbox.Clone;
+
     private SandboxEnvironment Environment => _sandbox.Environment;
 
     /// <param name="before">The objects to apply before the operator starts.</param>
@@ -33,11 +37,15 @@ internal sealed class PrometheusRun : IAsyncDisposable
     public static Task<PrometheusRun> StartOnRealServerAsync(CancellationToken cancellationToken) =>
         StartAsync(RealApiServer.Assets(), null, [], cancellationToken);
 
+    public static Task<PrometheusRun> StartWithReviewsAsync(FakeGitHub forge, CancellationToken cancellationToken) =>
+        StartAsync(RealApiServer.AssetsIfChosen(), null, [], cancellationToken, forge);
+
     private static async Task<PrometheusRun> StartAsync(
         string? kubeAssets,
         TimeSpan? projectionDelay,
         IReadOnlyList<object> before,
-        CancellationToken cancellationToken
+        CancellationToken cancellationToken,
+        FakeGitHub? forge = null
     )
     {
         await SandboxSupport.SkipUnlessAvailableAsync();
@@ -46,6 +54,8 @@ internal sealed class PrometheusRun : IAsyncDisposable
         {
             Deploy = Checkout.Deploy,
             ProjectionDelay = projectionDelay,
+            Reach = forge is null ? [] : [forge.Api.Port],
+            RepositorySettings = forge is null ? [] : await EtcdRun.ConfigureReviewsAsync(forge, folder, cancellationToken),
         };
         var run = new PrometheusRun(await SandboxRun.StartAsync(folder, options, cancellationToken));
         var environment = run.Environment;

@@ -238,6 +238,12 @@ internal sealed class Progress(
             return new(change.Cluster, ProgressStage.NotYetSeen);
         }
 
+        if (report.Blocker is { RefusesManifest: true } hold && hold.Kind == ReconcileBlockers.WorseThanReviewed)
+        {
+            // The report describes the manifest from before the merge, which remains in effect.
+            return new(change.Cluster, ProgressStage.Failed, report.Summary, Blocker: hold, WorseThanReviewed: true);
+        }
+
         var isReportCurrent = latestManifest is null || report.Revision == lastCommitsByFiles.GetValueOrDefault(latestManifest.Files);
         if (ChangeControlBlockers.Contains(report.Blocker?.Rule))
         {
