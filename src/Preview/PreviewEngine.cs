@@ -5,6 +5,7 @@ public sealed class PreviewEngine(Func<AlertDestination, IReadOnlyList<RouteChan
 {
     private readonly QueryBudget _budget = new(limits, time);
     private readonly List<AlertLoss> _losses = [];
+    private readonly List<string> _relabeledAlerts = [];
     private bool _hasSkippedChecks;
     private string? _serverError;
     private string? _temporaryFailure;
@@ -49,7 +50,7 @@ public sealed class PreviewEngine(Func<AlertDestination, IReadOnlyList<RouteChan
         return new([.. diagnosedPreviews], [.. reroutedAlerts], [.. ListNotes(inputNotes, routeComparisons)])
         {
             Losses = [.. _losses],
-            Renotified = impact.Renotified,
+            Renotified = [.. impact.Renotified.Union(_relabeledAlerts).Except(_losses.Select(loss => loss.Alert))],
             Reworded = [.. unaffectedRules.Where(rule => rule.Pair.IsChanged).Select(DescribeRewordedRule)],
             History = limits.History,
             ServerError = _serverError,
@@ -143,6 +144,7 @@ public sealed class PreviewEngine(Func<AlertDestination, IReadOnlyList<RouteChan
                     : await ReplayAndRecordServerErrorAsync(change, oldRule!, change.ComputedBefore, cancellationToken);
             var comparison = new VersionComparison(change, rulePair, pathBefore, _budget) { ComputedBefore = computedBefore };
             AddIfWorse(await comparison.FindLossAsync(before, after, cancellationToken), change, rulePair);
+            _relabeledAlerts.AddRange(comparison.RelabelsFiringAlert(before, after) ? [rulePair.Title] : []);
 
             // A warning about the input of a recording rule is new only if the old recording rule does not have it.
             before = before with { Warnings = [.. before.Warnings, .. computedBefore?.Warnings ?? []] };
@@ -158,12 +160,12 @@ public sealed class PreviewEngine(Func<AlertDestination, IReadOnlyList<RouteChan
         return history with { Warnings = [.. history.Warnings, .. warnings] };
     }
 
-    /// <summary>At the same severity, the analysis of targets and routes has the more precise cause.</summary>
+    /// <summary>The analysis of targets and routes has the more precise cause, and knows whether a removed rule has moved.</summary>
     private void AddIfWorse(AlertLoss? loss, RuleChange change, RulePair rulePair)
     {
         bool IsSameAlert(AlertLoss other) => (other.Cluster, other.Alert) == (change.Cluster, rulePair.Title);
 
-        if (loss is not null && !_losses.Exists(other => IsSameAlert(other) && other.Kind >= loss.Kind))
+        if (loss is not null && !_losses.Exists(other => IsSameAlert(other) && (other.Kind >= loss.Kind || rulePair.Rule is null)))
         {
             _losses.RemoveAll(other => IsSameAlert(other) && other.Kind == AlertLossKind.Undecided);
             _losses.Add(loss with { Cluster = change.Cluster, Alert = rulePair.Title });

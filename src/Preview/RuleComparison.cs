@@ -77,14 +77,16 @@ public sealed record RulePair(string Title, AlertRule? Rule, AlertRule? Previous
     public bool ChangesLabels =>
         IsChanged && ChangedFields.Any(change => change.Field == "alert" || change.Field.StartsWith("labels.", StringComparison.Ordinal));
 
-    /// <summary>
-    /// True if a firing alert resolves during a reload. Prometheus keeps its state only for the same file, group, name and labels, and
-    /// Alertmanager keeps the old alert for at least three more minutes.
-    /// </summary>
+    /// <summary>True if a firing alert resolves in a reload, which keeps its state only for the same file, group, name and labels.</summary>
     public bool RestartsPendingPeriod =>
         IsKept
-        && Rule!.Evaluation.For > TimeSpan.FromMinutes(3)
-        && (ChangesLabels || (Rule.Resource, Rule.Folder, Rule.Group) != (PreviousRule!.Resource, PreviousRule.Folder, PreviousRule.Group));
+        && HasLongPendingPeriod
+        && (
+            ChangesLabels || (Rule!.Resource, Rule.Folder, Rule.Group) != (PreviousRule!.Resource, PreviousRule.Folder, PreviousRule.Group)
+        );
+
+    /// <summary>Alertmanager keeps a firing alert for at least three minutes after Prometheus has forgotten it.</summary>
+    public bool HasLongPendingPeriod => Rule!.Evaluation.For > TimeSpan.FromMinutes(3);
 
     /// <summary>Predicts the labels that an alert of the previous version gets from the new version.</summary>
     public AlertInstance ApplyLabelEdits(AlertLabels alert)

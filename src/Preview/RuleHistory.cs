@@ -46,8 +46,12 @@ public sealed record FiringSummary(long Count, long AlreadyFiring, TimeSpan Dura
     public bool HasFired => Count + AlreadyFiring > 0;
 }
 
-/// <param name="HasResults">Null if the query failed, or if an empty result would prove nothing, as with <c>absent()</c>.</param>
-public sealed record ResultProbe(bool? HasResults, ReplayFailure? Failure = null);
+/// <param name="HasResults">Null if the query failed.</param>
+public sealed record ResultProbe(bool? HasResults, ReplayFailure? Failure = null)
+{
+    /// <summary>True if an empty result proves nothing, as with <c>absent()</c>.</summary>
+    public bool MayAwaitEvent { get; init; }
+}
 
 /// <summary>The reasons why a rule cannot fire, as sentences without periods.</summary>
 /// <param name="Failure">The reason why the diagnosis is incomplete, or null.</param>

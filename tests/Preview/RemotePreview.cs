@@ -7,7 +7,13 @@ namespace GitOpsOperator.Preview.Tests;
 /// <summary>Previews rules on the server at a URL, for the same period as <see cref="PreviewCheckout"/> but without Git.</summary>
 internal static class RemotePreview
 {
-    public static async Task<AlertPreview> RunAsync(string url, string[] before, string[] after, IAlertRoutes? routes = null)
+    public static async Task<AlertPreview> RunAsync(
+        string url,
+        string[] before,
+        string[] after,
+        IAlertRoutes? routes = null,
+        string newGroupSetting = ""
+    )
     {
         using var server = new RemoteServer(new HttpClient { BaseAddress = new(url) }, "prometheus");
         var replayer = new RuleReplayer(server, (_, expression) => expression);
@@ -15,7 +21,7 @@ internal static class RemotePreview
         var change = new RuleChange(
             null,
             Parse(PreviewCheckout.RuleFile(before)),
-            Parse(PreviewCheckout.RuleFile(after)),
+            Parse($"{PreviewCheckout.RuleFile(after)}  {newGroupSetting}"),
             replayer,
             tracer
         );

@@ -15,6 +15,8 @@ public sealed class VersionComparisonTests(VersionComparisonTests.History histor
         "alert: Quiet, expr: 'histogram_quantile(0.9, sum by (job, le) (rate(seconds_bucket[10m]))) > 8'",
         "alert: Errors, expr: 'errors > 0'",
         "alert: Missing, expr: 'absent(up{job=\"checkout\"} == 1)'",
+        "alert: Joined, expr: 'errors * on (job) group_left () info >= 1'",
+        "alert: Guarded, expr: 'histogram_quantile(0.7, topk(9, max by (le) (rate(seconds_bucket[10m])))) > 9 unless on () (up == 0)'",
     ];
 
     [Theory]
@@ -38,6 +40,22 @@ public sealed class VersionComparisonTests(VersionComparisonTests.History histor
         "errors > 0'",
         "errors > 0', labels: {job: all}"
     )]
+    [InlineData("AtRisk: Joined would stop firing: the expression changes while the alert fires", ">= 1", ">= 100")]
+    [InlineData(
+        "AtRisk: Joined would stop firing: the rule is removed while the alert fires",
+        "Joined, expr: 'errors * on (job) group_left () info >= 1",
+        "New, expr: 'up < 1"
+    )]
+    [InlineData(
+        "Outage: Guarded can no longer fire: the expression changes, and the alert has no result at any threshold",
+        "max by (le)",
+        "max"
+    )]
+    [InlineData(
+        "AtRisk: Burn would resolve and fire again later: its series get other labels, which restarts the period in \"for\"",
+        "job:slow > 0.1",
+        "max(job:slow) > 0.1"
+    )]
     public async Task Harmful_edit_names_the_alert_and_the_cause(string expected, string oldText, string newText)
     {
         var preview = await PreviewAsync(oldText, newText);
@@ -52,7 +70,7 @@ public sealed class VersionComparisonTests(VersionComparisonTests.History histor
     [InlineData("[5m]", "[15m]")]
     [InlineData("job:slow > 0.1", "avg_over_time(job:slow{job!=\"search\"}[20m]) > 0.1")]
     [InlineData("job:slow", "job:slow:ratio")]
-    [InlineData("errors > 0", "sum(errors) > 0")]
+    [InlineData("> 9 unless", "> 90 unless")]
     [InlineData("> 8'", "> 8 unless on (job) up == 1'")]
     [InlineData("alert: Quiet, expr: 'histogram_quantile(0.9", "alert: New, expr: 'histogram_quantile(0.5")]
     public async Task Tuning_that_keeps_every_firing_alert_causes_no_loss(string oldText, string newText)
@@ -62,6 +80,25 @@ public sealed class VersionComparisonTests(VersionComparisonTests.History histor
         Assert.Empty(preview.Losses);
         Assert.Empty(PreviewMessages.ListWarnings(preview, maxNames: 9));
         Assert.All(preview.Rules.SelectMany(rule => rule.Outcomes), outcome => Assert.NotNull(outcome.History.Firings));
+    }
+
+    [Fact]
+    public async Task Firing_alert_whose_series_get_other_labels_notifies_again()
+    {
+        var preview = await PreviewAsync("errors > 0", "sum(errors) > 0");
+
+        Assert.Empty(preview.Losses);
+        Assert.Equal(["Errors"], preview.Renotified);
+    }
+
+    [Theory, InlineData("interval: 1h", true), InlineData("query_offset: 20m", true), InlineData("interval: 5m", false)]
+    public async Task Late_evaluation_puts_a_quiet_alert_at_risk(string setting, bool isLate)
+    {
+        string[] rules = ["alert: Down, expr: 'up == 0'"];
+
+        var preview = await RemotePreview.RunAsync(history.Server.Url, rules, rules, newGroupSetting: setting);
+
+        Assert.Equal(isLate ? [AlertLossKind.AtRisk] : [], preview.Losses.Select(loss => loss.Kind));
     }
 
     [Fact]
@@ -100,9 +137,19 @@ public sealed class VersionComparisonTests(VersionComparisonTests.History histor
             (string, int?[]) Create(string metric, Func<int, int?> getValue, string labels = "") =>
                 ($"{metric}{{job=\"{job}\"{labels}}}", [.. Enumerable.Range(0, PreviewCheckout.Minutes + 1).Select(getValue)]);
 
-            return [Create("up", _ => 1), Create("errors", minute => minute < SlowSince ? 0
-                    : isSlow ? 2
-                    : 1), Create("job:slow", minute => isSlow && minute > SlowSince ? 1 : 0), Create("seconds_count", minute => 60 * minute), Create("seconds_bucket", minute => 60 * (isSlow ? Math.Min(minute, SlowSince) : minute), ",le=\"1\""), Create("seconds_bucket", minute => 60 * minute, ",le=\"5\""), Create("seconds_bucket", minute => 60 * minute, ",le=\"+Inf\"")];
+            var errorCount = isSlow ? 2 : 1;
+            return
+            [
+                Create("up", _ => 1),
+                Create("errors", minute => minute < SlowSince ? 0 : errorCount),
+                Create("info", _ => 1),
+                Create("info", minute => minute == SlowSince - 30 ? 1 : null, ",copy=\"true\""),
+                Create("job:slow", minute => isSlow && minute > SlowSince ? 1 : 0),
+                Create("seconds_count", minute => 60 * minute),
+                Create("seconds_bucket", minute => 60 * (isSlow ? Math.Min(minute, SlowSince) : minute), ",le=\"1\""),
+                Create("seconds_bucket", minute => 60 * minute, ",le=\"5\""),
+                Create("seconds_bucket", minute => 60 * minute, ",le=\"+Inf\""),
+            ];
         }
     }
 }

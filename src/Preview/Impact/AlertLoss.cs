@@ -14,6 +14,9 @@ public sealed record AlertLoss(AlertLossKind Kind, string Harm, string Cause)
     /// <summary>The series that other servers lose, if the loss concerns their alerts and the metrics are known.</summary>
     public LostExport? Export { get; init; }
 
+    public static AlertLoss RestartPendingPeriod(string cause) =>
+        new(AlertLossKind.AtRisk, "would resolve and fire again later", $"{cause} restarts the period in \"for\"");
+
     public static AlertLoss CannotFire(string cause) => new(AlertLossKind.Outage, "can no longer fire", cause);
 
     public static AlertLoss MayNotFire(string cause) => new(AlertLossKind.Undecided, "can still fire", cause);

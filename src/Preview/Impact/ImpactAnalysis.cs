@@ -37,7 +37,7 @@ internal sealed class ImpactAnalysis(
         }
 
         var failures = servers.Select(server => server.Trace.Failure).OfType<ReplayFailure>();
-        var renotified = servers.SelectMany(ListRenotifiedAlerts).Except(_losses.Select(loss => loss.Alert));
+        var renotified = servers.SelectMany(ListRenotifiedAlerts);
         return new([.. _losses.Distinct()], [.. renotified], _routes.ToLookup(item => item.Pair, item => item.Route), [.. failures]);
     }
 
@@ -124,13 +124,12 @@ internal sealed class ImpactAnalysis(
             && trace.Firing.Exists(alert => pair.PreviousRule!.MayHaveFired(alert) && !delivery.Before.Route(alert).IsUndelivered)
         )
         {
-            losses.Add(
-                new(
-                    AlertLossKind.AtRisk,
-                    "would resolve and fire again later",
-                    "a new name, label, group or file restarts the period in \"for\""
-                )
-            );
+            losses.Add(AlertLoss.RestartPendingPeriod("a new name, label, group or file"));
+        }
+
+        if (TimingComparison.FindLateEvaluation(pair) is { } delay && !delivery.Before.Route(pair.PreviousRule!.Labels).IsUndelivered)
+        {
+            losses.Add(delay);
         }
 
         var lacksEvidence =

@@ -17,6 +17,19 @@ internal static class TimingComparison
         ("group_interval", times => times.GroupsByAllLabels ? TimeSpan.Zero : times.GroupInterval),
     ];
 
+    public static AlertLoss? FindLateEvaluation(RulePair pair)
+    {
+        static TimeSpan Measure(AlertRule rule) => rule.Evaluation.Interval + rule.Evaluation.QueryOffset;
+
+        return IsNewlyLate(Measure(pair.PreviousRule!), Measure(pair.Rule!))
+            ? new(
+                AlertLossKind.AtRisk,
+                $"would fire up to {Duration.Format(Measure(pair.Rule!))} late",
+                "its interval or query offset grows"
+            )
+            : null;
+    }
+
     public static IEnumerable<AlertLoss> FindDelays(AlertRoute before, AlertRoute after) =>
         from wait in Waits
         from slowdown in ListSlowdowns(before, after, wait.Measure, IsNewlyLate)

@@ -31,12 +31,19 @@ internal sealed class VersionComparison(RuleChange change, RulePair pair, AlertP
 
         // The stored samples lack the series that the same change adds, so only the analysis of the targets can judge such a rule.
         var newEmptySelector = after.EmptySelectors.Except((ComputedBefore ?? before).EmptySelectors).FirstOrDefault();
-        if ((!pair.ChangesEvaluation && _editedRecording is null) || (newEmptySelector is not null && change.After.ExpectsNewSeries))
+        if (newEmptySelector is not null && change.After.ExpectsNewSeries)
+        {
+            return before.FiringNow?.Any(IsDelivered) == true && !ListNumbers(pair.PreviousRule!).SequenceEqual(ListNumbers(pair.Rule!))
+                ? AlertLoss.MayNotFire("the alert fires, and its new threshold applies to series that do not exist yet")
+                : null;
+        }
+
+        if (!pair.ChangesEvaluation && _editedRecording is null)
         {
             return null;
         }
 
-        if (before.FiringNow is null || after.FiringNow is null)
+        if (before.FiringNow is null || after.FiringNow is null || (before.Failure is null && after.Failure?.IsCausedByRule == true))
         {
             return FindLossWithoutReplay(before, after);
         }
@@ -48,19 +55,38 @@ internal sealed class VersionComparison(RuleChange change, RulePair pair, AlertP
 
         // A selector without series may wait for a rare event, so only the absence of results from existing series is a proof.
         var changesResults = _editedRecording is not null || ChangesExpression;
-        var mayLackResults = changesResults && after is { Alerts: [], EmptySelectors: [] };
+        var mayLackResults = changesResults && after is { Alerts: [], FiringNow: [], EmptySelectors: [] };
         AlertLoss?[] losses =
         [
             mayLackResults ? await FindLossOfAllResultsAsync(cancellationToken) : null,
             FindResolution(before.FiringNow, after.FiringNow),
+            RelabelsFiringAlert(before, after) && pair.HasLongPendingPeriod
+                ? AlertLoss.RestartPendingPeriod("its series get other labels, which")
+                : null,
         ];
         return losses.MaxBy(loss => loss?.Kind);
     }
 
+    /// <summary>Prometheus and Alertmanager identify an alert by all its labels, so an alert with other labels is a new one.</summary>
+    public bool RelabelsFiringAlert(RuleHistory before, RuleHistory? after)
+    {
+        if (after?.FiringNow is not [_, ..] firingAfter)
+        {
+            return false;
+        }
+
+        string[] ruleLabels = ["alertname", .. pair.PreviousRule!.LabelTemplates.Keys, .. pair.Rule!.LabelTemplates.Keys];
+        var oldKeys = ((ComputedBefore ?? before).FiringNow ?? []).Where(IsDelivered).Select(alert => alert.Without(ruleLabels).ToKey());
+        return oldKeys.Except(firingAfter.Select(alert => alert.Without(ruleLabels).ToKey())).Any();
+    }
+
+    private static IEnumerable<string> ListNumbers(AlertRule rule) =>
+        rule.NormalizedExpression.Split(' ').Where(token => token is [>= '0' and <= '9', ..]).Append($"{rule.Evaluation}");
+
     private AlertLoss? FindLossOfRemoval(RuleHistory before)
     {
         var hasCopy = change.After.Rules.Any(rule => rule.Definition == pair.PreviousRule!.Definition);
-        if (hasCopy || before.Failure?.IsCausedByRule == true)
+        if (hasCopy || before is { FiringNow: null, Failure.IsCausedByRule: true })
         {
             return null;
         }
@@ -75,11 +101,11 @@ internal sealed class VersionComparison(RuleChange change, RulePair pair, AlertP
             : null;
     }
 
-    /// <summary>An alert whose old version fails has nothing to lose.</summary>
+    /// <summary>An alert whose old version fails now has nothing to lose.</summary>
     private static AlertLoss? FindLossWithoutReplay(RuleHistory before, RuleHistory after) =>
-        (before.Failure, after.Failure) switch
+        (before, after.Failure) switch
         {
-            ({ IsCausedByRule: true }, _) => null,
+            ({ FiringNow: null, Failure.IsCausedByRule: true }, _) => null,
             (_, { IsCausedByRule: true }) => new(AlertLossKind.AtRisk, "may no longer fire", "the server cannot evaluate the new rule"),
             _ => AlertLoss.MayNotFire((after.FiringNow is null ? after : before).Failure!.Reason),
         };
@@ -87,16 +113,26 @@ internal sealed class VersionComparison(RuleChange change, RulePair pair, AlertP
     private async Task<AlertLoss?> FindLossOfAllResultsAsync(CancellationToken cancellationToken)
     {
         var after = await change.Replayer.ProbeWithoutThresholdsAsync(pair.Rule!, change.ComputedAfter, budget, cancellationToken);
-        var before =
-            after.HasResults == false
-                ? await change.Replayer.ProbeWithoutThresholdsAsync(pair.PreviousRule!, change.ComputedBefore, budget, cancellationToken)
-                : null;
-        if ((after.Failure ?? before?.Failure) is { } failure)
+        if (after.HasResults == true)
         {
-            return AlertLoss.MayNotFire(failure.Reason);
+            return null;
         }
 
-        return before?.HasResults == true ? AlertLoss.CannotFire($"{DescribeEdit()}, and the alert has no result at any threshold") : null;
+        // A join can need its thresholds, because they remove duplicates. Then neither version can be probed.
+        var before = await change.Replayer.ProbeWithoutThresholdsAsync(
+            pair.PreviousRule!,
+            change.ComputedBefore,
+            budget,
+            cancellationToken
+        );
+        var cause = $"{DescribeEdit()}, and the alert has no result at any threshold";
+        return (before, after) switch
+        {
+            ({ Failure: { IsCausedByRule: false } failure }, _) => AlertLoss.MayNotFire(failure.Reason),
+            ({ HasResults: not true }, _) => null,
+            (_, { Failure: { } failure }) => AlertLoss.MayNotFire(failure.Reason),
+            _ => after.MayAwaitEvent ? AlertLoss.MayNotFire(cause) : AlertLoss.CannotFire(cause),
+        };
     }
 
     private AlertLoss? FindResolution(IReadOnlyList<AlertLabels> firingBefore, IReadOnlyList<AlertLabels> firingAfter)
@@ -109,7 +145,9 @@ internal sealed class VersionComparison(RuleChange change, RulePair pair, AlertP
         var harm = firingAfter is [] ? "would stop firing" : "would stop firing for some series";
         return ComputedBefore is null || ResolvesAny(ComputedBefore.FiringNow ?? [], firingAfter)
             ? new(AlertLossKind.AtRisk, harm, $"{DescribeEdit()} while the alert fires")
-            : AlertLoss.MayNotFire($"the stored samples of {_editedRecording} differ from the result of its current rule");
+            : AlertLoss.MayNotFire(
+                ComputedBefore.Failure?.Reason ?? $"the stored samples of {_editedRecording} differ from the result of its current rule"
+            );
     }
 
     /// <summary>An alert continues if one agrees with it on the labels that both versions get from their series.</summary>

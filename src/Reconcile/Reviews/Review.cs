@@ -101,11 +101,11 @@ public sealed record Review
             }
 
             var minVerdict = HoldReason is null ? ReviewVerdict.NothingToDo : ReviewVerdict.NeedsApproval;
-            var verdict = Clusters
-                .Select(cluster => cluster.Verdict)
-                .Concat(AlertEffects.List(Alerts).Take(1).Select(VerdictRules.Decide))
-                .Append(minVerdict)
-                .Max();
+            var alertVerdict = AlertEffects.List(Alerts).Select(VerdictRules.Decide).FirstOrDefault();
+            var verdict = Clusters.Select(cluster => cluster.Verdict).Append(alertVerdict).Append(minVerdict).Max();
+
+            // A lost alert hides every later failure, so it outweighs a rollout that may not complete.
+            verdict = (verdict, alertVerdict) is (ReviewVerdict.AtRisk, ReviewVerdict.Outage) ? alertVerdict : verdict;
             return verdict == ReviewVerdict.Safe && !NotChecked.IsEmpty ? ReviewVerdict.PartlyChecked : verdict;
         }
     }

@@ -96,6 +96,17 @@ public sealed class VerdictRulesTests
     }
 
     [Fact]
+    public void Lost_alert_leads_the_headline_although_a_rollout_is_at_risk()
+    {
+        var review = CreateReview(WithEffects(Change, EffectKind.AtRisk)) with
+        {
+            Alerts = AlertPreview.Empty with { Losses = [AlertLoss.CannotFire("the cause") with { Alert = "TargetDown" }] },
+        };
+
+        Assert.StartsWith("Outage: TargetDown", ReviewMessages.DescribeVerdict(review), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void Lost_alert_leads_the_headline_and_is_printed_once()
     {
         var review = CreateReview(WithEffects(Change, EffectKind.Outage)) with

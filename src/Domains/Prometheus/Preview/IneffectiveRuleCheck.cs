@@ -5,7 +5,7 @@ namespace GitOpsOperator.Domains.Prometheus.Preview;
 internal sealed class IneffectiveRuleCheck(HistoryQueries queries, QueryBudget budget, DataGaps gaps, Func<string, string> restrictToTenant)
 {
     /// <summary>For a week, the probes are five minutes apart, which is how long a query finds a sample.</summary>
-    private const int MaxProbes = 2016;
+    public const int MaxProbes = 2016;
 
     /// <summary>A shorter absence can be a restart of the target.</summary>
     private static readonly TimeSpan MinAbsence = TimeSpan.FromMinutes(10);

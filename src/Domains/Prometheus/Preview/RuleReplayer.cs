@@ -8,7 +8,6 @@ internal sealed class RuleReplayer(IQueryTransport transport, Func<AlertRule, st
 {
     private const int MaxEvaluations = 1_000_000;
     private const int TimelineLength = 28;
-    private const int ResultProbes = 100;
 
     private static readonly TimeSpan MaxWarmUp = TimeSpan.FromDays(365);
     private static readonly TimeSpan DefaultGapSearchMargin = TimeSpan.FromHours(1);
@@ -29,7 +28,7 @@ internal sealed class RuleReplayer(IQueryTransport transport, Func<AlertRule, st
         _queries ??= new(transport, budget);
         try
         {
-            return await QueryAndReplayAsync(_queries, rule, ruleSet, budget, cancellationToken);
+            return await ReplayWholePeriodOrItsEndAsync(_queries, rule, ruleSet, budget, cancellationToken);
         }
         catch (QueryException error) when (error.Failure.IsCausedByRule && ruleSet.EditedRecordings.Any(rule.Reads))
         {
@@ -38,11 +37,7 @@ internal sealed class RuleReplayer(IQueryTransport transport, Func<AlertRule, st
         }
         catch (QueryException error)
         {
-            return new()
-            {
-                Failure = error.Failure,
-                Warnings = error.Failure.IsCausedByRule ? ["the server cannot evaluate the rule"] : [],
-            };
+            return DescribeFailure(error.Failure);
         }
     }
 
@@ -53,25 +48,24 @@ internal sealed class RuleReplayer(IQueryTransport transport, Func<AlertRule, st
         CancellationToken cancellationToken
     )
     {
-        var tokens = ExpressionTokens.Split(new RecordingSubstitution(ruleSet, restrictToTenant).Apply(rule)).ToList();
-        if (VectorJoin.HasCondition(tokens))
-        {
-            return new(HasResults: null);
-        }
-
-        var step = TimeSpan.FromMinutes(Math.Ceiling((budget.End - budget.Start).TotalMinutes / ResultProbes));
-        var stepCount = (int)((budget.End - budget.Start) / step) + 1;
-        var grid = new StepGrid(budget.End - (step * (stepCount - 1)), step, stepCount);
-        var expression = $"count({restrictToTenant(rule, VectorJoin.RemoveThresholds(tokens))})";
         try
         {
+            var tokens = VectorJoin.RemoveExceptions(
+                ExpressionTokens.Split(new RecordingSubstitution(ruleSet, restrictToTenant).Apply(rule))
+            );
+            var expression = $"count({restrictToTenant(rule, VectorJoin.RemoveThresholds(tokens))})";
+            var step = TimeSpan.FromMinutes(Math.Ceiling((budget.End - budget.Start).TotalMinutes / IneffectiveRuleCheck.MaxProbes));
+            var stepCount = (int)((budget.End - budget.Start) / step) + 1;
+            var grid = new StepGrid(budget.End - (step * (stepCount - 1)), step, stepCount);
             _queries ??= new(transport, budget);
-            return new(await _queries.EvaluateRuleAsync(expression, grid, new(0, grid.Count), cancellationToken) is not []);
+            return new(await _queries.EvaluateRuleAsync(expression, grid, new(0, grid.Count), cancellationToken) is not [])
+            {
+                MayAwaitEvent = VectorJoin.MayAwaitEvent(VectorJoin.RemoveExceptions(ExpressionTokens.Split(rule.Expression))),
+            };
         }
         catch (QueryException error)
         {
-            // A join can need its thresholds, because they remove duplicates.
-            return new(HasResults: null, error.Failure.IsCausedByRule ? null : error.Failure);
+            return new(HasResults: null, error.Failure);
         }
     }
 
@@ -85,6 +79,41 @@ internal sealed class RuleReplayer(IQueryTransport transport, Func<AlertRule, st
         var gaps = await QueryOrReuseGapsAsync(_queries, budget.Start - DefaultGapSearchMargin, budget.End, cancellationToken);
         var check = new IneffectiveRuleCheck(_queries, budget, gaps, expression => restrictToTenant(rule, expression));
         return await check.DiagnoseAsync(facts, hasFired, cancellationToken);
+    }
+
+    private static RuleHistory DescribeFailure(ReplayFailure failure) =>
+        new() { Failure = failure, Warnings = failure.IsCausedByRule ? ["the server cannot evaluate the rule"] : [] };
+
+    /// <summary>One failed step fails a whole range query, whereas the real rule loses only that evaluation and can fire now.</summary>
+    private async Task<RuleHistory> ReplayWholePeriodOrItsEndAsync(
+        HistoryQueries queries,
+        AlertRule rule,
+        AlertRuleSet ruleSet,
+        QueryBudget budget,
+        CancellationToken cancellationToken
+    )
+    {
+        try
+        {
+            return await QueryAndReplayAsync(queries, rule, ruleSet, budget, cancellationToken);
+        }
+        catch (QueryException error)
+            when (error.Failure.Kind == ReplayFailureKind.EvaluationError && !ruleSet.EditedRecordings.Any(rule.Reads))
+        {
+            var (interval, offset, pendingTime, _, _) = rule.Evaluation;
+            var grid = StepGrid.Align(budget.End - offset - pendingTime - (interval * 2), budget.End - offset, interval);
+            var matrix = await QueryOrReuseMatrixAsync(queries, restrictToTenant(rule, rule.Expression), grid, cancellationToken);
+            var replay = new AlertReplay(rule, ruleSet.ExternalLabels, grid, 0);
+            foreach (var shardSeries in matrix.GroupBy(series => series.Shard))
+            {
+                replay.ReplayShard(shardSeries, new bool[grid.Count]);
+            }
+
+            return DescribeFailure(error.Failure) with
+            {
+                FiringNow = replay.FiringAlerts,
+            };
+        }
     }
 
     private async Task<RuleHistory> QueryAndReplayAsync(

@@ -20,6 +20,34 @@ internal sealed record VectorJoin(ArraySegment<string> Left, string Operation, A
     public static string RemoveThresholds(IEnumerable<string> side) =>
         string.Join(' ', MarkThresholds(side).Select(item => item.IsThreshold ? $"{item.Token} bool" : item.Token));
 
+    /// <summary>Removes each <c>unless</c> with its right side, which ends at a parenthesis, a comma or the next set operator.</summary>
+    public static IEnumerable<string> RemoveExceptions(IEnumerable<string> tokens)
+    {
+        int? depthInException = null;
+        foreach (var token in tokens)
+        {
+            var keyword = token.ToLowerInvariant();
+            if (depthInException is null or 0 && keyword is "unless" or "and" or "or" or ")" or ",")
+            {
+                depthInException = keyword == "unless" ? 0 : null;
+            }
+            else if (keyword is "(" or "{" or ")" or "}")
+            {
+                depthInException += keyword is "(" or "{" ? 1 : -1;
+            }
+
+            if (depthInException is null)
+            {
+                yield return token;
+            }
+        }
+    }
+
+    /// <summary>True if the expression can lack a result even without its thresholds, until a series appears or disappears.</summary>
+    public static bool MayAwaitEvent(IEnumerable<string> tokens) =>
+        PairWithNext(tokens.Select(token => token.ToLowerInvariant()))
+            .Any(pair => pair is ("and", "on" or "ignoring") or ("absent" or "absent_over_time" or "alerts", _));
+
     public static bool HasThreshold(IEnumerable<string> tokens) => MarkThresholds(tokens).Any(item => item.IsThreshold);
 
     /// <summary>Between braces, <c>!=</c> is a label matcher and not a comparison.</summary>
@@ -34,7 +62,7 @@ internal sealed record VectorJoin(ArraySegment<string> Left, string Operation, A
     }
 
     /// <summary><c>topk by</c> is not a condition. It keeps a series of each group, and is the usual way to remove duplicates.</summary>
-    public static bool HasCondition(IEnumerable<string> side)
+    private static bool HasCondition(IEnumerable<string> side)
     {
         foreach (var (token, nextToken) in PairWithNext(side))
         {

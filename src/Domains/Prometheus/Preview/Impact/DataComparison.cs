@@ -40,44 +40,37 @@ internal sealed class DataComparison
             return DescribeTotalLoss(causes.Count > 0 ? causes : [FindBrokenEdit(selector => hasRealSeries && isMistake(selector))]);
         }
 
-        var hasFewerResults = causes.Count == 0 && lostInputs.Count > 0 && _resultsAfter.Count < _resultsBefore.Count;
-        var editCauses = ListEditCauses(hasFewerResults).ToList();
-        if (editCauses.Find(cause => cause.Certainty == Certainty.Certain) is { } failure)
+        // Narrowing an expression is a decision, and the replay shows whether it resolves a firing alert.
+        var ambiguity = FindNewAmbiguity();
+        if (ambiguity?.Certainty == Certainty.Certain)
         {
-            return new(AlertLossKind.AtRisk, "may no longer fire", failure.Text);
+            return new(AlertLossKind.AtRisk, "may no longer fire", ambiguity.Text);
         }
 
-        causes.AddRange(editCauses);
+        causes.AddRange(ambiguity is null ? [] : [ambiguity]);
         var worstCause = causes.MaxBy(cause => cause.Certainty);
         return worstCause?.Certainty >= Certainty.Partial
             ? new(AlertLossKind.AtRisk, "would lose some series", worstCause.Text)
             : FindNewFiring(inputsAfter) ?? (worstCause?.Certainty == Certainty.Possible ? AlertLoss.MayNotFire(worstCause.Text) : null);
     }
 
-    /// <summary>Narrowing an alert's own expression is a decision. Its replay shows whether a firing alert resolves.</summary>
-    private IEnumerable<LossCause> ListEditCauses(bool hasFewerResults)
+    private LossCause? FindNewAmbiguity()
     {
         static List<Series> ListAmbiguous(List<Series> results) => [.. Series.ListWithInputs(results).Where(series => series.IsAmbiguous)];
 
-        var isEdited = RuleGraph.ChangesInputs(_pair);
-        if (hasFewerResults && !isEdited)
-        {
-            yield return new(Certainty.Partial, $"the recording rule {FindEditedRecording()} changes");
-        }
-
         if (ListAmbiguous(_resultsAfter) is not [_, ..] ambiguous || ListAmbiguous(_resultsBefore).Count > 0)
         {
-            yield break;
+            return null;
         }
 
         if (Series.ListStored(ambiguous).Select(series => series.CopyCause).Max(StringComparer.Ordinal) is { } copyCause)
         {
-            yield return new(Certainty.Certain, $"{copyCause}, so a join fails on duplicate series");
+            return new(Certainty.Certain, $"{copyCause}, so a join fails on duplicate series");
         }
-        else if (!isEdited)
-        {
-            yield return new(Certainty.Possible, "a join finds several partners for one series, which can fail the rule");
-        }
+
+        return RuleGraph.ChangesInputs(_pair)
+            ? null
+            : new(Certainty.Possible, "a join finds several partners for one series, which can fail the rule");
     }
 
     /// <summary>Pairs the results that share a stored series. If no result does, the expression reads other metrics now.</summary>
@@ -148,13 +141,6 @@ internal sealed class DataComparison
             ),
         };
     }
-
-    private string? FindEditedRecording() =>
-        _rules
-            .AddInputs([_pair.Rule!], isAfterChange: true)
-            .SelectMany(rule => _rules.Analyze(rule)!.Selectors)
-            .SelectMany(_rules.ListComputedMetrics)
-            .FirstOrDefault(_rules.IsEdited);
 
     /// <summary>An alert starts to fire if <c>up</c> becomes 0, or if the argument of <c>absent()</c> loses its last series.</summary>
     private AlertLoss? FindNewFiring(HashSet<StoredSeries> inputsAfter)
