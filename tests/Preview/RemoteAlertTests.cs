@@ -16,6 +16,8 @@ public sealed class RemoteAlertTests
     [InlineData(Receiver, Url, "unread", "")]
     [InlineData(Receiver + ", thanos: {}", Url, "unread", "Undecided remote alerts")]
     [InlineData(Receiver, "http://mimir.team-a.svc/api/v1/write", "orders", "Undecided remote alerts")]
+    [InlineData(Receiver, "http://vmsingle-NAME.team-a.svc/api/v1/write", "unread", "Undecided remote alerts")]
+    [InlineData(Receiver, "http://NAME-prometheus.team-a.svc/api/v1/write", "unread", "")]
     [InlineData("replicas: 1", Url, "orders", "Undecided remote alerts")]
     public async Task Dropped_metric_is_followed_to_the_rules_of_a_managed_destination(
         string spec,
@@ -31,13 +33,18 @@ public sealed class RemoteAlertTests
             "alert: Other, expr: 'orders{job=\"other\"} > 1'"
         );
         var destination = Read<PrometheusManifest>(Prometheus(spec) + rules);
-        var export = new LostExport([url], [metric], new Dictionary<string, string> { ["job"] = "shop" }, IsCertain: true);
+        var export = new LostExport(
+            [url.Replace("NAME", destination.Key.Name)],
+            [metric],
+            new Dictionary<string, string> { ["job"] = "shop" },
+            IsCertain: true
+        );
 
         var losses = await new RemoteAlerts([(new(destination, destination), new OfflineSource())]).FollowAsync(
             AlertLoss.MayNotFire("a job drops it") with
             {
                 Alert = "remote alerts",
-                Export = export,
+                Exports = [export],
             },
             TestContext.Current.CancellationToken
         );
@@ -57,6 +64,20 @@ public sealed class RemoteAlertTests
         var preview = await engine.RunAsync([change], [], TestContext.Current.CancellationToken);
 
         Assert.Equal(expected is null ? [] : [(AlertLossKind.AtRisk, expected)], preview.Losses.Select(loss => (loss.Kind, loss.Cause)));
+    }
+
+    /// <summary>Follows losses to a managed destination with the given rules.</summary>
+    internal static async Task<List<AlertLoss>> FollowAsync(IEnumerable<AlertLoss> losses, params string[] rules)
+    {
+        var destination = Read<PrometheusManifest>(Prometheus(Receiver) + Rules(rules));
+        var remoteAlerts = new RemoteAlerts([(new(destination, destination), new OfflineSource())]);
+        var remoteLosses = new List<AlertLoss>();
+        foreach (var loss in losses)
+        {
+            remoteLosses.AddRange(await remoteAlerts.FollowAsync(loss, TestContext.Current.CancellationToken));
+        }
+
+        return remoteLosses;
     }
 
     private sealed class OfflineSource : IAlertSource

@@ -12,7 +12,7 @@ public sealed record AlertLoss(AlertLossKind Kind, string Harm, string Cause)
     public string Alert { get; init; } = "";
 
     /// <summary>The series that other servers lose, if the loss concerns their alerts and the metrics are known.</summary>
-    public LostExport? Export { get; init; }
+    public IReadOnlyList<LostExport> Exports { get; init; } = [];
 
     public static AlertLoss RestartPendingPeriod(string cause) =>
         new(AlertLossKind.AtRisk, "would resolve and fire again later", $"{cause} restarts the period in \"for\"");

@@ -1,16 +1,5 @@
 namespace GitOpsOperator.Preview.Impact;
 
-/// <summary>The series that a server would no longer send to its destinations.</summary>
-/// <param name="Urls">The URL of each destination, which is empty for a Thanos sidecar.</param>
-/// <param name="Labels">The labels that all the series have.</param>
-/// <param name="IsCertain">False if the series may remain, or if their removal is the purpose of the change.</param>
-public sealed record LostExport(
-    IReadOnlyList<string> Urls,
-    IReadOnlyList<string> Metrics,
-    IReadOnlyDictionary<string, string> Labels,
-    bool IsCertain
-);
-
 /// <summary>Names the alerts that read lost series on a destination that the operator manages.</summary>
 internal sealed class RemoteAlerts(IReadOnlyList<(PreviewedCluster Cluster, IAlertSource Source)> sources)
 {
@@ -19,14 +8,14 @@ internal sealed class RemoteAlerts(IReadOnlyList<(PreviewedCluster Cluster, IAle
     /// <summary>Returns the losses of the destinations' alerts, and the loss itself if unknown rules may also read the series.</summary>
     public async Task<List<AlertLoss>> FollowAsync(AlertLoss loss, CancellationToken cancellationToken)
     {
-        if (loss.Export is not { } export)
+        if (loss.Exports is [])
         {
             return [loss];
         }
 
         var losses = new List<AlertLoss>();
         var hasUnknownReaders = false;
-        foreach (var url in export.Urls)
+        foreach (var (export, url) in loss.Exports.SelectMany(export => export.Urls, (export, url) => (export, url)))
         {
             var destination = await FindDestinationAsync(url, loss.Cluster?.Namespace, cancellationToken);
             hasUnknownReaders |= destination is not { Rules.ExportsSamples: false };
@@ -35,28 +24,14 @@ internal sealed class RemoteAlerts(IReadOnlyList<(PreviewedCluster Cluster, IAle
                 var harm = export.IsCertain
                     ? new(AlertLossKind.AtRisk, "would lose some series", loss.Cause)
                     : AlertLoss.MayNotFire(loss.Cause);
-                losses.AddRange(ListReaders(rules, export).Select(rule => harm with { Cluster = cluster, Alert = rule.Name }));
+                losses.AddRange(export.ListAlerts(rules).Select(rule => harm with { Cluster = cluster, Alert = rule.Name }));
             }
         }
 
-        return hasUnknownReaders || loss.Kind > AlertLossKind.Undecided ? [.. losses, loss with { Export = null }] : losses;
+        return hasUnknownReaders || loss.Kind > AlertLossKind.Undecided ? [.. losses, loss with { Exports = [] }] : losses;
     }
 
-    private static IEnumerable<AlertRule> ListReaders(AlertRuleSet rules, LostExport export)
-    {
-        var affectedRecordings = new HashSet<RecordingRule>();
-        bool IsAffected(AlertRule rule) =>
-            export.Metrics.Any(metric => rule.Reads(new(metric, rule, export.Labels))) || affectedRecordings.Any(rule.Reads);
-
-        while (rules.Recordings.Except(affectedRecordings).Where(recording => IsAffected(recording.Rule)).ToList() is [_, ..] recordings)
-        {
-            affectedRecordings.UnionWith(recordings);
-        }
-
-        return rules.Rules.Where(IsAffected);
-    }
-
-    /// <summary>Only Prometheus receives samples at this path. The URL must name a Service in its namespace.</summary>
+    /// <summary>The URL must name the Service of a Prometheus, because other servers such as VictoriaMetrics use the same path.</summary>
     private async Task<(ClusterKey Cluster, AlertRuleSet Rules)?> FindDestinationAsync(
         string url,
         string? senderNamespace,
@@ -83,8 +58,9 @@ internal sealed class RemoteAlerts(IReadOnlyList<(PreviewedCluster Cluster, IAle
                 rules = _rulesByCluster[cluster.Key] = state.Proposed ?? state.Active.Value;
             }
 
+            bool HasWord(string word) => $"-{service}-".Contains($"-{word}-", StringComparison.Ordinal);
             var namesCluster =
-                service == "prometheus-operated" || $"-{service}-".Contains($"-{cluster.Key.Name}-", StringComparison.Ordinal);
+                service == "prometheus-operated" || service == cluster.Key.Name || (HasWord("prometheus") && HasWord(cluster.Key.Name));
             receivers.AddRange(rules.ReceivesSamples && namesCluster ? [(cluster.Key, rules)] : []);
         }
 

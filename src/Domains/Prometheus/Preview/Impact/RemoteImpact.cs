@@ -7,6 +7,9 @@ internal sealed class RemoteImpact(ScrapeChange change, TraceRequest request, Se
 {
     private const int MaxNamedMetrics = 3;
 
+    /// <summary>Matches the bounds to which Prometheus 3 adds a fraction or an exponent.</summary>
+    private const string ReformattedBounds = "-?([0-9]+|0[.]0000.*)";
+
     private static readonly WriteQueue Sidecar = new("the Thanos sidecar", []);
 
     /// <summary>With a longer interval, the ranges of common rules no longer contain two samples.</summary>
@@ -38,6 +41,11 @@ internal sealed class RemoteImpact(ScrapeChange change, TraceRequest request, Se
             {
                 CompareTargets(impact ?? await ScrapeImpact.ReadAsync(change, request, server, cancellationToken));
             }
+
+            if (request.Change.Tracer is AlertTracer { UpgradesToVersion3: true })
+            {
+                await CompareBoundsAsync(cancellationToken);
+            }
         }
         catch (Exception error) when (error is QueryException or RelabelingException)
         {
@@ -45,7 +53,16 @@ internal sealed class RemoteImpact(ScrapeChange change, TraceRequest request, Se
             _losses.Add(AlertLoss.MayNotFire($"the forwarded series may change, and {error.Message}"));
         }
 
-        return [.. _losses.DistinctBy(loss => loss.Cause).Select(loss => loss with { Alert = "remote alerts" })];
+        return
+        [
+            .. from loss in _losses
+            group loss by loss.Cause into losses
+            select losses.First() with
+            {
+                Alert = "remote alerts",
+                Exports = [.. losses.SelectMany(item => item.Exports)],
+            },
+        ];
     }
 
     /// <returns>Both versions of each queue whose relabeling changes.</returns>
@@ -82,13 +99,27 @@ internal sealed class RemoteImpact(ScrapeChange change, TraceRequest request, Se
     private void CompareRulesAndLabels()
     {
         var (before, after) = (request.Change.Before, request.Change.After);
-        var removedMetrics = before.Recordings.Select(rule => rule.Metric).Except(after.Recordings.Select(rule => rule.Metric)).ToList();
+        var oldMetrics = before.Recordings.Select(rule => rule.Metric).ToList();
+        var removedMetrics = oldMetrics.Except(after.Recordings.Select(rule => rule.Metric)).ToList();
+        var editedMetrics = oldMetrics.Intersect(request.Change.ChangedMetrics).Except(removedMetrics).ToList();
         ReportMetrics(Destinations, removedMetrics, metrics => $"no rule records {JoinNames(metrics)}", isCertain: true);
+        ReportMetrics(Destinations, editedMetrics, metrics => $"the recording rules of {JoinNames(metrics)} change", isCertain: false);
         _losses.AddRange(
             before
                 .ExternalLabels.Except(after.ExternalLabels)
                 .Select(label => AlertLoss.MayNotFire($"the external label \"{label.Key}\" changes"))
         );
+    }
+
+    private async Task CompareBoundsAsync(CancellationToken cancellationToken)
+    {
+        string[] selectors = [$"{{le=~\"{ReformattedBounds}\"}}", $"{{quantile=~\"{ReformattedBounds}\"}}"];
+        var metrics = (await server.ListMetricsAsync(selectors, cancellationToken)).Order(StringComparer.Ordinal).ToList();
+        if (CreateExport(Destinations, metrics, isCertain: false, job: null) is { } export)
+        {
+            var cause = $"Prometheus 3 stores le and quantile of {JoinNames(export.Metrics)} as floats";
+            _losses.Add(AlertLoss.MayNotFire(cause) with { Exports = [export with { ChangesOnlyBounds = true }] });
+        }
     }
 
     private async Task CompareRelabelingAsync(WriteQueue before, WriteQueue after, CancellationToken cancellationToken)
@@ -102,7 +133,7 @@ internal sealed class RemoteImpact(ScrapeChange change, TraceRequest request, Se
         {
             ReportTotalLoss(
                 $"{before.Title} drops every metric",
-                new([before.Url], droppedMetrics, ImmutableDictionary<string, string>.Empty, true)
+                new LostExport([before.Url], droppedMetrics, ImmutableDictionary<string, string>.Empty, true)
             );
             return;
         }
@@ -138,7 +169,7 @@ internal sealed class RemoteImpact(ScrapeChange change, TraceRequest request, Se
 
         var affectsAllMetrics = target.Loss is not null || target.Failure is not null || LosesLabel(target);
         var affectedMetrics = affectsAllMetrics ? metrics : metrics.FindAll(target.Relabeling.MayAffect);
-        string Describe(List<string> sentMetrics) =>
+        string Describe(IReadOnlyList<string> sentMetrics) =>
             sentMetrics
                 .Select(metric => target.Predict(target.Target.Labels.With(Selector.NameLabel, metric), isAssumed: true).Cause?.Text)
                 .FirstOrDefault(cause => cause is not null)
@@ -147,29 +178,40 @@ internal sealed class RemoteImpact(ScrapeChange change, TraceRequest request, Se
         var isCertain = affectsAllMetrics
             ? (target.Loss ?? target.Failure)?.Certainty == Certainty.Certain
             : affectedMetrics.TrueForAll(target.Relabeling.RejectsName);
-        ReportMetrics(Destinations, affectedMetrics, Describe, isCertain, job: target.Before.MayOverride("job") ? null : target.Job);
+        var job = target.Before.MayOverride("job") ? null : target.Job;
+        ReportMetrics(Destinations, affectedMetrics, Describe, isCertain, job);
+
+        // A server may forward the results of its recording rules without their inputs.
+        var recordings = new LostExport([], affectedMetrics, ToLabels(job), isCertain).FindRecordings(request.Change.Before);
+        ReportMetrics(Destinations, [.. recordings.Select(rule => rule.Metric)], _ => Describe(affectedMetrics), isCertain: false);
     }
 
     private void ReportMetrics(
         List<WriteQueue> destinations,
         List<string> metrics,
-        Func<List<string>, string> describe,
+        Func<IReadOnlyList<string>, string> describe,
         bool isCertain,
         string? job = null
     )
     {
-        var affectedDestinations = destinations.FindAll(destination => metrics.Exists(destination.MaySend));
-        var sentMetrics = metrics.FindAll(metric => affectedDestinations.Exists(destination => destination.MaySend(metric)));
-        if (sentMetrics.Count > 0)
+        if (CreateExport(destinations, metrics, isCertain, job) is { } export)
         {
-            var labels = job is null ? [] : new Dictionary<string, string> { ["job"] = job };
-            var export = new LostExport(affectedDestinations.ConvertAll(destination => destination.Url), sentMetrics, labels, isCertain);
-            _losses.Add(AlertLoss.MayNotFire(describe(sentMetrics)) with { Export = export });
+            _losses.Add(AlertLoss.MayNotFire(describe(export.Metrics)) with { Exports = [export] });
         }
     }
 
-    private void ReportTotalLoss(string cause, LostExport? export = null) =>
-        _losses.Add(new(AlertLossKind.AtRisk, "would lose all samples", cause) { Export = export });
+    /// <returns>Null if no destination receives any of the metrics.</returns>
+    private static LostExport? CreateExport(List<WriteQueue> destinations, List<string> metrics, bool isCertain, string? job)
+    {
+        var affectedDestinations = destinations.FindAll(destination => metrics.Exists(destination.MaySend));
+        var sentMetrics = metrics.FindAll(metric => affectedDestinations.Exists(destination => destination.MaySend(metric)));
+        return sentMetrics is [] ? null : new(affectedDestinations.ConvertAll(queue => queue.Url), sentMetrics, ToLabels(job), isCertain);
+    }
+
+    private static Dictionary<string, string> ToLabels(string? job) => job is null ? [] : new() { ["job"] = job };
+
+    private void ReportTotalLoss(string cause, params LostExport[] exports) =>
+        _losses.Add(new(AlertLossKind.AtRisk, "would lose all samples", cause) { Exports = exports });
 
     private static bool LosesLabel(TargetChange target) =>
         target.Before.HonorsLabels != target.After.HonorsLabels
@@ -177,5 +219,5 @@ internal sealed class RemoteImpact(ScrapeChange change, TraceRequest request, Se
 
     private static bool IsSlowed(TargetChange target) => target.NewInterval > target.Target.Interval && target.NewInterval > MaxInterval;
 
-    private static string JoinNames(List<string> metrics) => PreviewMessages.JoinNames(metrics, MaxNamedMetrics);
+    private static string JoinNames(IReadOnlyList<string> metrics) => PreviewMessages.JoinNames(metrics, MaxNamedMetrics);
 }
