@@ -26,7 +26,7 @@ public sealed class AlertImpactTests(ScrapedShop shop) : IClassFixture<ScrapedSh
     [InlineData(ShopJob, ShopJob + "  sample_limit: 5\n  target_limit: 2\n  label_limit: 20\n  body_size_limit: 1MB\n")]
     [InlineData(ShopJob, ShopJob + "  honor_labels: true\n")]
     [InlineData("scrape_interval: 1s", "scrape_interval: 10s")]
-    [InlineData("- {job_name: unused, metrics_path: /unused, static_configs: [{targets: [EXPORTER]}]}\n", "")]
+    [InlineData("- {job_name: unused", "# ")]
     [InlineData("job_name: inventory", "job_name: stock")]
     [InlineData("job_name: shop", "job_name: store", "job=\"shop\"", "job=\"store\"")]
     [InlineData("(queue_depth)", "(queue_depth{job=\"shop\"}) * 2")]

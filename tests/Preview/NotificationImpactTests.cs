@@ -13,6 +13,7 @@ public sealed class NotificationImpactTests(ScrapedShop shop) : IClassFixture<Sc
     private const string Key = "routing_key: k";
     private const string ChatAlerts = "Backlog, BackupLate, InventoryMissing";
     private const string Destination = "url: 'http://mimir/push'";
+    private const string ManagedUrl = "http://prometheus-operated.team-a.svc/api/v1/write";
     private const string KeepRule = ", write_relabel_configs: [{action: keep, source_labels: [__name__], regex: ";
 
     private static readonly string[] Summaries = ["labels: {sev", "annotations: {summary: text}, labels: {sev"];
@@ -29,6 +30,9 @@ public sealed class NotificationImpactTests(ScrapedShop shop) : IClassFixture<Sc
     [InlineData(Title, "title: '{{ range .Alerts.Firing }}{{ .Annotations.summary | toUpper }}{{ end }}'")]
     [InlineData(Title, Title + ", title_link: '{{ .CommonAnnotations.runbook }}'")]
     [InlineData(Key, Key + ", severity: '{{ .CommonLabels.severity }}'")]
+    [InlineData(Title, "title: '', text: Alert")]
+    [InlineData("summary: text", "summary: '{{ $labels.instance | stripPort }} has {{ $value | humanize }}'")]
+    [InlineData("summary: text", "summary: '{{- if $labels.pod }}{{ printf \"%.1f\" .Value }}{{ else }}{{ $labels }}{{ end -}}'")]
     public async Task Ordinary_tuning_causes_no_loss(params string[] edits) => Assert.Empty(await ListLossesAsync(edits, Summaries));
 
     [Theory]
@@ -99,11 +103,72 @@ public sealed class NotificationImpactTests(ScrapedShop shop) : IClassFixture<Sc
     }
 
     [Theory, InlineData("count(up) > 0", true), InlineData("count(up) > 99", false)]
+    [InlineData("vector(1) > 0", true), InlineData("vector(0) > 1", false)]
     public async Task Heartbeat_that_reads_series_is_recognized_by_its_replay(string expression, bool isHeartbeat)
     {
         var preview = await shop.PreviewAsync([Switch, Switch + " repeat_interval: 12h,"], ["vector(1)", expression]);
 
         Assert.Equal(isHeartbeat ? ["Watchdog"] : [], preview.Losses.Select(loss => loss.Alert));
+    }
+
+    [Fact]
+    public async Task Heartbeat_that_reads_series_is_recognized_on_a_route_that_any_series_could_match()
+    {
+        string[] baseline = ["vector(1)", "count(up) > 0", "alertname=Watchdog", "heartbeat=yes", "severity: none", "heartbeat: 'yes'"];
+
+        var preview = await shop.PreviewAsync([Switch, Switch + " repeat_interval: 12h,"], baseline);
+
+        Assert.Equal([("Watchdog", AlertLossKind.AtRisk)], preview.Losses.Select(loss => (loss.Alert, loss.Kind)));
+    }
+
+    [Theory]
+    [InlineData("html: Alert", "html: '', text: Alert", false)]
+    [InlineData("text: Alert", "html: Alert", false)]
+    [InlineData("html: Alert", "html: ''", true)]
+    [InlineData("html: '', text: Alert", "html: ''", true)]
+    public async Task Email_needs_only_one_of_its_bodies(string oldBody, string newBody, bool isLost)
+    {
+        var losses = await ListLossesAsync(
+            [oldBody, newBody],
+            ["{name: switch,", $"{{name: switch, email_configs: [{{to: a, {oldBody}}}],"]
+        );
+
+        Assert.Equal(isLost, losses.Length > 0);
+    }
+
+    [Theory]
+    [InlineData(".CommonAnnotations.summary", "{summary:", "{description:", true)]
+    [InlineData("index .CommonAnnotations \"summary\"", "{summary:", "{description:", true)]
+    [InlineData(".CommonAnnotations.Values", "{summary:", "{description:", true)]
+    [InlineData(".GroupLabels.severity", "group_by: [severity]", "group_by: [alertname]", true)]
+    [InlineData(".CommonLabels.severity", "group_by: [severity]", "group_by: [alertname]", false)]
+    [InlineData(".CommonLabels.severity", "severity: warning", "severity: info", false)]
+    [InlineData(".CommonLabels.summary", "{summary:", "{description:", false)]
+    [InlineData("template \"slack.default.title\" .", "{summary:", "{description:", false)]
+    public async Task Template_that_reads_a_lost_input_is_undecided_without_amtool(string action, string from, string to, bool isUndecided)
+    {
+        string[] baseline = [.. Summaries, Title, $"title: '{{{{ {action} }}}}'", Root, Root + "  group_by: [severity]\n"];
+
+        var preview = await shop.PreviewAsync([from, to], baseline, hasAmtool: false);
+
+        Assert.Equal(isUndecided ? [AlertLossKind.Undecided] : [], preview.Losses.Select(loss => loss.Kind).Distinct());
+    }
+
+    [Theory]
+    [InlineData("{{ $labels.instance | humanize }}")]
+    [InlineData("{{ $value | toUpper }}")]
+    [InlineData("{{ $value.sum }}")]
+    [InlineData("{{ if gt $value 5 }}high{{ end }}")]
+    [InlineData("{{ query \"typo\" | first | value }}")]
+    public async Task New_annotation_template_that_can_fail_is_undecided(string template)
+    {
+        string[] baseline = ["alert: Down,", "alert: Down, annotations: {summary: 'plain'},"];
+
+        Assert.Equal(
+            ["Undecided: whether Down keeps its text: annotations.summary has a new template that can fail. Try promtool test rules"],
+            await ListLossesAsync(["plain", template], baseline)
+        );
+        Assert.Empty(await ListLossesAsync(["plain", "reworded"], [.. baseline, "plain", $"plain {template}"]));
     }
 
     [Fact]
@@ -154,6 +219,36 @@ public sealed class NotificationImpactTests(ScrapedShop shop) : IClassFixture<Sc
         Assert.Empty(
             await ListLossesAsync(["debug_.*", "(debug|unread)_.*"], [.. RemoteWrite, Destination, Destination + KeepRule + "up}]"])
         );
+
+    [Theory]
+    [InlineData("sum by (instance) (unread_total)", "sum(unread_total)", "the recording rules of unread:sum change")]
+    [InlineData("debug_.*", "(debug|unread)_.*", "the job shop drops unread_total")]
+    [InlineData("sum by (instance) (unread_total)", "sum by(instance)(unread_total)", null)]
+    public async Task Forwarded_recording_rule_may_feed_other_alerts(string oldText, string newText, string? cause)
+    {
+        const string Recording = "{record: 'unread:sum', expr: 'sum by (instance) (unread_total)'}\n  - {alert: Down";
+        string[] baseline = [.. RemoteWrite, Destination, Destination + KeepRule + "'unread:.*'}]", "{alert: Down", Recording];
+
+        Assert.Equal(
+            cause is null ? [] : [$"Undecided: whether remote alerts can still fire: {cause}"],
+            await ListLossesAsync([oldText, newText], baseline)
+        );
+    }
+
+    [Fact]
+    public async Task Each_job_of_a_removed_monitor_is_followed_to_a_managed_destination()
+    {
+        var preview = await shop.PreviewAsync(["- {job_name: unused", "# "], [.. RemoteWrite, "http://mimir/push", ManagedUrl]);
+
+        var losses = await RemoteAlertTests.FollowAsync(
+            preview.Losses,
+            "alert: First, expr: 'up{job=\"unused\"} == 0'",
+            "alert: Second, expr: 'up{job=\"spare\"} == 0'",
+            "alert: Other, expr: 'up{job=\"shop\"} == 0'"
+        );
+
+        Assert.Equal(["First", "Second"], losses.Select(loss => loss.Alert).Order());
+    }
 
     private async Task<string[]> ListLossesAsync(string[] edits, string[] baseline) =>
         [

@@ -67,4 +67,26 @@ public sealed class NotificationPreviewTests
         Assert.All(losses, loss => Assert.StartsWith("atRisk ", loss));
         Assert.True(expected is null ? losses is [] : losses.Exists(loss => loss.Contains(expected, StringComparison.Ordinal)), output);
     }
+
+    [Fact]
+    public async Task Webhook_does_not_render_the_default_subject()
+    {
+        const string Subject = """{{ define "__subject" }}{{ .Status }}{{ end }}""";
+        var routing =
+            "route: {receiver: hook}\ntemplates: [/etc/alertmanager/*.tmpl]\n"
+            + "receivers: [{name: hook, webhook_configs: [{url: 'http://hook.example'}]}]";
+        (string Path, string? Text)[] files =
+        [
+            ("rules.yml", PreviewCheckout.RuleFile("alert: Page, expr: vector(1)")),
+            ("alertmanager.yml", routing),
+            ("subject.tmpl", Subject),
+        ];
+        await using var mock = await MockPrometheus.StartAsync();
+        using var checkout = new PreviewCheckout($"http://127.0.0.1:{mock.Port}", files);
+        checkout.Write("subject.tmpl", Subject.Replace(".Status", ".Typo"));
+
+        var (_, output, _) = await checkout.RunAsync("--output=json");
+
+        Assert.Empty(JsonNode.Parse(output)!["losses"]?.AsArray() ?? []);
+    }
 }

@@ -39,7 +39,7 @@ public sealed class ScrapedShop : IAsyncDisposable
           metrics_path: /pods
           file_sd_configs: [{files: [FOLDER/pods.yaml]}]
           relabel_configs: [{target_label: __address__, replacement: EXPORTER}]
-        - {job_name: unused, metrics_path: /unused, static_configs: [{targets: [EXPORTER]}]}
+        - {job_name: unused, metrics_path: /unused, static_configs: [{targets: [EXPORTER]}, {targets: [EXPORTER], labels: {job: spare}}]}
 
         """;
 
@@ -119,7 +119,13 @@ public sealed class ScrapedShop : IAsyncDisposable
     /// <param name="edits">Pairs of an old and a new text, which apply to the jobs, the rules and the routes.</param>
     /// <param name="baseline">Edits that precede the change. The server does not load them.</param>
     /// <param name="readsAll">True to include the old samples of the job <c>batch</c>, which has no target now.</param>
-    public async Task<AlertPreview> PreviewAsync(string[] edits, string[]? baseline = null, int maxQueries = 60, bool readsAll = false)
+    public async Task<AlertPreview> PreviewAsync(
+        string[] edits,
+        string[]? baseline = null,
+        int maxQueries = 60,
+        bool readsAll = false,
+        bool hasAmtool = true
+    )
     {
         static string Apply(string[] pairs, string text) =>
             pairs.Chunk(2).Aggregate(text, (result, edit) => result.Replace(edit[0], edit[1], StringComparison.Ordinal));
@@ -129,7 +135,10 @@ public sealed class ScrapedShop : IAsyncDisposable
         string Render(string text) => ConfigWriter.Write((ConfigMapping)ConfigParser.Parse(AddAddress(text))!);
         var amtool = Path.Combine(Binaries.Folder, "alertmanager", Binaries.Alertmanager(Binaries.Newest), "amtool");
         RoutingTree? ParseRoutes(string text) =>
-            RoutingTree.Create(RouteNode.ReadRoot(ConfigParser.Parse(text)), new(amtool, [], TimeProvider.System) { HasAllFiles = true });
+            RoutingTree.Create(
+                RouteNode.ReadRoot(ConfigParser.Parse(text)),
+                new(hasAmtool ? amtool : null, [], TimeProvider.System) { HasAllFiles = true }
+            );
 
         Assert.All(edits.Chunk(2), edit => Assert.Contains(edit[0], jobs + rules + routing, StringComparison.Ordinal));
         await _start.Value;
@@ -181,7 +190,7 @@ public sealed class ScrapedShop : IAsyncDisposable
 
         using var http = new HttpClient();
         const string IsReady =
-            "count(up == 1) == 7 and count(messages) and count(other_total) == 2 "
+            "count(up == 1) == 8 and count(messages) and count(other_total) == 3 "
             + "and count(ALERTS{alertname='Errors'}) == 2 and count(instance:queue:sum) == 2 unless count(ALERTS{alertname=~'Down|Inv.*'})";
         await Eventually.ReturnsAsync(
             () =>

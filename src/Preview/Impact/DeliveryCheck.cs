@@ -93,7 +93,8 @@ internal sealed class DeliveryCheck
     /// <param name="alerts">Null if only the rule's own labels are known.</param>
     public async Task<List<AlertLoss>> CompareMessagesAsync(RulePair pair, List<AlertInstance>? alerts, CancellationToken cancellationToken)
     {
-        var losses = new List<AlertLoss>();
+        List<AlertLoss> losses =
+            pair.IsChanged && !After.Route(pair.Rule!.Labels).IsUndelivered ? [.. RuleTemplateCheck.FindLosses(pair)] : [];
         var candidates = MayReroute(pair) || pair.IsChanged ? alerts ?? [new(pair.PreviousRule!.Labels, pair.Rule!.Labels)] : [];
         foreach (var alert in candidates.DistinctBy(candidate => Describe(After.Route(candidate.After))))
         {

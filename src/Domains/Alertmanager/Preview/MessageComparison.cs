@@ -75,7 +75,7 @@ internal sealed partial class MessageComparison(RoutingTree before, RoutingTree 
         );
     }
 
-    /// <summary>A template that is in use already is checked only for a certain problem with an alert that it did not get before.</summary>
+    /// <summary>For a template that is in use already, an uncertain problem counts only if the template reads a changed input.</summary>
     private async Task<Problem?> FindProblemAsync(
         string field,
         SampleMessage? predecessor,
@@ -87,11 +87,14 @@ internal sealed partial class MessageComparison(RoutingTree before, RoutingTree 
         var callsEditedFile = ChangesFiles && template.Contains("template", StringComparison.Ordinal);
         var isEdited = callsEditedFile || (template != oldTemplate && !before.Uses(message.Integration.Type, field, template));
         var hasAcceptedValues = message.Integration.FindAcceptedValues(field) is not null;
-        var keepsInputs =
-            template == oldTemplate
-            && !predecessor!.Inputs.Except(message.Inputs).Any()
-            && !(hasAcceptedValues && message.Inputs.Except(predecessor.Inputs).Any());
-        if ((!isEdited && keepsInputs) || (predecessor is null && template is ""))
+        var oldInputs = predecessor?.Inputs ?? message.Inputs;
+        List<TemplateInput> changedInputs =
+        [
+            .. oldInputs.Except(message.Inputs),
+            .. hasAcceptedValues ? message.Inputs.Except(oldInputs) : [],
+        ];
+        var isUnaffected = !isEdited && template == oldTemplate && changedInputs is [];
+        if (isUnaffected || (template is "" && (predecessor is null || message.HasAlternative(field))))
         {
             return null;
         }
@@ -114,10 +117,11 @@ internal sealed partial class MessageComparison(RoutingTree before, RoutingTree 
         }
 
         // Telegram parses a message as HTML or Markdown, and rejects it if the markup is invalid.
-        problem ??= (message.Integration.Type, field) is ("telegram", "message")
-            ? new("has markup that only Telegram can check", false)
-            : null;
-        return isEdited || problem?.IsCertain == true ? problem : null;
+        problem ??=
+            isEdited && (message.Integration.Type, field) is ("telegram", "message")
+                ? new("has markup that only Telegram can check", false)
+                : null;
+        return isEdited || problem?.IsCertain != false || changedInputs.Exists(input => message.MayDependOn(field, input)) ? problem : null;
     }
 
     private async Task<Problem?> CheckAsync(string field, SampleMessage message, bool hasSeriesLabels, CancellationToken cancellationToken)

@@ -24,18 +24,21 @@ internal sealed partial class SampleMessage(SentAlert alert, Notification notifi
             .SetItems(
                 from name in renderer.DefinedNames
                 let match = DefaultTemplateRegex().Match(name)
-                where match.Success && (!match.Groups["type"].Success || match.Groups["type"].Value == integration.Type)
+                where match.Groups["type"].Success ? match.Groups["type"].Value == integration.Type : match.Success && HasSubject
                 select KeyValuePair.Create(match.Groups["field"].Value, $"{{{{ template \"{name}\" . }}}}")
             )
             .SetItems(integration.Templates);
 
     /// <summary>The labels, the grouping labels and the names of the annotations that the templates can read.</summary>
-    public IEnumerable<string> Inputs =>
+    public IEnumerable<TemplateInput> Inputs =>
         [
-            .. alert.Labels.KnownValues.Select(label => $"label {label}"),
-            .. Annotations.Select(annotation => $"annotation {annotation.Key}"),
-            .. GroupNames.Select(name => $"group {name}"),
+            .. alert.Labels.KnownValues.Select(label => new TemplateInput("Labels", label.Key, label.Value)),
+            .. Annotations.Select(annotation => new TemplateInput("Annotations", annotation.Key)),
+            .. GroupNames.Select(name => new TemplateInput("GroupLabels", name)),
         ];
+
+    /// <summary>These integrations send the alert as JSON, without the default templates.</summary>
+    private bool HasSubject => integration.Type is not ("webhook" or "incidentio");
 
     private string[] GroupNames => notification.Times.GroupBy.Split(' ', StringSplitOptions.RemoveEmptyEntries);
 
@@ -43,6 +46,38 @@ internal sealed partial class SampleMessage(SentAlert alert, Notification notifi
         from entry in alert.Rule.Fields
         where entry.Key.StartsWith(AnnotationPrefix, StringComparison.Ordinal) && entry.Value.Length > 0
         select KeyValuePair.Create(entry.Key[AnnotationPrefix.Length..], ActionRegex().Replace(entry.Value, SampleValue));
+
+    /// <summary>Returns true if the message has its text in another field. Without <c>html</c>, an email has the default body.</summary>
+    public bool HasAlternative(string field) =>
+        (integration.Type, field) switch
+        {
+            ("email", "text") => Templates.GetValueOrDefault("html") is not "",
+            ("email", "html") or ("slack", "title") => Templates["text"] is not "",
+            _ => false,
+        };
+
+    /// <summary>Judges by the text of the template and its files whether a change of an input can matter.</summary>
+    public bool MayDependOn(string field, TemplateInput input)
+    {
+        var calledNames = CallRegex().Matches(Templates[field]).Select(call => call.Groups[1].Value).ToList();
+        if (!renderer.HasAllFiles && calledNames.Except(renderer.DefinedNames).Any(name => !DefaultTemplateRegex().IsMatch(name)))
+        {
+            return true;
+        }
+
+        var text = Templates[field] + string.Concat(calledNames is [] ? [] : renderer.Files.Select(file => file.Text));
+        var hasOtherValue = Inputs.Any(other => (other.Map, other.Name) == (input.Map, input.Name));
+        if (hasOtherValue && integration.FindAcceptedValues(field) is null)
+        {
+            return text.Contains($"\"{input.Value}\"", StringComparison.Ordinal);
+        }
+
+        return InputRegex()
+            .Matches(text)
+            .Where(match => match.Groups["map"].Value.EndsWith(input.Map, StringComparison.Ordinal))
+            .Select(match => match.Groups["name"].Value)
+            .Any(name => name is "" or "SortedPairs" or "Names" or "Values" or "Remove" || name == input.Name || input.Name == "...");
+    }
 
     /// <param name="hasSeriesLabels">True to assume that the alert's series has each unknown label that the template mentions.</param>
     public Task<RenderedText> RenderAsync(string field, bool hasSeriesLabels, CancellationToken cancellationToken)
@@ -98,4 +133,13 @@ internal sealed partial class SampleMessage(SentAlert alert, Notification notifi
 
     [GeneratedRegex("""[Ll]abels(?:\.|\s+")(\w+)""")]
     private static partial Regex LabelRegex();
+
+    [GeneratedRegex("""(?<map>(?:Group)?Labels|Annotations)(?:(?:\.|\s+")(?<name>\w+))?""")]
+    private static partial Regex InputRegex();
+
+    [GeneratedRegex("""template\s+"([^"]*)["]""")]
+    private static partial Regex CallRegex();
 }
+
+/// <param name="Map">The end of the name of each field that holds the input, such as <c>Labels</c> for <c>CommonLabels</c>.</param>
+internal sealed record TemplateInput(string Map, string Name, string Value = "");
