@@ -3,8 +3,6 @@ namespace GitOpsOperator.Operator.Election;
 /// <summary>Acquires a set of Leases and renews them until the session is disposed.</summary>
 internal sealed class LeadershipSession : IAsyncDisposable
 {
-    private static readonly TimeSpan ReleaseTimeout = TimeSpan.FromSeconds(1);
-
     private readonly ImmutableArray<LeaseElection> _elections;
     private readonly CancellationTokenSource _stopSource;
     private int _disposed;
@@ -64,9 +62,7 @@ internal sealed class LeadershipSession : IAsyncDisposable
         await LeaseLost.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         foreach (var election in _elections)
         {
-            // Use a short timeout because the process is exiting. A Lease that is not released expires anyway.
-            using var timeout = new CancellationTokenSource(ReleaseTimeout);
-            await election.ReleaseAsync(timeout.Token);
+            await election.ReleaseAsync();
         }
 
         _stopSource.Dispose();

@@ -15,6 +15,9 @@ internal sealed partial class LeaseElection(
     ILogger<LeaseElection> logger
 )
 {
+    /// <summary>The limit is short, because the process is exiting.</summary>
+    private static readonly TimeSpan ReleaseTimeout = TimeSpan.FromSeconds(1);
+
     private readonly LeaseCalls _calls = new(client, options, time) { AccessKey = leadership.AccessKey };
     private V1Lease? _heldLease;
 
@@ -108,10 +111,7 @@ internal sealed partial class LeaseElection(
     /// Releases the Lease so that another replica can take over without waiting for the Lease to expire. Before calling this method, stop
     /// all work that depends on the Lease, including <see cref="RenewUntilLostAsync"/>.
     /// </summary>
-    /// <param name="cancellationToken">
-    /// Limits the wait. On cancellation, the method returns without throwing and the Lease is left to expire.
-    /// </param>
-    public async Task ReleaseAsync(CancellationToken cancellationToken)
+    public async Task ReleaseAsync()
     {
         var wasLeader = leadership.EndLeadership();
         if (!wasLeader || options.IsShared)
@@ -119,15 +119,16 @@ internal sealed partial class LeaseElection(
             return;
         }
 
+        using var timeout = new CancellationTokenSource(ReleaseTimeout, time);
         try
         {
-            if (await TryWriteHeldLeaseAsync(holder: "", pageUrl: null, cancellationToken))
+            if (await TryWriteHeldLeaseAsync(holder: "", pageUrl: null, timeout.Token))
             {
                 LogReleased(options.Namespace, options.Name, options.Identity);
             }
         }
         catch (Exception error)
-            when (LeaseCalls.IsTransient(error) || (error is OperationCanceledException && cancellationToken.IsCancellationRequested))
+            when (LeaseCalls.IsTransient(error) || (error is OperationCanceledException && timeout.IsCancellationRequested))
         {
             // The Lease expires even if it is not released, so this failure only delays the takeover by another replica.
             LogNotReleased(options.Namespace, options.Name, error.Message);

@@ -101,9 +101,18 @@ public sealed class LeaseElectionTests : IAsyncLifetime
         await using var holder = await HolderAsync("holder");
         holder.Line.IsUnresponsive = true;
 
-        await holder.ReleaseAsync().WaitAsync(Token);
+        var release = holder.ReleaseAsync();
+        await Eventually.TrueAsync(() => !holder.Holds, "the replica stops leading", Token);
 
-        Assert.False(holder.Holds);
+        await Eventually.TrueAsync(
+            () =>
+            {
+                holder.Clock.Advance(TimeSpan.FromSeconds(1));
+                return release.IsCompletedSuccessfully;
+            },
+            "the release ends",
+            Token
+        );
     }
 
     [Fact]
