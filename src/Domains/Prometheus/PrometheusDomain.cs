@@ -8,7 +8,6 @@ using GitOpsOperator.Domains.Prometheus.Planning;
 using GitOpsOperator.Domains.Prometheus.Preview;
 using GitOpsOperator.Domains.Prometheus.Rendering;
 using GitOpsOperator.Domains.Prometheus.Reporting;
-using GitOpsOperator.Domains.Prometheus.Resharding;
 using GitOpsOperator.Domains.Prometheus.Steps;
 using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Monitoring;
@@ -31,7 +30,6 @@ public sealed class PrometheusDomain : ServerDomain<PrometheusDesired, Prometheu
     private readonly PrometheusMode _mode;
     private readonly PrometheusEndpoints _endpoints;
     private readonly PrometheusHealth _health;
-    private readonly AlertHandover _handover;
     private readonly PromtoolCheck _promtool;
     private readonly LiveRules _liveRules;
     private readonly PrometheusAssembly _assembly;
@@ -56,7 +54,6 @@ public sealed class PrometheusDomain : ServerDomain<PrometheusDesired, Prometheu
         Domain = clusterKind.Domain;
         _mode = clusterKind == MonitoringKind.PrometheusAgent ? PrometheusMode.Agent : PrometheusMode.Server;
         _endpoints = new(services.Time, _mode.IsAgent, services.Connections);
-        _handover = new(_endpoints, services.Time);
         _health = new(_endpoints, _mode.IsAgent, services.Time);
         _promtool = new(options.Promtool, options.PromtoolOnPath);
         _liveRules = new(services.Time, services.Connections);
@@ -166,12 +163,10 @@ public sealed class PrometheusDomain : ServerDomain<PrometheusDesired, Prometheu
     {
         // After a scale-down, removed shards may be retained for their data. Such shards need a configuration without scrape jobs.
         var shardCount = live.Shards.Select(shard => shard.Index + 1).Append(desired.Shards).Max();
-        return await _handover.RenderAsync(
-            desired,
-            live,
-            observed => _assembly.WithReader(references).RenderAsync(desired.Manifest, shardCount, observed, cancellationToken),
-            cancellationToken
-        );
+        return live with
+        {
+            Rendered = await _assembly.WithReader(references).RenderAsync(desired.Manifest, shardCount, live, cancellationToken),
+        };
     }
 
     protected override Task<PrometheusLive> ObserveHealthAsync(

@@ -12,9 +12,6 @@ internal static class Sharding
     public const string ShardPlaceholder = "$(SHARD)";
     public const string ZonePlaceholder = "$(TOPOLOGY_ZONE)";
     public const string ZoneIndexPlaceholder = "$(INZONE_SHARD)";
-
-    /// <summary>The label of the rules that add a target to its future shard during a change of the number of shards.</summary>
-    public const string NextShardLabel = "__tmp_next_shard";
     private const string ZoneLabel = "__tmp_topology";
     private const string HashLabel = "__tmp_hash";
     private const string DisableShardingLabel = "__tmp_disable_sharding";
@@ -62,7 +59,7 @@ internal static class Sharding
             return job;
         }
 
-        var updatedRules = new ConfigSequence(rules.Where(rule => !UsesNextShard(rule)).Select(rule => UpdateShardingRule(rule, context)));
+        var updatedRules = new ConfigSequence(rules.Select(rule => UpdateShardingRule(rule, context)));
         if (context.ShardCount != 1)
         {
             updatedRules.AddShardingIfMissing(context);
@@ -70,13 +67,6 @@ internal static class Sharding
 
         return job.With("relabel_configs", updatedRules);
     }
-
-    private static bool UsesNextShard(ConfigNode node) =>
-        node is ConfigMapping rule
-        && (
-            GetSourceLabels(rule).Contains(NextShardLabel)
-            || (rule["target_label"] ?? rule["regex"]) is ConfigScalar { Text: NextShardLabel }
-        );
 
     private static ConfigNode UpdateShardingRule(ConfigNode node, RenderingContext context)
     {

@@ -35,13 +35,6 @@ internal sealed class PrometheusCodec(KubernetesView view, UpstreamSets upstream
             Rejected = ConfirmedFiles.ReadRejection(stateSecret),
             ReportedDigests = ConfirmedFiles.ReadReportedDigests(stateSecret),
             Removed = ShardRetention.ParseRemovalTimes(stateSecret.GetAnnotation(ShardRetention.Annotation)),
-            ReshardedAt = DateTimeOffset.TryParse(
-                stateSecret.GetAnnotation(PrometheusLive.ReshardedAtAnnotation),
-                CultureInfo.InvariantCulture,
-                out var reshardedAt
-            )
-                ? reshardedAt
-                : null,
             KeptHistory = KeptHistory.Read(stateSecret.GetAnnotation(KeptHistory.Annotation)) is { } history
                 ? history with
                 {

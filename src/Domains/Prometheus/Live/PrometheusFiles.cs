@@ -15,8 +15,6 @@ namespace GitOpsOperator.Domains.Prometheus.Live;
 /// <param name="Rules">The rule files of each ConfigMap.</param>
 public sealed partial record PrometheusFiles(ImmutableArray<MarkedText> Shards, ImmutableArray<MarkedRules> Rules) : ServerFiles
 {
-    public const string NextShardCountComment = "# next number of shards: ";
-
     private readonly Lazy<string?>? _redactedText;
 
     /// <summary>The first shard's configuration with Secret values masked, for display to users. Null if the text is unavailable.</summary>
@@ -55,12 +53,6 @@ public sealed partial record PrometheusFiles(ImmutableArray<MarkedText> Shards, 
     /// settings.
     /// </summary>
     public OwnSettings? Settings { get; init; }
-
-    /// <summary>The future number of shards, if the existing shards already scrape that share in addition to their own.</summary>
-    public int? NextShardCount =>
-        Shards is [{ Text: var text }, ..] && NextShardCountRegex().Match(text) is { Success: true } match
-            ? int.Parse(match.Groups[1].ValueSpan, CultureInfo.InvariantCulture)
-            : null;
 
     /// <summary>Returns the scrape job files that one shard mounts in addition to its configuration.</summary>
     public ImmutableArray<MarkedJobs> GetJobs(int shard)
@@ -146,9 +138,6 @@ public sealed partial record PrometheusFiles(ImmutableArray<MarkedText> Shards, 
 
     [GeneratedRegex("^- job_name: (.+)$", RegexOptions.Multiline)]
     private static partial Regex JobNameRegex();
-
-    [GeneratedRegex($@"\n{NextShardCountComment}([0-9]+)\n\z")]
-    private static partial Regex NextShardCountRegex();
 
     public override bool FitsInto(FileLayout layout) => layout.RuleMaps >= Rules.Length && layout.JobSecrets >= Jobs.Length;
 

@@ -4,8 +4,6 @@ namespace GitOpsOperator.Domains.Prometheus.Live;
 
 public sealed record PrometheusLive : ServersLive
 {
-    public const string ReshardedAtAnnotation = "gitops-operator.dev/resharded-at";
-
     public override PrometheusNames Names => new(Cluster) { UsesSeparateFileNames = UsesSeparateFileNames };
 
     /// <inheritdoc cref="ServersLive.Confirmed"/>
@@ -44,12 +42,6 @@ public sealed record PrometheusLive : ServersLive
 
     /// <summary>The time at which each removed shard stopped scraping, keyed by shard index.</summary>
     public ImmutableSortedDictionary<int, DateTimeOffset> Removed { get; init; } = ImmutableSortedDictionary<int, DateTimeOffset>.Empty;
-
-    /// <summary>The time at which the number of shards last changed, or null if it never has.</summary>
-    public DateTimeOffset? ReshardedAt { get; init; }
-
-    /// <summary>True if the desired number of shards moves firing alerts between the existing shards.</summary>
-    public bool ExchangesAlerts { get; init; }
 
     /// <summary>
     /// The version of the current replicas, or the last recorded version if no replicas exist. Null if the version is unknown.
@@ -184,7 +176,7 @@ public sealed record PrometheusLive : ServersLive
 
     public bool HasNewShardWithoutTargets(int desiredShardCount) => FindNewShardWithoutTargets(desiredShardCount) is not null;
 
-    /// <summary>Returns the first shard that has not discovered its new targets yet, or null if there is none.</summary>
+    /// <summary>Returns the first new shard that has not discovered its targets yet, or null if there is none.</summary>
     public int? FindNewShardWithoutTargets(int desiredShardCount)
     {
         var confirmedShardCount = Confirmed?.Shards.FirstOrDefault()?.ScrapingShards ?? 0;
@@ -202,20 +194,7 @@ public sealed record PrometheusLive : ServersLive
             }
         }
 
-        return ExchangesAlerts ? FindShardWithoutExchangedTargets(confirmedShardCount, desiredShardCount) : null;
-    }
-
-    private int? FindShardWithoutExchangedTargets(int confirmedShardCount, int desiredShardCount)
-    {
-        var shards = Shards.Where(shard => shard.Index < Math.Min(confirmedShardCount, desiredShardCount)).ToList();
-        var hasDroppedTargets = shards
-            .SelectMany(shard => shard.Replicas)
-            .Any(replica => replica.GetProcess()?.ScrapingShards == desiredShardCount);
-        bool IsWaiting(ShardLive shard) =>
-            Confirmed!.NextShardCount != desiredShardCount
-            || !shard.RetainedReplicas.Any(replica => HasDiscoveredTargets(replica, confirmedShardCount));
-
-        return hasDroppedTargets ? null : shards.Find(IsWaiting)?.Index;
+        return null;
     }
 
     private static bool HasDiscoveredTargets(ReplicaLive replica, int shardCount)

@@ -1,5 +1,4 @@
 using GitOpsOperator.Domains.Prometheus.Health;
-using GitOpsOperator.Domains.Prometheus.Resharding;
 using GitOpsOperator.Monitoring.Health;
 using GitOpsOperator.Monitoring.Steps;
 using GitOpsOperator.Reconcile.Plans;
@@ -57,14 +56,13 @@ internal static class RestartAdvice
     private static IEnumerable<PlanEffect> ListShardEffects(PrometheusDesired desired, PrometheusLive live, List<ReplicaLive> replicas)
     {
         var movesTargets = live.Confirmed is { Shards: [var firstShard, ..] } && Math.Max(1, firstShard.ScrapingShards) != desired.Shards;
-        var hasZones = ZoneShards.FromSpec(desired.Spec) is not null;
         var delayedRules = replicas
             .SelectMany(replica => replica.ListAlertRules())
-            .Where(rule => rule.IsFiring && (hasZones || rule.PendingPeriod > ShardAlerts.MaxPendingPeriod));
+            .Where(rule => rule is { IsFiring: true, PendingPeriod.Ticks: > 0 });
         if (movesTargets && FormatNames(delayedRules) is { Length: > 0 } names)
         {
             yield return PlanEffect.AtRisk(
-                $"{names} can resolve and then notify again, because the old shard may drop a target before its new shard fires"
+                $"{names} can resolve and then notify again, because an alert is pending again on its new shard"
             );
         }
     }

@@ -27,7 +27,7 @@ internal static class ShardRules
 
         return new(
             WaitKind.CatchUp,
-            $"{context.Names.GetShardName(newShard)} to take over its targets and alerts before another shard drops them"
+            $"{context.Names.GetShardName(newShard)} to discover its targets before {context.Names.GetShardName(0)} drops them"
         );
     }
 
@@ -57,7 +57,7 @@ internal static class ShardRules
         {
             return new Progress(
                 WaitKind.CatchUp,
-                $"{podName} to take over its targets and alerts before {context.Names.GetShardName(shard.Index)} drops them"
+                $"{podName} to discover its targets before {context.Names.GetShardName(shard.Index)} drops them"
             );
         }
 

@@ -51,7 +51,9 @@ internal sealed class LiveRules(TimeProvider time, PodConnections? connections) 
 
     /// <summary>A Secret can add relabeling rules to the section <c>alerting</c>.</summary>
     private static string? Identify(PrometheusFiles? files) =>
-        files is null ? null : string.Concat(files.Rules) + ConfigWriter.Write(RuleSetReader.ReadAlerting(files) ?? []);
+        files is null
+            ? null
+            : string.Concat(files.Rules) + ConfigWriter.Write(ConfigReader.ReadSection(files.Shards[0].Text, "alerting") ?? []);
 
     private IQueryTransport CreateTransport(PrometheusManifest manifest, PrometheusLive live)
     {

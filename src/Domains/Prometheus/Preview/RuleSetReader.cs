@@ -1,7 +1,6 @@
 using GitOpsOperator.Domains.Prometheus.Configuration.Jobs;
 using GitOpsOperator.Domains.Prometheus.Configuration.Rules;
 using GitOpsOperator.Domains.Prometheus.Configuration.Sections;
-using GitOpsOperator.Domains.Prometheus.Resharding;
 
 namespace GitOpsOperator.Domains.Prometheus.Preview;
 
@@ -40,11 +39,8 @@ internal sealed class RuleSetReader(PrometheusManifest prometheusManifest, SpecN
             {
                 Folder = file.Folder,
             });
-        return ParseRuleFiles(ruleFiles, ReadAlerting(files));
+        return ParseRuleFiles(ruleFiles, ConfigReader.ReadSection(files.Shards[0].Text, "alerting"));
     }
-
-    public static ConfigMapping? ReadAlerting(PrometheusFiles files) =>
-        ConfigReader.ReadSection(MuteRules.RemoveFrom(files.Shards[0].Text), "alerting");
 
     /// <param name="alerting">The rendered section, which includes the relabeling rules from a Secret. Null if it is unknown.</param>
     private AlertRuleSet ParseRuleFiles(IEnumerable<RuleFileText> files, ConfigMapping? alerting)

@@ -176,7 +176,6 @@ public static class PrometheusRendering
             (ApprovalLive.Annotation, live.Approval.Serialize()),
             (KeptHistory.Annotation, live.KeptHistory?.FormatAnnotation()),
             (RetentionRaise.Annotation, live.KeptHistory?.Raise?.FormatAnnotation()),
-            (PrometheusLive.ReshardedAtAnnotation, live.ReshardedAt?.ToString("O", CultureInfo.InvariantCulture)),
             (ShardRetention.Annotation, removedShards)
         );
     }

@@ -39,13 +39,9 @@ public sealed class PrometheusComparison(PrometheusDesired desired, PrometheusLi
 
     public override PrometheusLive BuildConfirmedState(ServerFiles files, bool isFullyRolledOut, DateTimeOffset now)
     {
-        var changesShardCount =
-            live.Confirmed is { Shards: [{ ScrapingShards: > 0 and var shardCount }, ..] }
-            && shardCount != ((PrometheusFiles)files).Shards[0].ScrapingShards;
         var updatedLive = (PrometheusLive)base.BuildConfirmedState(files, isFullyRolledOut, now) with
         {
             ReportedDigests = Processes.ReportedDigests,
-            ReshardedAt = changesShardCount ? now : live.ReshardedAt,
         };
         if (!isFullyRolledOut)
         {

@@ -41,7 +41,7 @@ public sealed class PrometheusShardTests
             Step<ServerStep.Reload>(model.Apply(live, Step<ServerStep.Publish>(live)))
         );
         var waits = Assert.IsType<Decision<ServerStep>.Progress>(PrometheusPlanner.DecideNext(OneShard, live));
-        Assert.Equal("prometheus-main-0 to take over its targets and alerts before prometheus-main-shard-1 drops them", waits.Expected);
+        Assert.Equal("prometheus-main-0 to discover its targets before prometheus-main-shard-1 drops them", waits.Expected);
     }
 
     [Fact]
