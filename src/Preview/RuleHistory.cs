@@ -51,6 +51,9 @@ public sealed record ResultProbe(bool? HasResults, ReplayFailure? Failure = null
 {
     /// <summary>True if an empty result proves nothing, as with <c>absent()</c>.</summary>
     public bool MayAwaitEvent { get; init; }
+
+    /// <summary>True if an <c>unless</c> removes all results, during the whole period.</summary>
+    public bool IsAlwaysExcepted { get; init; }
 }
 
 /// <summary>The reasons why a rule cannot fire, as sentences without periods.</summary>

@@ -49,7 +49,8 @@ public sealed class CombinedMergeTests
     }
 
     [Theory]
-    [InlineData("Down", AlertLossKind.AtRisk, false)]
+    [InlineData("Down", AlertLossKind.Outage, false)]
+    [InlineData("Down", AlertLossKind.AtRisk, true)]
     [InlineData("Down", AlertLossKind.Undecided, true)]
     [InlineData("Other", AlertLossKind.Outage, true)]
     public async Task Loss_that_a_review_named_holds_nothing(string alert, AlertLossKind kind, bool isHeld)

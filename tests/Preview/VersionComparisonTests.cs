@@ -71,7 +71,7 @@ public sealed class VersionComparisonTests(VersionComparisonTests.History histor
     [InlineData("job:slow > 0.1", "avg_over_time(job:slow{job!=\"search\"}[20m]) > 0.1")]
     [InlineData("job:slow", "job:slow:ratio")]
     [InlineData("> 9 unless", "> 90 unless")]
-    [InlineData("> 8'", "> 8 unless on (job) up == 1'")]
+    [InlineData("> 8'", "> 8 unless on (job) up == 0'")]
     [InlineData("alert: Quiet, expr: 'histogram_quantile(0.9", "alert: New, expr: 'histogram_quantile(0.5")]
     public async Task Tuning_that_keeps_every_firing_alert_causes_no_loss(string oldText, string newText)
     {
@@ -101,12 +101,15 @@ public sealed class VersionComparisonTests(VersionComparisonTests.History histor
         Assert.Equal(isLate ? [AlertLossKind.AtRisk] : [], preview.Losses.Select(loss => loss.Kind));
     }
 
-    [Fact]
-    public async Task Recording_rule_that_reads_itself_leaves_its_alert_undecided()
+    [Theory]
+    [InlineData("Burn", SlowShare, $"{SlowShare} or job:slow")]
+    [InlineData("Guarded", "(up == 0)", "up")]
+    [InlineData("Quiet", "> 8'", "> 8 unless on (job) up == 1'")]
+    public async Task Edit_whose_effect_the_history_cannot_show_leaves_its_alert_undecided(string alert, string oldText, string newText)
     {
-        var loss = Assert.Single((await PreviewAsync(SlowShare, $"{SlowShare} or job:slow")).Losses);
+        var loss = Assert.Single((await PreviewAsync(oldText, newText)).Losses);
 
-        Assert.Equal(("Burn", AlertLossKind.Undecided), (loss.Alert, loss.Kind));
+        Assert.Equal((alert, AlertLossKind.Undecided), (loss.Alert, loss.Kind));
     }
 
     private Task<AlertPreview> PreviewAsync(string oldText, string newText) =>

@@ -81,7 +81,7 @@ internal sealed class CombinedMergeCheck(
 
         var previewedServers = servers.ConvertAll(other => new PreviewedCluster(other, other.Key == server.Key ? running : other));
         var preview = await previewAlerts(previewedServers, cancellationToken);
-        var namedLosses = reviews.SelectMany(review => review.Alerts.Losses).Where(loss => loss.Kind != AlertLossKind.Undecided);
+        var namedLosses = reviews.SelectMany(review => review.Alerts.Losses).Where(loss => loss.Kind == AlertLossKind.Outage);
         var unnamedLosses = preview
             .Losses.Where(loss => loss.Kind == AlertLossKind.Outage)
             .ExceptBy(namedLosses.Select(loss => (loss.Cluster, loss.Alert)), loss => (loss.Cluster, loss.Alert));

@@ -113,7 +113,7 @@ internal sealed class VersionComparison(RuleChange change, RulePair pair, AlertP
     private async Task<AlertLoss?> FindLossOfAllResultsAsync(CancellationToken cancellationToken)
     {
         var after = await change.Replayer.ProbeWithoutThresholdsAsync(pair.Rule!, change.ComputedAfter, budget, cancellationToken);
-        if (after.HasResults == true)
+        if (after is { HasResults: true, IsAlwaysExcepted: false })
         {
             return null;
         }
@@ -129,9 +129,11 @@ internal sealed class VersionComparison(RuleChange change, RulePair pair, AlertP
         return (before, after) switch
         {
             ({ Failure: { IsCausedByRule: false } failure }, _) => AlertLoss.MayNotFire(failure.Reason),
-            ({ HasResults: not true }, _) => null,
+            ({ IsAlwaysExcepted: true }, { IsAlwaysExcepted: true }) or ({ HasResults: false }, _) => null,
+            ({ HasResults: null }, { Failure.IsCausedByRule: true }) => null,
             (_, { Failure: { } failure }) => AlertLoss.MayNotFire(failure.Reason),
-            _ => after.MayAwaitEvent ? AlertLoss.MayNotFire(cause) : AlertLoss.CannotFire(cause),
+            ({ HasResults: true }, { HasResults: false, MayAwaitEvent: false }) => AlertLoss.CannotFire(cause),
+            _ => AlertLoss.MayNotFire(cause),
         };
     }
 

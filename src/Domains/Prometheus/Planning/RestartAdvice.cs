@@ -56,13 +56,16 @@ internal static class RestartAdvice
     private static IEnumerable<PlanEffect> ListShardEffects(PrometheusDesired desired, PrometheusLive live, List<ReplicaLive> replicas)
     {
         var movesTargets = live.Confirmed is { Shards: [var firstShard, ..] } && Math.Max(1, firstShard.ScrapingShards) != desired.Shards;
-        var delayedRules = replicas
+
+        // A watchdog reads no target, so it fires on every shard.
+        var movedRules = replicas
             .SelectMany(replica => replica.ListAlertRules())
-            .Where(rule => rule is { IsFiring: true, PendingPeriod.Ticks: > 0 });
-        if (movesTargets && FormatNames(delayedRules) is { Length: > 0 } names)
+            .Where(rule => rule.IsFiring && !rule.Expression.StartsWith("vector(", StringComparison.Ordinal));
+        if (movesTargets && FormatNames(movedRules) is { Length: > 0 } names)
         {
             yield return PlanEffect.AtRisk(
-                $"{names} can resolve and then notify again, because an alert is pending again on its new shard"
+                $"{names} can resolve and notify again repeatedly, because a shard that loses a target reports its alerts as resolved "
+                    + "for 15 minutes. To prevent this, change spec.shards while no alert fires"
             );
         }
     }

@@ -34,8 +34,7 @@ internal sealed class AlertInputReader
                 ? new(TimeSpan.Zero, TimeSpan.Zero, [selector.Text])
                 : AlertInputs.Combine(recordings.ConvertAll(ReadRecording));
 
-        // Several recording rules for one metric may be alternatives, like the operands of "or".
-        var isRequired = selector is { IsRequired: true, FallbackGroup: null } && recordings.Count <= 1;
+        var isRequired = selector is { IsRequired: true, FallbackGroup: null };
         return source with
         {
             Range = source.Range + selector.Window + selector.Offset,

@@ -48,18 +48,23 @@ internal sealed class RuleReplayer(IQueryTransport transport, Func<AlertRule, st
         CancellationToken cancellationToken
     )
     {
+        var step = TimeSpan.FromMinutes(Math.Ceiling((budget.End - budget.Start).TotalMinutes / IneffectiveRuleCheck.MaxProbes));
+        var stepCount = (int)((budget.End - budget.Start) / step) + 1;
+        var grid = new StepGrid(budget.End - (step * (stepCount - 1)), step, stepCount);
+        var queries = _queries ??= new(transport, budget);
+        async Task<bool> HasResultsAsync(string expression) =>
+            await queries.EvaluateRuleAsync($"count({restrictToTenant(rule, expression)})", grid, new(0, grid.Count), cancellationToken)
+                is not [];
+
         try
         {
-            var tokens = VectorJoin.RemoveExceptions(
-                ExpressionTokens.Split(new RecordingSubstitution(ruleSet, restrictToTenant).Apply(rule))
-            );
-            var expression = $"count({restrictToTenant(rule, VectorJoin.RemoveThresholds(tokens))})";
-            var step = TimeSpan.FromMinutes(Math.Ceiling((budget.End - budget.Start).TotalMinutes / IneffectiveRuleCheck.MaxProbes));
-            var stepCount = (int)((budget.End - budget.Start) / step) + 1;
-            var grid = new StepGrid(budget.End - (step * (stepCount - 1)), step, stepCount);
-            _queries ??= new(transport, budget);
-            return new(await _queries.EvaluateRuleAsync(expression, grid, new(0, grid.Count), cancellationToken) is not [])
+            var tokens = ExpressionTokens.Split(new RecordingSubstitution(ruleSet, restrictToTenant).Apply(rule)).ToList();
+            var withoutExceptions = VectorJoin.RemoveThresholds(VectorJoin.RemoveExceptions(tokens));
+            var withExceptions = VectorJoin.RemoveThresholdsOutsideExceptions(tokens);
+            var hasResults = await HasResultsAsync(withoutExceptions);
+            return new(hasResults)
             {
+                IsAlwaysExcepted = hasResults && withExceptions != withoutExceptions && !await HasResultsAsync(withExceptions),
                 MayAwaitEvent = VectorJoin.MayAwaitEvent(VectorJoin.RemoveExceptions(ExpressionTokens.Split(rule.Expression))),
             };
         }

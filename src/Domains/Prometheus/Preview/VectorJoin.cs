@@ -20,8 +20,18 @@ internal sealed record VectorJoin(ArraySegment<string> Left, string Operation, A
     public static string RemoveThresholds(IEnumerable<string> side) =>
         string.Join(' ', MarkThresholds(side).Select(item => item.IsThreshold ? $"{item.Token} bool" : item.Token));
 
-    /// <summary>Removes each <c>unless</c> with its right side, which ends at a parenthesis, a comma or the next set operator.</summary>
-    public static IEnumerable<string> RemoveExceptions(IEnumerable<string> tokens)
+    public static IEnumerable<string> RemoveExceptions(IEnumerable<string> tokens) =>
+        MarkExceptions(tokens).Where(item => !item.IsInException).Select(item => item.Token);
+
+    public static string RemoveThresholdsOutsideExceptions(IEnumerable<string> tokens) =>
+        string.Join(
+            ' ',
+            MarkThresholds(tokens)
+                .Zip(MarkExceptions(tokens), (item, part) => item.IsThreshold && !part.IsInException ? $"{item.Token} bool" : item.Token)
+        );
+
+    /// <summary>An exception is an <c>unless</c> with its right side, which ends at a parenthesis, a comma or a set operator.</summary>
+    private static IEnumerable<(string Token, bool IsInException)> MarkExceptions(IEnumerable<string> tokens)
     {
         int? depthInException = null;
         foreach (var token in tokens)
@@ -36,10 +46,7 @@ internal sealed record VectorJoin(ArraySegment<string> Left, string Operation, A
                 depthInException += keyword is "(" or "{" ? 1 : -1;
             }
 
-            if (depthInException is null)
-            {
-                yield return token;
-            }
+            yield return (token, depthInException is not null);
         }
     }
 

@@ -52,6 +52,7 @@ public sealed class AlertLossCheckTests
     [InlineData("rate(errors[5m]) > 0", 1, Waits)]
     [InlineData("rate(errors[5m]) > 0", 3, Lost)]
     [InlineData("errors:rate6h > 0", 3, Lost)]
+    [InlineData("sum(burn) > 0", 3, Lost)]
     [InlineData("(errors or failures) > 0", 3, Continues)]
     [InlineData("failures > 0 unless errors", 3, Continues)]
     public async Task Alert_that_fires_only_from_stored_samples_is_lost(string expression, int readyMinutes, string expected)
@@ -203,6 +204,8 @@ public sealed class AlertLossCheckTests
                 $$"""
                 {"interval": 30, "rules": [
                   {"name": "errors:rate6h", "query": "rate(errors[6h])"},
+                  {"name": "burn", "query": "rate(errors[1h])"},
+                  {"name": "burn", "query": "rate(failures[1h])"},
                   {"name": "Down", "query": "{{expression}}", "state": "{{Alerts.FirstOrDefault()?.State ?? "inactive"}}"}]}
                 """
             );
