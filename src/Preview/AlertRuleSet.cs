@@ -28,8 +28,8 @@ public sealed record AlertRuleSet(
     /// <summary>True if rules elsewhere can read the server's samples.</summary>
     public bool ExportsSamples { get; init; }
 
-    /// <summary>True if the server accepts remote write.</summary>
-    public bool ReceivesSamples { get; init; }
+    /// <summary>The usual names of the server's Services, or none if it accepts no remote write.</summary>
+    public ImmutableArray<string> ReceivingServices { get; init; } = [];
 
     /// <summary>True if the rules arrive together with targets whose series the server does not have yet.</summary>
     public bool ExpectsNewSeries { get; init; }

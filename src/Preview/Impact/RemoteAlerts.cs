@@ -58,10 +58,7 @@ internal sealed class RemoteAlerts(IReadOnlyList<(PreviewedCluster Cluster, IAle
                 rules = _rulesByCluster[cluster.Key] = state.Proposed ?? state.Active.Value;
             }
 
-            bool HasWord(string word) => $"-{service}-".Contains($"-{word}-", StringComparison.Ordinal);
-            var namesCluster =
-                service == "prometheus-operated" || service == cluster.Key.Name || (HasWord("prometheus") && HasWord(cluster.Key.Name));
-            receivers.AddRange(rules.ReceivesSamples && namesCluster ? [(cluster.Key, rules)] : []);
+            receivers.AddRange(rules.ReceivingServices.Contains(service) ? [(cluster.Key, rules)] : []);
         }
 
         return receivers is [var receiver] ? receiver : null;

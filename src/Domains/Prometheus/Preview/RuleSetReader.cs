@@ -74,12 +74,16 @@ internal sealed class RuleSetReader(PrometheusManifest prometheusManifest, SpecN
         var filesWithLocations = files.Select(file => file with { Locations = FindRuleLocations(file.Resource) });
         var ruleSet = new RuleFileParser(settings).Parse(filesWithLocations);
         var rules = ruleSet.Rules.Select(rule => rule with { IsRestricted = TenantRestriction.FindEnforcedLabel(spec, rule) is not null });
+        var name = prometheusManifest.Key.Name;
         return ruleSet with
         {
             Rules = [.. rules],
             HasThanosSidecar = spec["thanos"].Exists,
             ExportsSamples = spec["thanos"].Exists || spec["remoteWrite"].Count > 0,
-            ReceivesSamples = spec["enableRemoteWriteReceiver"].Boolean == true,
+            ReceivingServices =
+                spec["enableRemoteWriteReceiver"].Boolean == true
+                    ? ["prometheus-operated", name, $"prometheus-{name}", $"{name}-prometheus"]
+                    : [],
         };
     }
 
