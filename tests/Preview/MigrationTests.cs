@@ -1,5 +1,6 @@
 using GitOpsOperator.Domains.Prometheus.Preview.Impact;
 using GitOpsOperator.Monitoring.Live.Access;
+using GitOpsOperator.OperatorKit.Running;
 using GitOpsOperator.Preview.Impact;
 using static GitOpsOperator.OperatorKit.Previews.PreviewManifests;
 
@@ -12,6 +13,9 @@ public sealed class MigrationTests(MigrationTests.History history) : IClassFixtu
     private const string Old = "version: v2.53.3";
     private const string New = "version: v3.5.3";
 
+    private const string KeepBounds = "{action: keep, sourceLabels: [le], regex: '|0.5|1|.Inf'}";
+    private const string RestoreBounds = "{sourceLabels: [le], regex: '(\\d+)\\.0+', targetLabel: le}";
+
     private static readonly string[] Recordings =
     [
         "record: 'job:fast', expr: 'sum by (job) (rate(seconds_bucket{le=\"1\"}[5m]))'",
@@ -20,6 +24,7 @@ public sealed class MigrationTests(MigrationTests.History history) : IClassFixtu
         "record: 'job:p100', expr: 'max by (job) (errors)', labels: {quantile: '1'}",
         "record: 'instance:errors', expr: 'sum by (instance) (errors)'",
         "record: 'job:trend', expr: 'holt_winters(stock[9m], 0.5, 0.5)'",
+        "record: 'job:growth', expr: 'delta(stock[1m:1m])'",
     ];
 
     [Theory]
@@ -29,6 +34,9 @@ public sealed class MigrationTests(MigrationTests.History history) : IClassFixtu
     [InlineData("pause{quantile=\"1\"} * on (instance) group_left up > 9", AlertLossKind.Outage)]
     [InlineData("seconds_bucket{le=~\"1048576|1048576.0\"} > 0", AlertLossKind.Outage)]
     [InlineData("job:trend > 0", AlertLossKind.Outage)]
+    [InlineData("rate(errors[1m:1m]) > 0", AlertLossKind.Outage)]
+    [InlineData("rate(errors[30s:]) > 0", AlertLossKind.Outage)]
+    [InlineData("job:growth > 0", AlertLossKind.Outage)]
     [InlineData("seconds_bucket{le=~\"0.5|1\"} > 0", AlertLossKind.AtRisk)]
     [InlineData("absent(seconds_bucket{le=\"1\"})", AlertLossKind.AtRisk)]
     [InlineData("rare_bucket{job=\"checkout\",le=\"1\"} > 0", AlertLossKind.AtRisk)]
@@ -39,6 +47,8 @@ public sealed class MigrationTests(MigrationTests.History history) : IClassFixtu
     [InlineData("histogram_quantile(0.9, job:buckets) > 1", null)]
     [InlineData("job:p100{quantile=\"1\"} > 0", null)]
     [InlineData("errors{code=~\"5..\"} > 0", null)]
+    [InlineData("rate(errors[2m:1m]) + rate(errors[1m:]) + max_over_time(errors[1m:1m]) > 0", null)]
+    [InlineData("federated_bucket{le=\"1\"} > 0", null)]
     public async Task Upgrade_names_the_alert_only_if_it_breaks(string expression, AlertLossKind? expected)
     {
         var rules = WithAlert(expression);
@@ -49,10 +59,16 @@ public sealed class MigrationTests(MigrationTests.History history) : IClassFixtu
     }
 
     [Theory]
-    [InlineData("job:fast > 0", "le=~\"1|1.0\"")]
-    [InlineData("job:fast > 0", "le=\"1.0\"")]
-    [InlineData("seconds_bucket{le=\"1\"} > 0", "le=\"1.0\"")]
-    public async Task Upgrade_that_also_adapts_its_rules_loses_nothing(string expression, string matcher)
+    [InlineData("job:fast > 0", "le=~\"1|1.0\"", null)]
+    [InlineData("seconds_bucket{le=\"1\"} > 999", "le=~\"1|1.0\"", null)]
+    [InlineData("job:fast > 0", "le=\"1.0\"", AlertLossKind.Outage)]
+    [InlineData("seconds_bucket{le=\"1\"} > 0", "le=\"1.0\"", AlertLossKind.Outage)]
+    [InlineData("seconds_bucket{le=\"1\"} > 999", "le=\"1.0\"", AlertLossKind.Outage)]
+    public async Task Rules_that_change_with_the_upgrade_must_work_on_both_versions(
+        string expression,
+        string matcher,
+        AlertLossKind? expected
+    )
     {
         var rules = WithAlert(expression);
 
@@ -61,7 +77,74 @@ public sealed class MigrationTests(MigrationTests.History history) : IClassFixtu
             Prometheus(New) + rules.Replace("le=\"1\"", matcher, StringComparison.Ordinal)
         );
 
-        Assert.Empty(preview.Losses);
+        Assert.Equal(expected, preview.Losses.SingleOrDefault()?.Kind);
+    }
+
+    [Theory]
+    [InlineData("le=\"1\"", RestoreBounds, RestoreBounds, null)]
+    [InlineData("le=\"1\"", "", RestoreBounds, null)]
+    [InlineData("le=~\"1|1.0\"", KeepBounds, KeepBounds, AlertLossKind.Outage)]
+    [InlineData("le=\"0.5\"", KeepBounds, KeepBounds, null)]
+    public async Task Upgrade_normalizes_bounds_before_metric_relabeling(
+        string matcher,
+        string before,
+        string after,
+        AlertLossKind? expected
+    )
+    {
+        var rules = WithAlert($"seconds_bucket{{{matcher}}} > 0");
+
+        var preview = await PreviewAsync(WithMonitor(Old, before) + rules, WithMonitor(New, after) + rules);
+
+        Assert.Equal(expected, preview.Losses.SingleOrDefault()?.Kind);
+    }
+
+    [Theory]
+    [InlineData("pushed_bucket{le=\"1\"} > 0", null)]
+    [InlineData("seconds_bucket{le=\"1\"} > 0", AlertLossKind.Outage)]
+    public async Task Upgrade_keeps_the_bounds_of_received_series(string expression, AlertLossKind? expected)
+    {
+        const string Receiver = "enableRemoteWriteReceiver: true";
+        var rules = WithAlert(expression);
+
+        var preview = await PreviewAsync(Prometheus(Old, Receiver) + rules, Prometheus(New, Receiver) + rules);
+
+        Assert.Equal(expected, preview.Losses.SingleOrDefault()?.Kind);
+    }
+
+    [Theory]
+    [InlineData("errors > 998", "errors > 999", null)]
+    [InlineData("job:buckets{le=\"1\"} > 999", "job:buckets{le=~\"1|1.0\"} > 999", null)]
+    [InlineData("seconds_bucket{le=~\"1|1.0\"} > 999", "seconds_bucket{le=\"1\"} > 999", "A")]
+    [InlineData("rate(errors[5m:1m]) > 999", "rate(errors[1m:1m]) > 999", "A")]
+    public async Task Change_during_an_unfinished_upgrade_names_only_the_alerts_that_it_breaks(
+        string before,
+        string after,
+        string? expected
+    )
+    {
+        static string WithBrokenAlerts(string expression) =>
+            Prometheus(New)
+            + Rules([
+                .. Recordings,
+                $"alert: A, expr: '{expression}'",
+                "alert: B, expr: 'job:buckets{le=\"1\"}'",
+                "alert: C, expr: 'job:trend'",
+            ]);
+
+        var preview = await PreviewAsync(WithBrokenAlerts(before), WithBrokenAlerts(after));
+
+        Assert.Equal(expected, preview.Losses.SingleOrDefault()?.Alert);
+    }
+
+    [Fact]
+    public async Task New_filter_of_bounds_during_an_unfinished_upgrade_names_the_alert()
+    {
+        var rules = WithAlert("seconds_bucket{le=~\"1|1.0\"} > 0");
+
+        var preview = await PreviewAsync(WithMonitor(New, "") + rules, WithMonitor(New, KeepBounds) + rules);
+
+        Assert.Equal(AlertLossKind.Outage, Assert.Single(preview.Losses).Kind);
     }
 
     [Fact]
@@ -82,7 +165,7 @@ public sealed class MigrationTests(MigrationTests.History history) : IClassFixtu
     [InlineData("-1048576", "-1.048576e+06")]
     [InlineData("+Inf", "+Inf")]
     public void Bound_has_the_format_of_OpenMetrics(string scraped, string stored) =>
-        Assert.Equal(stored, UpgradeImpact.FormatBound(scraped));
+        Assert.Equal(stored, BoundNormalization.FormatBound(scraped));
 
     [Theory]
     [InlineData("absent(up{job=\"inventory\"})", AlertLossKind.AtRisk)]
@@ -112,11 +195,45 @@ public sealed class MigrationTests(MigrationTests.History history) : IClassFixtu
         Assert.Equal(expected, preview.Losses.SingleOrDefault()?.Kind);
     }
 
+    [Theory]
+    [InlineData(null, "absent(stock)", AlertLossKind.AtRisk)]
+    [InlineData("errors > 999", "sum(errors) > 999", AlertLossKind.AtRisk)]
+    [InlineData(null, "sum by (instance) (errors) > 999", null)]
+    [InlineData("sum(errors) > 998", "sum(errors) > 999", null)]
+    public async Task Sharded_server_names_a_new_or_rewritten_alert_that_needs_several_targets(
+        string? before,
+        string after,
+        AlertLossKind? expected
+    )
+    {
+        var server = Prometheus(Old, "shards: 2");
+
+        var preview = await PreviewAsync(
+            server + (before is null ? Rules(Recordings) : WithAlert(before)),
+            server + WithAlert(after),
+            shardCount: 2
+        );
+
+        Assert.Equal(expected, preview.Losses.SingleOrDefault()?.Kind);
+    }
+
+    private static string WithMonitor(string version, string relabeling) =>
+        Prometheus(version, "serviceMonitorSelector: {}")
+        + $$"""
+            apiVersion: monitoring.coreos.com/v1
+            kind: ServiceMonitor
+            metadata: {name: checkout, namespace: team-a}
+            spec: {selector: {}, endpoints: [{port: web, metricRelabelings: [{{relabeling}}]}]}
+            ---
+
+            """;
+
     private static string WithAlert(string expression) => Rules([.. Recordings, $"alert: A, expr: '{expression}'"]);
 
-    private async Task<AlertPreview> PreviewAsync(string running, string proposed)
+    private async Task<AlertPreview> PreviewAsync(string running, string proposed, int shardCount = 1)
     {
-        using var server = new PreviewedPrometheus(running, [new ServerAddress(new($"{history.Server.Url}/"), null)])
+        ServerAddress[] replicas = [new(new($"{history.Server.Url}/"), null)];
+        using var server = new PreviewedPrometheus(running, [.. Enumerable.Repeat(replicas, shardCount)])
         {
             Version = "2.53.3",
             Limits = new(100, TestWaitLimit.Left, TestWaitLimit.Left)
@@ -136,6 +253,7 @@ public sealed class MigrationTests(MigrationTests.History history) : IClassFixtu
         [
             "up{",
             "errors{code=\"500\",",
+            "federated_bucket{le=\"1\",",
             "pause{quantile=\"0.5\",",
             "pause{quantile=\"1\",",
             "seconds_bucket{le=\"0.5\",",
@@ -143,6 +261,8 @@ public sealed class MigrationTests(MigrationTests.History history) : IClassFixtu
             "seconds_bucket{le=\"1048576\",",
             "seconds_bucket{le=\"+Inf\",",
         ];
+
+        private PodServer _exporter = null!;
 
         public BackfilledPrometheus Server { get; private set; } = null!;
 
@@ -152,19 +272,51 @@ public sealed class MigrationTests(MigrationTests.History history) : IClassFixtu
             [
                 .. from pod in "ab" from start in SeriesOfPod select $"{start}job=\"checkout\",instance=\"{pod}\",pod=\"{pod}\"}}",
                 "job:fast{job=\"checkout\"}",
+                "pushed_bucket{job=\"remote\",instance=\"d\",le=\"1\"}",
+                "up{job=\"remote\",instance=\"d\"}",
                 "up{job=\"inventory\",instance=\"c\"}",
                 "stock{job=\"inventory\",instance=\"c\",pod=\"a\"}",
                 "stock{job=\"inventory\",instance=\"c\",pod=\"b\"}",
             ];
             int?[] values = [.. Enumerable.Range(1, Minutes + 1).Select(value => (int?)value)];
+            _exporter = await PodServer.StartAsync(context =>
+            {
+                context.Response.ContentType = "text/plain; version=0.0.4";
+                return context.Response.WriteAsync(
+                    "# TYPE federated_bucket untyped\nfederated_bucket{le=\"1\"} 1\n",
+                    context.RequestAborted
+                );
+            });
+            var configuration = $$"""
+                scrape_configs:
+                - job_name: serviceMonitor/team-a/checkout/0
+                  scrape_interval: 1s
+                  static_configs:
+                  - {targets: ['127.0.0.1:{{_exporter.Port}}'], labels: {job: checkout, instance: a, pod: a} }
+                  - {targets: ['127.0.0.1:{{_exporter.Port}}'], labels: {job: checkout, instance: b, pod: b} }
+
+                """;
+            var cancellationToken = TestContext.Current.CancellationToken;
             Server = await BackfilledPrometheus.StartAsync(
                 Binaries.FindLatest("prometheus"),
                 names.Select(name => (name, values)),
-                configuration: "",
-                TestContext.Current.CancellationToken
+                configuration,
+                cancellationToken
+            );
+
+            using var http = new HttpClient();
+            await Eventually.ReturnsAsync(
+                () => http.GetStringAsync($"{Server.Url}/api/v1/metadata", cancellationToken),
+                response => response.Contains("federated_bucket", StringComparison.Ordinal),
+                response => $"Prometheus has not scraped the exporter: {response}",
+                cancellationToken
             );
         }
 
-        public ValueTask DisposeAsync() => Server.DisposeAsync();
+        public async ValueTask DisposeAsync()
+        {
+            await Server.DisposeAsync();
+            await _exporter.DisposeAsync();
+        }
     }
 }

@@ -33,45 +33,31 @@ internal static class UpgradeAdvice
 
     public static ImmutableArray<string> ListWarnings(PrometheusDesired desired, PrometheusLive live)
     {
-        var replicas = live.Shards.SelectMany(shard => shard.Replicas);
-        var runningVersions = replicas.Select(replica => replica.GetProcess()?.Release).OfType<PrometheusVersion>().ToArray();
-        var targetVersion = PrometheusRendering.GetVersion(desired);
-        if (runningVersions.Length == 0)
+        if (UpgradeImpact.FindOldestVersion(live) is not { } oldestVersion)
         {
             return [];
         }
 
-        var oldestVersion = runningVersions.Min();
+        var targetVersion = PrometheusRendering.GetVersion(desired);
         ImmutableArray<string> histogramWarnings =
         [
             .. ListNativeHistogramWarnings(desired.Manifest.Prometheus, oldestVersion, targetVersion),
         ];
-        var isUpgradeToVersion3 = oldestVersion.Major == 2 && targetVersion.Major == 3;
-        if (!isUpgradeToVersion3)
+        if (!UpgradeImpact.IsPending(desired.Spec, live))
         {
             return histogramWarnings;
         }
 
+        var rules = live.Rendered.Files is { } files ? new RuleSetReader(desired.Manifest, desired.Spec).Read(files) : AlertRuleSet.Empty;
         var rollbackWarnings = desired.IsAgent ? [] : ListRollbackWarnings(oldestVersion);
         return
         [
             .. rollbackWarnings,
             .. ListSpecWarnings(desired.Manifest.Prometheus),
-            .. ListSelectedRules(desired, live).SelectMany(ListRuleWarnings),
+            .. new UpgradeImpact(rules, desired.Spec).ListRecordingWarnings(),
             .. ListContentTypeWarnings(desired),
             .. histogramWarnings,
         ];
-    }
-
-    private static IEnumerable<MonitoringManifest> ListSelectedRules(PrometheusDesired desired, PrometheusLive live)
-    {
-        var selectedNames = live
-            .Rendered.Selection.Where(resource => resource.IsIncluded)
-            .Select(resource => resource.Name)
-            .ToHashSet(StringComparer.Ordinal);
-        return desired
-            .Manifest.Objects.Where(manifest => manifest.Kind == MonitoringKind.PrometheusRule.Name)
-            .Where(rule => selectedNames.Contains($"{rule.Kind} {rule.Key.Namespace}/{rule.Key.Name}"));
     }
 
     private static IEnumerable<string> ListNativeHistogramWarnings(
@@ -131,18 +117,6 @@ internal static class UpgradeAdvice
             );
         }
     }
-
-    /// <summary>The alert preview finds the rules that remain valid but lose their series.</summary>
-    private static IEnumerable<string> ListRuleWarnings(MonitoringManifest manifest) =>
-        from ruleGroup in manifest.Spec["groups"].Items.Index()
-        from rule in ruleGroup.Item["rules"].Items.Index()
-        where ExpressionAnalysis.Analyze(rule.Item["expr"].ScalarText ?? "")?.Functions.Contains(UpgradeImpact.RemovedFunction) == true
-        select FormatWarning(
-            manifest,
-            $"spec.groups[{ruleGroup.Index}].rules[{rule.Index}].expr",
-            "Prometheus 3 renames holt_winters to double_exponential_smoothing, which requires the "
-                + "promql-experimental-functions feature flag"
-        );
 
     private static IEnumerable<string> ListContentTypeWarnings(PrometheusDesired desired)
     {

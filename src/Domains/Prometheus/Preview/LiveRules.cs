@@ -34,11 +34,10 @@ internal sealed class LiveRules(TimeProvider time, PodConnections? connections) 
             new RuleReplayer(transport, restriction.RestrictExpression),
             new AlertTracer(transport, restriction.RestrictExpression, CompareJobs)
             {
-                SplitsTargets = spec["shards"].WholeNumber is > 1 and var shardCount && shardCount != activeSpec["shards"].WholeNumber,
-                UpgradesToVersion3 =
-                    live.EffectiveVersion?.Major == 2
-                    && PrometheusVersion.TryParse(spec["version"].Text, out var version)
-                    && version.Major > 2,
+                IsSharded = spec["shards"].WholeNumber > 1,
+                ChangesShardCount = spec["shards"].WholeNumber != activeSpec["shards"].WholeNumber,
+                PendingUpgrade = proposedRules is not null && UpgradeImpact.IsPending(spec, live) ? new(proposedRules, spec) : null,
+                UpgradesToVersion3 = UpgradeImpact.IsPending(spec, live) && !UpgradeImpact.NeedsVersion3(activeSpec),
             }
         )
         {

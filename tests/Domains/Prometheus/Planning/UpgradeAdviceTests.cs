@@ -29,6 +29,9 @@ public sealed class UpgradeAdviceTests
             - {record: "a:e", expr: "up{job=~\"api.+\"}"}
             - {record: "a:f", expr: "up{job=~\"api\\\\.x\"} + http_bucket{le=\"0.5\"} + max_over_time(up[5m:1m])"}
             - {record: "a:g", expr: "up{note='holt_winters(up[1m:1m])'} # le='1'"}
+            - {record: "a:h", expr: "rate(up[1m:1m])"}
+            - {record: "a:i", expr: "holt_winters(up[9m], 0.5, 0.5)"}
+            - {alert: Trend, expr: "a:i > holt_winters(up[5m], 0.5, 0.5)"}
         """;
 
     [Fact]
@@ -40,7 +43,8 @@ public sealed class UpgradeAdviceTests
             "spec.enableFeatures: the expand-external-labels feature flag was removed",
             "spec.remoteWrite[0]: Prometheus 3 uses HTTP/2 only",
             "spec.nameValidationScheme: Prometheus 3 accepts any UTF-8",
-            "spec.groups[0].rules[0].expr: Prometheus 3 renames holt_winters to double_exponential_smoothing",
+            "a:b: Prometheus 3 renames holt_winters to double_exponential_smoothing",
+            "a:h: the subquery [1m:1m] has only one sample in Prometheus 3",
             "Content-Type",
         ];
         var advice = await AdviceAsync("v2.53.3", "v3.5.3");
@@ -49,7 +53,7 @@ public sealed class UpgradeAdviceTests
             advice,
             [.. expected.Select(part => (Action<string>)(line => Assert.Contains(part, line, StringComparison.Ordinal)))]
         );
-        Assert.StartsWith("clusters/main.yaml:11: PrometheusRule old spec.groups[0].rules[0].expr: ", advice[4], StringComparison.Ordinal);
+        Assert.StartsWith("clusters/main.yaml:18: recording rule a:b: ", advice[4], StringComparison.Ordinal);
     }
 
     [Theory]

@@ -11,19 +11,79 @@ internal sealed class AlertTracer(
     Func<ScrapeChange?> compareJobs
 ) : IAlertTracer
 {
+    private static readonly AlertLoss LossUntilRestart = new(
+        AlertLossKind.Outage,
+        "would not work until the pods restart",
+        "Prometheus 2 loads the new rule first, so a matcher must accept both forms, as in le=~\"1|1.0\""
+    );
+
     private readonly Lazy<ScrapeChange?> _scrapeChange = new(compareJobs);
 
-    public bool AddsTargets => UpgradesToVersion3 || _scrapeChange.Value?.AddsTargets == true;
+    public bool AddsTargets => _scrapeChange.Value?.AddsTargets == true;
 
-    /// <summary>True if the change divides the targets among several shards in a new way.</summary>
-    public bool SplitsTargets { get; init; }
+    /// <summary>True if the server has several shards after the change.</summary>
+    public bool IsSharded { get; init; }
 
+    public bool ChangesShardCount { get; init; }
+
+    /// <summary>Null unless the server needs Prometheus 3 after the change, while a replica still runs Prometheus 2.</summary>
+    public UpgradeImpact? PendingUpgrade { get; init; }
+
+    /// <summary>True if an upgrade is pending, and the active configuration is still meant for Prometheus 2.</summary>
     public bool UpgradesToVersion3 { get; init; }
 
     public async Task<TraceResult> TraceAsync(TraceRequest request, QueryBudget budget, CancellationToken cancellationToken)
     {
-        var result = new TraceResult();
         var server = new ServerEvidence(new(transport, budget), budget, transport.Shards);
+        var alerts = request.Change.Pairs.Where(pair => pair.Rule is not null).ToList();
+        var rewrittenAlerts = IsSharded || PendingUpgrade is not null ? ListRewrittenAlerts(request.Change) : [];
+        var upgradedAlerts = PendingUpgrade is not null && (UpgradesToVersion3 || ChangesBoundRelabeling()) ? alerts : rewrittenAlerts;
+        var upgrade = upgradedAlerts.Count > 0 ? PendingUpgrade : null;
+        var result = await TraceSeriesAsync(request, server, budget, upgrade, cancellationToken);
+        if (upgrade is not null)
+        {
+            result.Losses.RemoveAll(loss => BoundNormalization.IsCauseOf(loss) && !upgradedAlerts.Exists(pair => pair.Title == loss.Alert));
+            result.Losses.AddRange(upgrade.ListInvalidAlerts(upgradedAlerts));
+        }
+
+        // The operator publishes the rules before it restarts a pod, so they must also work on the series of Prometheus 2.
+        if (upgrade is not null && result.Failure is null && rewrittenAlerts.Exists(pair => pair.IsKept))
+        {
+            var untilRestart = await TraceSeriesAsync(request, server, budget, upgrade: null, cancellationToken);
+            result.Failure = untilRestart.Failure;
+            result.Losses.AddRange([
+                .. from loss in untilRestart.Losses.ExceptBy(result.Losses.Select(known => known.Alert), found => found.Alert)
+                let isCausedByEdit = untilRestart.Failure is null && rewrittenAlerts.Exists(pair => pair.Title == loss.Alert)
+                select isCausedByEdit ? LossUntilRestart with { Alert = loss.Alert } : loss,
+            ]);
+        }
+
+        if (IsSharded)
+        {
+            var shards = new ShardImpact(request.Change, server, restrictToTenant);
+            result.Losses.AddRange(await shards.ListLossesAsync(ChangesShardCount ? alerts : rewrittenAlerts, cancellationToken));
+        }
+
+        return result;
+    }
+
+    /// <summary>Lists the new alerts, and those that read their series in another way. A new threshold does not count.</summary>
+    private static List<RulePair> ListRewrittenAlerts(RuleChange change) =>
+        [.. change.Pairs.Where(pair => pair.PreviousRule is null), .. new RuleGraph(change, mayAffect: _ => false).ListAffectedAlerts()];
+
+    private bool ChangesBoundRelabeling() =>
+        _scrapeChange.Value is { } change
+        && change.Before.Values.Concat(change.After.Values).SelectMany(BoundNormalization.ListBoundRules).Any();
+
+    private async Task<TraceResult> TraceSeriesAsync(
+        TraceRequest request,
+        ServerEvidence server,
+        QueryBudget budget,
+        UpgradeImpact? upgrade,
+        CancellationToken cancellationToken
+    )
+    {
+        var result = new TraceResult();
         var existingAlerts = request.Change.Pairs.Where(pair => pair.IsKept).ToList();
         var change = _scrapeChange.Value;
         var changedJobs = change?.Before.Count > 0 || (change?.After.Count > 0 && RuleGraph.HasJoins(request.Change.After)) ? change : null;
@@ -37,8 +97,6 @@ internal sealed class AlertTracer(
             return result;
         }
 
-        var upgrade = UpgradesToVersion3 ? new UpgradeImpact(request.Change.After) : null;
-
         // Until the changed targets are known, every alert that reads a series is at stake.
         var alertsAtStake = existingAlerts.Where(pair => ExpressionAnalysis.Analyze(pair.Rule!.Expression)?.Selectors.IsEmpty != true);
         try
@@ -51,6 +109,7 @@ internal sealed class AlertTracer(
             List<RulePair> tracedAlerts = [.. alertsAtStake.Union(request.RoutedRules)];
             if (tracedAlerts.Count > 0)
             {
+                await (upgrade?.ReadTargetsAsync(change, server, cancellationToken) ?? Task.CompletedTask);
                 var tracing = new SeriesTracing(request, server, impact, rules, restrictToTenant)
                 {
                     AddsTargets = AddsTargets,
@@ -71,12 +130,6 @@ internal sealed class AlertTracer(
         }
 
         result.Losses.AddRange(await ListRemoteLossesAsync());
-        result.Losses.AddRange(upgrade?.ListInvalidAlerts(existingAlerts) ?? []);
-        if (SplitsTargets)
-        {
-            result.Losses.AddRange(await new ShardImpact(request.Change, server, restrictToTenant).ListLossesAsync(cancellationToken));
-        }
-
         return result;
     }
 }

@@ -102,6 +102,18 @@ internal sealed class ServerEvidence(HistoryQueries queries, QueryBudget budget,
         return [.. await queries.ListAsync(path, ReadTexts, cancellationToken)];
     }
 
+    /// <summary>Lists the types that the active targets declare, by metric family.</summary>
+    public async Task<ILookup<string, string>> ListTypesAsync(CancellationToken cancellationToken)
+    {
+        static IEnumerable<(string Family, string Type)> Read(JsonElement data) =>
+            from family in data.EnumerateObject()
+            from entry in ListItems(family.Value)
+            select (family.Name, $"{entry.GetProperty("type")}");
+
+        var types = await queries.ListAsync("api/v1/metadata?limit=-1", Read, cancellationToken);
+        return types.ToLookup(item => item.Family, item => item.Type);
+    }
+
     private static string FormatFilters(IEnumerable<string> selectors) =>
         string.Concat(selectors.Select(selector => $"&match%5B%5D={Uri.EscapeDataString(selector)}"));
 

@@ -14,9 +14,9 @@ internal sealed class ShardImpact(RuleChange change, ServerEvidence server, Func
     /// <summary>A recorded series does not show its targets, so every recording rule is computed.</summary>
     private readonly RuleGraph _rules = new(change, mayAffect: _ => true);
 
-    public async Task<List<AlertLoss>> ListLossesAsync(CancellationToken cancellationToken)
+    public async Task<List<AlertLoss>> ListLossesAsync(IEnumerable<RulePair> candidates, CancellationToken cancellationToken)
     {
-        var alerts = change.Pairs.Where(pair => pair.IsKept && ListFacts(pair.Rule!).Any(facts => facts?.CombinesSeries != false)).ToList();
+        var alerts = candidates.Where(pair => ListFacts(pair.Rule!).Any(facts => facts?.CombinesSeries != false)).ToList();
         var evaluator = alerts.Count == 0 ? null : await ReadSeriesAsync(alerts.Select(pair => pair.Rule!), cancellationToken);
         return
         [

@@ -7,74 +7,85 @@ namespace GitOpsOperator.Domains.Prometheus.Preview.Impact;
 /// </summary>
 internal sealed class UpgradeImpact
 {
-    public const string RemovedFunction = "holt_winters";
-
     private readonly AlertRuleSet _ruleSet;
+    private readonly TimeSpan _defaultStep;
 
     /// <summary>The selectors that match on a bound, and the selectors of the recording rules behind them.</summary>
     private readonly HashSet<string> _affectedSelectors;
+    private BoundNormalization? _bounds;
 
     /// <param name="ruleSet">The rules after the upgrade.</param>
-    public UpgradeImpact(AlertRuleSet ruleSet)
+    /// <param name="spec">The spec after the upgrade.</param>
+    public UpgradeImpact(AlertRuleSet ruleSet, SpecNode spec)
     {
         _ruleSet = ruleSet;
+        _defaultStep = PrometheusDuration.TryParse(spec["evaluationInterval"].Text, out var step) ? step : TimeSpan.FromSeconds(30);
         var boundSelectors = ruleSet
             .Rules.Concat(ruleSet.Recordings.Select(recording => recording.Rule))
             .SelectMany(ListSelectors)
-            .Where(selector => selector.Matchers.Any(matcher => matcher.Label is "le" or "quantile"))
+            .Where(selector => selector.Matchers.Any(matcher => BoundNormalization.IsBound(matcher.Label)))
             .ToList();
         var inputSelectors = ListRecordingsBehind(boundSelectors).SelectMany(ListSelectors);
         _affectedSelectors = [.. boundSelectors.Concat(inputSelectors).Select(selector => selector.Text)];
     }
 
+    /// <summary>Returns null for a new Prometheus.</summary>
+    public static PrometheusVersion? FindOldestVersion(PrometheusLive live) =>
+        live.Shards.SelectMany(shard => shard.Replicas).Select(replica => replica.GetProcess()?.Release).Min() ?? live.EffectiveVersion;
+
+    /// <summary>Returns true if the spec needs Prometheus 3, while a replica still runs Prometheus 2.</summary>
+    public static bool IsPending(SpecNode spec, PrometheusLive live) => FindOldestVersion(live)?.Major == 2 && NeedsVersion3(spec);
+
+    public static bool NeedsVersion3(SpecNode spec) =>
+        PrometheusVersion.TryParse(spec["version"].Text, out var version) && version.Major > 2;
+
     public bool MayAffect(Selector selector) => _affectedSelectors.Contains(selector.Text);
 
-    /// <summary>Prometheus 3 normalizes the bounds of the histograms and summaries that it scrapes.</summary>
-    public void NormalizeBounds(StoredSeries series)
-    {
-        var metric = series.Labels.Find(Selector.NameLabel)!;
-        var label = metric.EndsWith("_bucket", StringComparison.Ordinal) ? "le" : "quantile";
-        var bound = series.NewLabels?.Find(label);
-        if (bound is null || FormatBound(bound) == bound || _ruleSet.Recordings.Any(recording => recording.Metric == metric))
-        {
-            return;
-        }
+    public async Task ReadTargetsAsync(ScrapeChange? change, ServerEvidence server, CancellationToken cancellationToken) =>
+        _bounds = await BoundNormalization.ReadAsync(_ruleSet, change, server, cancellationToken);
 
-        series.NewLabels = series.NewLabels!.With(label, FormatBound(bound));
-        series.Cause ??= new(
-            series.IsAssumed ? Certainty.Partial : Certainty.Certain,
-            $"Prometheus 3 stores {label} as a float, so a matcher must accept both forms, as in {label}=~\"1|1.0\""
-        );
-    }
+    /// <summary>Call <see cref="ReadTargetsAsync"/> first.</summary>
+    public void NormalizeBounds(StoredSeries series) => _bounds!.Apply(series);
 
     public IEnumerable<AlertLoss> ListInvalidAlerts(IEnumerable<RulePair> alerts) =>
         from pair in alerts
-        let rules = ListRecordingsBehind(ListSelectors(pair.Rule!)).Append(pair.Rule!)
-        where rules.Any(rule => ExpressionAnalysis.Analyze(rule.Expression)?.Functions.Contains(RemovedFunction) == true)
-        select AlertLoss.CannotFire($"Prometheus 3 has no function {RemovedFunction}") with
+        from problem in ListRecordingsBehind(ListSelectors(pair.Rule!)).Prepend(pair.Rule!).SelectMany(ListProblems).Take(1)
+        select AlertLoss.CannotFire(problem) with
         {
             Alert = pair.Title,
         };
 
-    /// <summary>OpenMetrics uses the shortest form, with an exponent from a million on, and never an integer.</summary>
-    internal static string FormatBound(string text)
+    /// <summary>Describes the invalid recording rules that <see cref="ListInvalidAlerts"/> omits, because no alert reads them.</summary>
+    public IEnumerable<string> ListRecordingWarnings()
     {
-        if (!double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out var number) || !double.IsFinite(number))
-        {
-            return text;
-        }
-
-        var shortest = number.ToString(CultureInfo.InvariantCulture);
-        if (Math.Abs(number) is 0 or (>= 1e-4 and < 1e6))
-        {
-            return double.IsInteger(number) ? $"{shortest}.0" : shortest;
-        }
-
-        var digits = shortest.Split('E')[0].Replace(".", "", StringComparison.Ordinal).Trim('-', '0');
-        var mantissa = digits.Length == 1 ? digits : digits.Insert(1, ".");
-        var exponent = int.Parse(number.ToString("E16", CultureInfo.InvariantCulture).Split('E')[1], CultureInfo.InvariantCulture);
-        return string.Create(CultureInfo.InvariantCulture, $"{(number < 0 ? "-" : "")}{mantissa}e{exponent:+00;-00}");
+        var inputsOfAlerts = ListRecordingsBehind(_ruleSet.Rules.SelectMany(ListSelectors));
+        return from recording in _ruleSet.Recordings
+            where !inputsOfAlerts.Contains(recording.Rule)
+            from problem in ListProblems(recording.Rule)
+            let source = recording.Rule.Location is { } location ? $"{location.Path}:{location.Line}" : recording.Rule.ResourceName
+            select $"{source}: recording rule {recording.Metric}: {problem}";
     }
+
+    private IEnumerable<string> ListProblems(AlertRule rule)
+    {
+        var facts = ExpressionAnalysis.Analyze(rule.Expression);
+        if (facts?.Functions.Contains("holt_winters") == true)
+        {
+            yield return "Prometheus 3 renames holt_winters to double_exponential_smoothing, which requires the "
+                + "promql-experimental-functions feature flag";
+        }
+
+        foreach (var range in facts?.RateRanges.Where(HasSingleStep) ?? [])
+        {
+            yield return $"the subquery {range.Brackets} has only one sample in Prometheus 3, so its range must be at least twice its step";
+        }
+    }
+
+    /// <summary>In Prometheus 3, a range excludes its start.</summary>
+    private bool HasSingleStep(RateRange range) =>
+        range.Length > TimeSpan.Zero
+        && range.Brackets[1..^1].Split(':', StringSplitOptions.TrimEntries) is [_, var stepText]
+        && range.Length <= (PrometheusDuration.TryParse(stepText, out var step) && step > TimeSpan.Zero ? step : _defaultStep);
 
     private static IEnumerable<Selector> ListSelectors(AlertRule rule) => ExpressionAnalysis.Analyze(rule.Expression)?.Selectors ?? [];
 
