@@ -23,6 +23,9 @@ public sealed record AlertRuleSet(
     /// <summary>The monitors and rule manifests that the server loads now, in the same form.</summary>
     public IEnumerable<string> LoadedResources { get; init; } = [];
 
+    /// <summary>True if the manifest asks for Prometheus 3, whichever version the pods run.</summary>
+    public bool NeedsVersion3 { get; init; }
+
     public bool HasThanosSidecar { get; init; }
 
     /// <summary>True if rules elsewhere can read the server's samples.</summary>

@@ -138,6 +138,20 @@ public sealed class MigrationTests(MigrationTests.History history) : IClassFixtu
     }
 
     [Fact]
+    public async Task Upgrade_on_the_target_branch_is_not_blamed_while_the_active_files_are_for_Prometheus_2()
+    {
+        var rules = WithAlert("job:trend > 998");
+        var edited = Read<PrometheusManifest>(Prometheus(New) + WithAlert("job:trend > 999"));
+        var cluster = new PreviewedCluster(edited, Read<PrometheusManifest>(Prometheus(New) + rules));
+        using var server = CreateServer(Prometheus(Old) + rules, shardCount: 1);
+
+        var builder = new AlertPreviewBuilder([(cluster, server)], [], server.Limits, server.Time);
+        var preview = await builder.BuildAsync(TestContext.Current.CancellationToken);
+
+        Assert.Empty(preview.Losses);
+    }
+
+    [Fact]
     public async Task New_filter_of_bounds_during_an_unfinished_upgrade_names_the_alert()
     {
         var rules = WithAlert("seconds_bucket{le=~\"1|1.0\"} > 0");
@@ -232,8 +246,14 @@ public sealed class MigrationTests(MigrationTests.History history) : IClassFixtu
 
     private async Task<AlertPreview> PreviewAsync(string running, string proposed, int shardCount = 1)
     {
+        using var server = CreateServer(running, shardCount);
+        return await server.PreviewAsync(proposed);
+    }
+
+    private PreviewedPrometheus CreateServer(string running, int shardCount)
+    {
         ServerAddress[] replicas = [new(new($"{history.Server.Url}/"), null)];
-        using var server = new PreviewedPrometheus(running, [.. Enumerable.Repeat(replicas, shardCount)])
+        return new(running, [.. Enumerable.Repeat(replicas, shardCount)])
         {
             Version = "2.53.3",
             Limits = new(100, TestWaitLimit.Left, TestWaitLimit.Left)
@@ -242,7 +262,6 @@ public sealed class MigrationTests(MigrationTests.History history) : IClassFixtu
                 End = BackfilledPrometheus.Start.AddMinutes(History.Minutes),
             },
         };
-        return await server.PreviewAsync(proposed);
     }
 
     public sealed class History : IAsyncLifetime

@@ -1,4 +1,3 @@
-using GitOpsOperator.Demo;
 using GitOpsOperator.Demo.Environments;
 using GitOpsOperator.Specs.Kubernetes;
 using GitOpsOperator.TestKit.GitHub;

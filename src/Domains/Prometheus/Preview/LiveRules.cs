@@ -19,6 +19,7 @@ internal sealed class LiveRules(TimeProvider time, PodConnections? connections) 
             : new RuleSetReader(manifest, spec).Read(proposedFiles) with
             {
                 Selection = selection,
+                NeedsVersion3 = UpgradeImpact.NeedsVersion3(spec),
                 LoadedResources = activeFiles?.Sources?.Keys ?? [],
             };
         AlertRuleSet ReadActiveRules() =>

@@ -37,7 +37,8 @@ internal sealed class AlertTracer(
         var server = new ServerEvidence(new(transport, budget), budget, transport.Shards);
         var alerts = request.Change.Pairs.Where(pair => pair.Rule is not null).ToList();
         var rewrittenAlerts = IsSharded || PendingUpgrade is not null ? ListRewrittenAlerts(request.Change) : [];
-        var upgradedAlerts = PendingUpgrade is not null && (UpgradesToVersion3 || ChangesBoundRelabeling()) ? alerts : rewrittenAlerts;
+        var startsUpgrade = UpgradesToVersion3 && !request.Change.Before.NeedsVersion3;
+        var upgradedAlerts = PendingUpgrade is not null && (startsUpgrade || ChangesBoundRelabeling()) ? alerts : rewrittenAlerts;
         var upgrade = upgradedAlerts.Count > 0 ? PendingUpgrade : null;
         var result = await TraceSeriesAsync(request, server, budget, upgrade, cancellationToken);
         if (upgrade is not null)

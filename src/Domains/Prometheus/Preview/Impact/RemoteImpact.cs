@@ -42,7 +42,7 @@ internal sealed class RemoteImpact(ScrapeChange change, TraceRequest request, Se
                 CompareTargets(impact ?? await ScrapeImpact.ReadAsync(change, request, server, cancellationToken));
             }
 
-            if (request.Change.Tracer is AlertTracer { UpgradesToVersion3: true })
+            if (request.Change.Tracer is AlertTracer { UpgradesToVersion3: true } && !request.Change.Before.NeedsVersion3)
             {
                 await CompareBoundsAsync(cancellationToken);
             }
