@@ -34,6 +34,8 @@ public sealed record AlertRuleSet(
     /// <summary>The usual names of the server's Services, or none if it accepts no remote write.</summary>
     public ImmutableArray<string> ReceivingServices { get; init; } = [];
 
+    public bool ReceivesSamples => !ReceivingServices.IsEmpty;
+
     /// <summary>True if the rules arrive together with targets whose series the server does not have yet.</summary>
     public bool ExpectsNewSeries { get; init; }
 

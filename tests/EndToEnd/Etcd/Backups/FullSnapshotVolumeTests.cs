@@ -5,9 +5,10 @@ public sealed class FullSnapshotVolumeTests
 {
     private const string Size = "128Mi";
 
+    /// <summary>With larger values, the pages that a write frees can exceed the rest of the quota.</summary>
     private const string WriteKeys = """
-        for i in $(seq 35); do
-          head -c 1000000 /dev/zero | tr '\0' x | "$1" --endpoints "$2" put "large-$i" || exit 1
+        for i in $(seq 140); do
+          head -c 250000 /dev/zero | tr '\0' x | "$1" --endpoints "$2" put "large-$i" || exit 1
         done
         """;
 
