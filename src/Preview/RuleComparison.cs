@@ -77,7 +77,7 @@ public sealed record RulePair(string Title, AlertRule? Rule, AlertRule? Previous
     public bool ChangesLabels =>
         IsChanged && ChangedFields.Any(change => change.Field == "alert" || change.Field.StartsWith("labels.", StringComparison.Ordinal));
 
-    /// <summary>True if a firing alert resolves in a reload, which keeps its state only for the same file, group, name and labels.</summary>
+    /// <summary>True if a firing alert resolves. A reload keeps its state only for the same file, group, name and labels.</summary>
     public bool RestartsPendingPeriod =>
         IsKept
         && HasLongPendingPeriod

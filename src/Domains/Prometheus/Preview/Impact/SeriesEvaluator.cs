@@ -59,7 +59,7 @@ internal sealed class SeriesEvaluator(List<StoredSeries> storedSeries, HashSet<s
             var series = new Series(resultLabels, recordedInput is null ? [] : [recordedInput]) { Stored = storedInput };
             var hasFewerSamples = rate.Interval > formerRate.Interval || NewSelectors.Contains((selector.Text, selector.MaxInterval));
 
-            // A sample has the time of its scrape's start, but is stored only at the end. An exact fit therefore leaves a gap in each cycle.
+            // A sample has the time of its scrape's start, but is stored at the end. An exact fit thus leaves a gap in each cycle.
             if (!isAfterChange || !hasFewerSamples || rate.Interval < selector.MaxInterval)
             {
                 yield return series;
