@@ -19,6 +19,9 @@ public sealed record DomainRules<TContext>
     /// <summary>The rules that are evaluated before any pod, volume or workload is changed.</summary>
     public ImmutableArray<Rule<TContext, ServerStep>> BeforePods { get; init; } = [];
 
+    /// <summary>The rules that are evaluated after the repairs, and before a rollout changes a workload.</summary>
+    public ImmutableArray<Rule<TContext, ServerStep>> BeforeRollout { get; init; } = [];
+
     /// <summary>The rule that restarts outdated replicas. A domain can add its own checks to the shared rule.</summary>
     public Func<TContext, Decision<ServerStep>?> DecideOutdatedRestart { get; init; } = ReplicaRules.DecideOutdatedRestart;
 

@@ -66,6 +66,7 @@ public sealed class ServerPlanner<TContext>
             new("unsaved-data", LossRules.DecideLossApproval),
             new("take-over", SetRules.DecideShardTakeover),
             new("orphan-statefulset", StorageRules.DecideStatefulSetOrphaning),
+            .. domainRules.BeforeRollout,
             // Clear the hash of the applied manifest before the rollout, so that a reverted commit is not mistaken for applied. New shards
             // start before existing shards drop their targets. Restarts follow the update of the template that they use.
             new("begin", SetRules.DecideRolloutStart),

@@ -80,7 +80,7 @@ public sealed class PrometheusAssembly(
         CancellationToken cancellationToken
     )
     {
-        var files = RunningSpec.DeriveForRunningPods(manifest.Prometheus.Spec, live) is { } spec
+        var files = RunningSpec.DeriveForRunningPods(manifest.Prometheus.Spec, manifest, live) is { } spec
             ? (await Cached.RenderAsync(WithSpec(manifest, spec), shardCount, live, fallback: null, cancellationToken)).Files
             : desiredFiles;
         if (files is null)
@@ -129,7 +129,7 @@ public sealed class PrometheusAssembly(
             MonitorSelection.Prefixes,
             MonitorSelection.Restrictions
         );
-        var spec = RunningSpec.DeriveForRunningPods(fallbackSpec, live) ?? fallbackSpec;
+        var spec = RunningSpec.DeriveForRunningPods(fallbackSpec, manifest, live) ?? fallbackSpec;
         var rendered = await Cached.RenderAsync(WithSpec(manifest, spec), confirmed.Shards.Length, live, settings, cancellationToken);
         var layout = PrometheusLayout.GetMounted(live);
         if (rendered.Files is not { } files || files.Jobs.Length > layout.JobSecrets)

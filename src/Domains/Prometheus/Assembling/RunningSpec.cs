@@ -9,7 +9,7 @@ namespace GitOpsOperator.Domains.Prometheus.Assembling;
 internal static class RunningSpec
 {
     /// <summary>Returns the derived spec, or null if the running pods can use the given spec unchanged.</summary>
-    public static SpecNode? DeriveForRunningPods(SpecNode spec, PrometheusLive live)
+    public static SpecNode? DeriveForRunningPods(SpecNode spec, PrometheusManifest manifest, PrometheusLive live)
     {
         if (live.Confirmed is not { Shards: [var firstShard, ..] })
         {
@@ -30,7 +30,8 @@ internal static class RunningSpec
         }
 
         var desiredShards = (int)(spec["shards"].WholeNumber ?? 1);
-        if (spec["replicas"].WholeNumber != 0 && live.HasNewShardWithoutTargets(desiredShards))
+        var waitsForShards = spec["replicas"].WholeNumber != 0 && live.HasNewShardWithoutTargets(desiredShards);
+        if (waitsForShards || MovedAlerts.HoldShards(manifest, live))
         {
             AddShardingOverrides(overrides, firstShard.ScrapingShards, live.Confirmed.Settings);
         }

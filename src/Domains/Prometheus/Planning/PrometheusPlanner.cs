@@ -23,6 +23,7 @@ public static class PrometheusPlanner
                 new("edit-loaded", EditRules.DecideRepublishAfterEdit),
             ],
             BeforePods = [new("unsafe-downgrade", UpgradeRules.DecideUnsafeDowngrade)],
+            BeforeRollout = [new(PrometheusBlockers.AlertsWouldFlap.Id, ShardRules.DecideHoldWhileAlertsFire)],
             DecideOutdatedRestart = context =>
                 AlertLossRules.HoldRestartIfAlertsAreLost(
                     context,

@@ -29,12 +29,7 @@ internal static class RestartAdvice
                 : [];
         return plan with
         {
-            ChangeEffects =
-            [
-                .. ListRestartEffects(desired, restartedReplicas),
-                .. ListShardEffects(desired, live, replicas),
-                .. plan.ChangeEffects,
-            ],
+            ChangeEffects = [.. ListRestartEffects(desired, restartedReplicas), .. ListShardEffects(desired, live), .. plan.ChangeEffects],
             NotChecked = [.. plan.NotChecked, .. skippedChecks],
         };
     }
@@ -53,22 +48,10 @@ internal static class RestartAdvice
         }
     }
 
-    private static IEnumerable<PlanEffect> ListShardEffects(PrometheusDesired desired, PrometheusLive live, List<ReplicaLive> replicas)
-    {
-        var movesTargets = live.Confirmed is { Shards: [var firstShard, ..] } && Math.Max(1, firstShard.ScrapingShards) != desired.Shards;
-
-        // A watchdog reads no target, so it fires on every shard.
-        var movedRules = replicas
-            .SelectMany(replica => replica.ListAlertRules())
-            .Where(rule => rule.IsFiring && !rule.Expression.StartsWith("vector(", StringComparison.Ordinal));
-        if (movesTargets && FormatNames(movedRules) is { Length: > 0 } names)
-        {
-            yield return PlanEffect.AtRisk(
-                $"{names} can resolve and notify again repeatedly, because a shard that loses a target reports its alerts as resolved "
-                    + "for 15 minutes. To prevent this, change spec.shards while no alert fires"
-            );
-        }
-    }
+    private static IEnumerable<PlanEffect> ListShardEffects(PrometheusDesired desired, PrometheusLive live) =>
+        FormatNames(MovedAlerts.List(desired.Spec, live)) is { Length: > 0 } names && !MovedAlerts.HoldShards(desired.Manifest, live)
+            ? [PlanEffect.AtRisk($"{names} can resolve and notify again for 15 minutes, because their targets move to other shards")]
+            : [];
 
     /// <summary>
     /// An alert is valid for four resend periods (rules/alerting.go), and the resend delay may have passed before the restart. After two

@@ -1,14 +1,34 @@
 using GitOpsOperator.Domains.Prometheus.Steps;
+using GitOpsOperator.Monitoring.Health;
 using GitOpsOperator.Monitoring.Planning;
 using GitOpsOperator.Monitoring.Steps;
 using GitOpsOperator.Monitoring.Steps.Comparison;
 using GitOpsOperator.Reconcile.Decisions;
+using GitOpsOperator.Reconcile.Status.Health;
 using static GitOpsOperator.Reconcile.Decisions.Decision<GitOpsOperator.Monitoring.Steps.ServerStep>;
 
 namespace GitOpsOperator.Domains.Prometheus.Planning;
 
 internal static class ShardRules
 {
+    /// <summary>Rules and monitors are still published during this hold, with the previous number of shards.</summary>
+    public static Blocked? DecideHoldWhileAlertsFire(PrometheusComparison context)
+    {
+        var manifest = context.Desired.Manifest;
+        if (!MovedAlerts.HoldShards(manifest, context.Live))
+        {
+            return null;
+        }
+
+        var names = HealthText.FormatNames(MovedAlerts.List(context.Desired.Spec, context.Live).Select(rule => rule.Name));
+        var blocker = new Blocker(
+            PrometheusBlockers.AlertsWouldFlap,
+            $"changing spec.shards now can resolve and repeat the firing alerts {names} for 15 minutes",
+            $"The change continues when they have resolved. {HealthApproval.DescribeRemediation(manifest)}"
+        );
+        return new(blocker with { Approval = HealthApproval.ComputeDigest(manifest) });
+    }
+
     /// <summary>
     /// Waits for new shards to discover their targets before the existing shards drop any targets. The wait is skipped if the configuration
     /// was rejected, because the operator creates no new shards in that case.

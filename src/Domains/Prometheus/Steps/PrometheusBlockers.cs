@@ -17,6 +17,10 @@ internal static class PrometheusBlockers
     /// </remarks>
     public static readonly BlockerRule OtherMode = new("other-mode");
 
+    /// <summary>The number of shards changes while alerts fire. Moving their targets would resolve them repeatedly.</summary>
+    /// <remarks>Wait until the alerts resolve, or add the annotation that the message shows.</remarks>
+    public static readonly BlockerRule AlertsWouldFlap = new("alerts-would-flap");
+
     /// <summary>The operator cannot render a configuration from the manifests.</summary>
     /// <remarks>Fix the manifest that the message names. Until then, the settings and pods of the Prometheus remain unchanged.</remarks>
     public static readonly BlockerRule RenderingRefused = new("rendering-refused");

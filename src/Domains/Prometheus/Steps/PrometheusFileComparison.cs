@@ -70,6 +70,7 @@ public sealed class PrometheusFileComparison(PrometheusComparison context) : Fil
 
         var mustSuitRunningPods =
             context.WaitsForShards
+            || MovedAlerts.HoldShards(context.Desired.Manifest, Live)
             || hasUnapprovedRetentionCut
             || Live.VersionStillServing is not null
             || !context.Pods.DesiredShardsWithWorkload.All(context.Pods.IsTemplateAsDesired);

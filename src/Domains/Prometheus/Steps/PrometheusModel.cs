@@ -71,6 +71,7 @@ public sealed class PrometheusModel(PrometheusDesired desired, PrometheusHashes 
         return SimulateStatus(live, shard, replica) with
         {
             Version = oldProcess.Version,
+            Work = oldProcess.Work,
             Retention = loadsDesiredRetention ? desired.Retention : oldProcess.Retention,
         };
     }

@@ -18,8 +18,6 @@ public sealed class RestartPlanTests
     [InlineData("replicas: 2", "replicas: 2, logLevel: debug", "firing", 5, null)]
     [InlineData($"replicas: 1, {Volumes}", $"replicas: 1, {Volumes}, logLevel: debug", "firing", 60, null)]
     [InlineData($"replicas: 2, {Volumes}", $"replicas: 1, {Volumes}, logLevel: debug", "firing", 5, EffectKind.Outage)]
-    [InlineData("replicas: 2", "replicas: 2, shards: 2", "firing", 5, EffectKind.AtRisk)]
-    [InlineData("replicas: 2", "replicas: 2, shards: 2", "firing", 0, EffectKind.AtRisk)]
     [InlineData("replicas: 2", "replicas: 2, shards: 2", "pending", 5, null)]
     [InlineData("replicas: 2, shards: 2", "replicas: 2, shards: 2, logLevel: debug", "firing", 5, null)]
     public async Task Plan_names_the_alerts_that_can_resolve(string before, string after, string state, int minutes, EffectKind? expected)

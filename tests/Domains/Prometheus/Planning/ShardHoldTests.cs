@@ -1,0 +1,58 @@
+using GitOpsOperator.Reconcile.Plans;
+using GitOpsOperator.Reconcile.Status.Health;
+using static GitOpsOperator.Domains.Prometheus.Tests.Planning.PrometheusTestStates;
+
+namespace GitOpsOperator.Domains.Prometheus.Tests.Planning;
+
+public sealed class ShardHoldTests
+{
+    private const string Alerting = "alerting: {alertmanagers: [{name: alertmanager-operated, port: web}]}";
+
+    [Theory, InlineData(1, 2), InlineData(2, 1), InlineData(3, 2)]
+    public async Task Targets_stay_while_an_alert_fires_and_other_settings_apply(int before, int after)
+    {
+        var desired = Desired($"shards: {after}\nscrapeInterval: 17s\n{Alerting}");
+
+        var (end, steps) = Walk(desired, await ObserveAsync(before, desired, "firing", "up == 0"));
+
+        var blocker = PrometheusPlanner.DecideNext(desired, end).Blocker;
+        Assert.Equal("alerts-would-flap", blocker?.Rule);
+        Assert.Contains("\"Down\"", blocker!.Reason, StringComparison.Ordinal);
+        Assert.Empty(steps.OfType<PrometheusStep.ApplyShard>());
+        Assert.Equal(before, end.Confirmed!.Shards[0].ScrapingShards);
+        Assert.Contains("scrape_interval: 17s", end.Confirmed.Shards[0].Text, StringComparison.Ordinal);
+    }
+
+    [Theory, InlineData("pending", "up == 0"), InlineData("firing", "vector(1)")]
+    public async Task Pending_alert_or_watchdog_holds_nothing(string state, string expression)
+    {
+        var desired = Desired($"shards: 2\n{Alerting}");
+
+        var plan = PrometheusForecast.ComputeForecast(desired, await ObserveAsync(1, desired, state, expression));
+
+        Assert.Equal(PlanVerdict.Changes, plan.Verdict);
+        Assert.DoesNotContain(plan.Effects, NamesAlert);
+    }
+
+    [Fact]
+    public async Task Approved_change_runs_and_names_the_alert()
+    {
+        var spec = $"shards: 2\n{Alerting}";
+        var desired = Desired(spec, HealthApproval.ComputeDigest(Desired(spec).Source));
+
+        var plan = PrometheusForecast.ComputeForecast(desired, await ObserveAsync(1, desired, "firing", "up == 0"));
+
+        Assert.Equal(PlanVerdict.Changes, plan.Verdict);
+        Assert.Equal(EffectKind.AtRisk, Assert.Single(plan.Effects, NamesAlert).Kind);
+    }
+
+    private static bool NamesAlert(PlanEffect effect) => effect.Text.Contains("\"Down\"", StringComparison.Ordinal);
+
+    private static async Task<PrometheusLive> ObserveAsync(int shards, PrometheusDesired desired, string state, string expression)
+    {
+        var rule = new LoadedAlertRule("Down", state, TimeSpan.Zero, TimeSpan.FromSeconds(30)) { Expression = expression };
+        var work = LoadedWork.None with { AlertRules = [rule] };
+        var live = await RunningAsync(Desired($"shards: {shards}\n{Alerting}"));
+        return await live.With(0, 0, replica => replica with { Server = replica.GetProcess()! with { Work = work } }).SeenByAsync(desired);
+    }
+}
