@@ -6,12 +6,12 @@ namespace GitOpsOperator.Domains.Prometheus.Tests.Planning;
 
 public sealed class ShardHoldTests
 {
-    private const string Alerting = "alerting: {alertmanagers: [{name: alertmanager-operated, port: web}]}";
+    private const string Monitoring = "serviceMonitorSelector: {}\nalerting: {alertmanagers: [{name: alertmanager-operated, port: web}]}";
 
     [Theory, InlineData(1, 2), InlineData(2, 1), InlineData(3, 2)]
     public async Task Targets_stay_while_an_alert_fires_and_other_settings_apply(int before, int after)
     {
-        var desired = Desired($"shards: {after}\nscrapeInterval: 17s\n{Alerting}");
+        var desired = Desired($"shards: {after}\nscrapeInterval: 17s\n{Monitoring}");
 
         var (end, steps) = Walk(desired, await ObserveAsync(before, desired, "firing", "up == 0"));
 
@@ -26,7 +26,7 @@ public sealed class ShardHoldTests
     [Theory, InlineData("pending", "up == 0"), InlineData("firing", "vector(1)")]
     public async Task Pending_alert_or_watchdog_holds_nothing(string state, string expression)
     {
-        var desired = Desired($"shards: 2\n{Alerting}");
+        var desired = Desired($"shards: 2\n{Monitoring}");
 
         var plan = PrometheusForecast.ComputeForecast(desired, await ObserveAsync(1, desired, state, expression));
 
@@ -37,7 +37,7 @@ public sealed class ShardHoldTests
     [Fact]
     public async Task Approved_change_runs_and_names_the_alert()
     {
-        var spec = $"shards: 2\n{Alerting}";
+        var spec = $"shards: 2\n{Monitoring}";
         var desired = Desired(spec, HealthApproval.ComputeDigest(Desired(spec).Source));
 
         var plan = PrometheusForecast.ComputeForecast(desired, await ObserveAsync(1, desired, "firing", "up == 0"));
@@ -52,7 +52,7 @@ public sealed class ShardHoldTests
     {
         var rule = new LoadedAlertRule("Down", state, TimeSpan.Zero, TimeSpan.FromSeconds(30)) { Expression = expression };
         var work = LoadedWork.None with { AlertRules = [rule] };
-        var live = await RunningAsync(Desired($"shards: {shards}\n{Alerting}"));
+        var live = await RunningAsync(Desired($"shards: {shards}\n{Monitoring}"));
         return await live.With(0, 0, replica => replica with { Server = replica.GetProcess()! with { Work = work } }).SeenByAsync(desired);
     }
 }
