@@ -31,7 +31,7 @@ public sealed class LostAlertRolloutTests
         static string WriteBucketRules(string matcher) =>
             WriteRules(
                 ("Recent", $"sum(count_over_time(prometheus_http_request_duration_seconds_bucket{{{matcher}}}[10s])) > 0"),
-                ("Stored", $"sum(rate(prometheus_http_request_duration_seconds_bucket{{{matcher}}}[5m])) > 0")
+                ("Stored", $"sum(rate(prometheus_http_request_duration_seconds_bucket{{{matcher}}}[30m])) > 0")
             );
         await using var run = await PrometheusRun.StartAsync(Token);
         await run.ApplyAsync(AlertDeliveryCheck.Receiver, Token);
@@ -49,12 +49,12 @@ public sealed class LostAlertRolloutTests
         Assert.Contains("\"Recent\", \"Stored\"", StatusFiles.ParseReport(status)!.Blocker!.Reason, StringComparison.Ordinal);
         Assert.Contains(run.Heard, ReportsLoss);
         Assert.Equal(oldUid, await GetLastUidAsync(run));
-        Assert.Equal(["firing Recent", "firing Stored"], await ListNotificationsAsync(run));
+        await AssertReceiverGetsBothAlertsAsync(run);
 
         await run.CommitAsync("rules.yaml", WriteBucketRules("le=~\"1|1.0\""), Token);
         await run.UntilAsync("the last restart", async _ => await GetLastUidAsync(run) != oldUid, Token);
         await run.ConvergedAsync(2, Token);
-        Assert.Equal(["firing Recent", "firing Stored"], await ListNotificationsAsync(run));
+        await AssertReceiverGetsBothAlertsAsync(run);
     }
 
     [Fact]
@@ -125,12 +125,21 @@ public sealed class LostAlertRolloutTests
             alerts.Select(alert => $"    - {{alert: {alert.Name}, expr: '{alert.Expression}', labels: {{namespace: default}}}}\n")
         );
 
-    private static async Task<IEnumerable<string>> ListNotificationsAsync(PrometheusRun run) =>
-        (await run.KubectlAsync(["logs", "receiver"], Token))
-            .Split('\n')
-            .Where(line => line.Contains(" by "))
-            .Select(line => line.Split(" by ")[0])
-            .Order(StringComparer.Ordinal);
+    /// <summary>After a quick restart, the canary fires <c>Recent</c> once from its PVC, and then reports it as resolved.</summary>
+    private static Task AssertReceiverGetsBothAlertsAsync(PrometheusRun run) =>
+        run.UntilAsync(
+            "both alerts at the receiver",
+            async _ =>
+            {
+                var lines = (await run.KubectlAsync(["logs", "receiver"], Token))
+                    .Split('\n')
+                    .Select(line => line.Split(" by ")[0])
+                    .ToList();
+                Assert.Equal(["firing Stored"], lines.Where(line => line.EndsWith("Stored", StringComparison.Ordinal)));
+                return lines.FindLast(line => line.EndsWith("Recent", StringComparison.Ordinal)) == "firing Recent";
+            },
+            Token
+        );
 
     private static async Task<IEnumerable<string?>> ListActiveAlertsAsync(PrometheusRun run) =>
         (await run.QueryAsync("prometheus-main-0", "/api/v1/alerts", Token))
