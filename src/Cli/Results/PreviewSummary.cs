@@ -37,11 +37,9 @@ internal sealed class PreviewSummarizer(CheckoutComparison checkout, CheckoutRep
         var serverError = report.ServerErrors.FirstOrDefault() ?? preview.ServerError;
         if (changes.Count == 0 && (serverError is null || !report.ChangesJobs))
         {
+            var scope = report.IgnoredPaths.Count > 0 ? " outside of the ignored files" : "";
             return report.HasAlertingFiles || report.IgnoredPaths.Count > 0
-                ? new(
-                    Verdict.Done,
-                    report.ChangesJobs ? "No rule has changed, and every alert keeps its data." : PreviewSummary.Unchanged.Text
-                )
+                ? new(Verdict.Done, $"No rule has changed{scope}{(report.ChangesJobs ? ", and every alert keeps its data" : "")}.")
                 : new(Verdict.Unknown, "Cannot find any rule in the checkout or at the base commit. Check the path.");
         }
 

@@ -24,6 +24,27 @@ public static partial class AlertingText
     /// <summary>Finds a release, the dependencies of a chart, or an object of prometheus-operator.</summary>
     public static bool MayDeployAlerting(string text) => DeploymentRegex().IsMatch(text);
 
+    public static bool MayHoldAlerting(CheckoutFile file) =>
+        !IsNeverDeployed(file.Path) && (MayDeployAlerting(file.Text) || HasAlerting(file.Text) || file.Text.Contains(".fluxcd.io/"));
+
+    /// <summary>Comments do not count.</summary>
+    public static bool MentionsMonitoring(string text) => text.Split('\n').Any(line => WordRegex().IsMatch(line.Split('#')[0]));
+
+    public static bool MentionsServer(string text) => WordRegex().Matches(text).Any(match => match.Groups["server"].Success);
+
+    /// <summary>A dashboard can be large, so it is recognized without parsing.</summary>
+    public static bool IsDashboard(CheckoutFile file) =>
+        file.HasYamlName && file.Text.AsSpan().TrimStart() is ['{', ..] && HasDashboard(file.Text) && !file.Text.Contains("\"apiVersion\"");
+
+    public static bool HasDashboard(string text) =>
+        text.Contains("\"panels\"") || (text.Contains("\"rows\"") && text.Contains("\"title\""));
+
+    /// <summary>Returns true for a program, its data and its tests, but not for a Pulumi program or the variables of a chart.</summary>
+    public static bool IsCode(CheckoutFile file) =>
+        (CodeRegex().IsMatch(file.Path) || file.Text.StartsWith("#!", StringComparison.Ordinal))
+        && !(file.HasYamlName && HoldsVariables(file))
+        && !OpaqueText.Installs(file, file.Text);
+
     /// <summary>Finds the syntax of Helm and Jinja, which differs from the templates that Prometheus and Alertmanager expand.</summary>
     public static bool IsTemplate(string text) => TemplateRegex().IsMatch(text);
 
@@ -77,4 +98,24 @@ public static partial class AlertingText
 
     [GeneratedRegex(@"values[^/]*\z|(?:\A|/)(?:group_vars|host_vars|vars|defaults|values)/")]
     private static partial Regex VariablesPathRegex();
+
+    [GeneratedRegex(
+        "(?i)(?<server>prometheus|alertmanager|exporter|thanos|mimir|victoria|kube-state|cadvisor|pushgateway)"
+            + "|alert|monitor|observab|scrape|job_name"
+    )]
+    private static partial Regex WordRegex();
+
+    /// <summary>In a folder of environments, <c>test</c> is an environment.</summary>
+    [GeneratedRegex(
+        """
+            \A(?!.*(?:Chart\.(?:lock|yaml)|jsonnetfile|\.tfvars)) .*
+            (?: \.(?:[cm]?[jt]sx?|s?css|less|vue|svelte|go|mod|sum|pyi?|ipynb|rb|rs|java|kts?|gradle|scala|groovy|clj|[cf]s|\w+proj|sln
+                  |props|php|[ch](?:pp|c)?|swift|m|dart|exs?|erl|hs|lua|pl|r|zig|nix|sql|proto|graphql|(?:ba|z)?sh|ps1|bat|mk|cmake|bazel
+                  |bzl|lock|json[c5]?|xml|toml|properties|txt|csv|po|snap|rego|just|Dockerfile)\z
+              | (?<![^/])(?:(?:Docker|Container|Gem|Rake|Jenkins|Task|[Jj]ust|Proc)file|LICENSE|NOTICE|OWNERS|VERSION|BUILD)[^/]*\z
+              | (?<![^/])(?<!(?:env\w*|clusters?|overlays|stages|inventor\w+)/)(?:tests?|testdata|\.taskfiles)/ )
+            """,
+        RegexOptions.IgnorePatternWhitespace
+    )]
+    private static partial Regex CodeRegex();
 }

@@ -16,10 +16,8 @@ internal static partial class ChartOrigins
     }
 
     /// <summary>Lists the chart repositories in a file of Helmfile, Kustomize, Terraform or Fleet.</summary>
-    public static IEnumerable<string> ListUrls(CheckoutFile file) =>
-        file.Text.Contains("chart", StringComparison.OrdinalIgnoreCase)
-            ? UrlFieldRegex().Matches(file.Text).Select(match => match.Groups[1].Value)
-            : [];
+    public static IEnumerable<string> ListUrls(string text) =>
+        text.Contains("chart", StringComparison.OrdinalIgnoreCase) ? UrlFieldRegex().Matches(text).Select(url => url.Groups[1].Value) : [];
 
     [GeneratedRegex(
         @"\Ahttps://(?!.*(?:artifactory|jfrog|nexus|harbor|chartmuseum|chartrepo|internal|/api/))"

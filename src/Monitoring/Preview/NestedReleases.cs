@@ -47,7 +47,9 @@ internal sealed class NestedReleases(CheckoutComparison checkout, IReadOnlyList<
         var keptFiles = checkout.After.Files.Values.Where(item =>
             !checkout.IsChanged(item.Path) && folders.Exists(folder => item.Path.StartsWith(folder, StringComparison.Ordinal))
         );
-        return folders.Count == 0 || MonitoringWords.AreIn(file.Text) || keptFiles.Any(item => MonitoringWords.AreIn(item.Text));
+        return folders.Count == 0
+            || AlertingText.MentionsMonitoring(file.Text)
+            || keptFiles.Any(item => AlertingText.MentionsMonitoring(item.Text));
     }
 
     /// <summary>Omits the settings that decide only how the objects are applied.</summary>

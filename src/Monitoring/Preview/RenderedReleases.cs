@@ -136,7 +136,7 @@ public sealed partial class RenderedReleases(
     private static bool IsImplausible(CheckoutComparison checkout, ReleaseChange release) =>
         release is { IsUnreadApplication: true, HidesReleases: false } and not { IsEnabled: true, IsFixable: true }
         && !ChartOrigins.MayBePrivate(release.ChartUrl, checkout)
-        && !MonitoringWords.AreIn($"{release.Chart} {release.Source} {release.Location.Path}");
+        && !AlertingText.MentionsMonitoring($"{release.Chart} {release.Source} {release.Location.Path}");
 
     private static string DescribeFailure(ReleaseChange release) =>
         release.After is null ? $": {release.AfterFailure}" : $" at the base commit: {release.BeforeFailure}";

@@ -3,248 +3,144 @@ using GitOpsOperator.Specs.Charts;
 
 namespace GitOpsOperator.Monitoring.Preview;
 
-/// <summary>Runs after the readers, and reports each change that they did not compare, unless it is proven unrelated.</summary>
-public sealed class UnreadChanges
+/// <summary>The last stage of a preview. It reports the changes that nothing has consumed, unless they appear to be unrelated.</summary>
+public sealed class UnreadChanges(CheckoutComparison checkout, CheckoutReport readerReport)
 {
     private const string Fix = "Compare rendered manifests with --base-folder, or add --ignore-path if the file is unrelated";
     private const int MaxFieldLength = 120;
 
-    private readonly CheckoutComparison _checkout;
-    private readonly CheckoutReport _readerReport;
-    private readonly List<CheckoutFile> _alertingFiles;
-    private readonly FileMounts _mounts;
-    private readonly UnrelatedValues _unrelatedValues;
-    private readonly UnrelatedValues _implausibleValues;
-    private readonly bool _hasUnreadRules;
-
-    public UnreadChanges(CheckoutComparison checkout, CheckoutReport readerReport)
-    {
-        _checkout = checkout;
-        _readerReport = readerReport;
-        var files = checkout
-            .Versions.SelectMany(version => version.Files.Values)
-            .Where(file => !AlertingText.IsNeverDeployed(file.Path))
-            .ToList();
-        var unreadTextsByFile = files.Where(file => AlertingText.HasAlerting(file.Text)).ToDictionary(file => file, JoinAlertingValues);
-        _alertingFiles = files.FindAll(file =>
-            readerReport.HasComparedNodes(file) || unreadTextsByFile.GetValueOrDefault(file) is { Length: > 0 }
-        );
-        var unreadAlerting = string.Join('\n', unreadTextsByFile.Values);
-        var allAlerting = string.Join('\n', unreadTextsByFile.Keys.Select(file => file.Text));
-        _unrelatedValues = new(checkout, readerReport, unreadAlerting, allAlerting, new(checkout));
-        _implausibleValues = new(checkout, readerReport, unreadAlerting, allAlerting, new(checkout) { RequiresEvidence = true });
-        _hasUnreadRules = unreadTextsByFile.Any(unread => unread.Value.Length > 0 && AlertingText.HasRules(unread.Key.Text));
-
-        var alertingPaths = _alertingFiles.Select(file => file.Path).Distinct().ToList();
-        _mounts = new(alertingPaths.FindAll(ExistsInBothVersions), files.Select(file => file.Path).Except(alertingPaths));
-    }
+    private readonly RelevanceGuess _guess = new(checkout, readerReport);
 
     public CheckoutReport CreateReport(IgnoreList ignored)
     {
-        var mayDeployAlerting = _checkout.After.Files.Values.Any(file => AlertingText.MayDeployAlerting(file.Text));
-        var report = new CheckoutReport { HasAlertingFiles = _alertingFiles.Count > 0 || mayDeployAlerting };
-        report.IgnoredPaths.UnionWith(_checkout.ChangedPaths.Where(ignored.Contains));
-        foreach (var path in _checkout.ChangedPaths.Where(path => !AlertingText.IsNeverDeployed(path) && !ignored.Contains(path)))
+        var paths = checkout.ChangedPaths.Where(path => !AlertingText.IsNeverDeployed(path) && !ignored.Contains(path));
+        var changes = paths.Select(FindUnreadChange).OfType<UnreadChange>().ToList();
+        var renderedFiles = ListUnreadRenderedFiles().ToList();
+        return new()
         {
-            if (_checkout.Releases.Any(release => !release.IsRendered() && release.Reads(path)))
-            {
-                continue;
-            }
-
-            if ((FindNotPreviewedReason(path) ?? FindLostTarget(path)) is { } reason)
-            {
-                report.NotPreviewed.Add((path, reason));
-                report.HasUnreadRules |= _hasUnreadRules || _checkout.After.MayBeUnbuiltInput(path);
-                if (IsImplausible(path))
-                {
-                    report.Implausible.Add((path, reason));
-                }
-            }
-        }
-
-        foreach (var path in _checkout.After.Files.Keys.Where(EntersOrLeavesBuild))
-        {
-            report.NotPreviewed.Add((path, "a build starts or stops including this file"));
-        }
-
-        RecordUnreadRenderedFiles(report);
-        return report;
+            HasAlertingFiles = checkout.Versions.SelectMany(version => version.Files.Values).Any(MayHoldAlerting),
+            HasUnreadRules =
+                (changes.Count > 0 && _guess.UnreadRules.Exists(rules => AlertingText.HasRules(rules.Text)))
+                || changes.Exists(change => checkout.After.MayBeUnbuiltInput(change.Path))
+                || renderedFiles.Exists(file => AlertingText.HasRules(file.Text)),
+            IgnoredPaths = [.. checkout.ChangedPaths.Where(ignored.Contains)],
+            Implausible = [.. changes.Where(change => !change.NeedsReview).Select(change => (change.Path, change.Reason))],
+            NotPreviewed =
+            [
+                .. changes.Select(change => (change.Path, change.Reason)),
+                .. from path in checkout.After.Files.Keys.Where(EntersOrLeavesBuild)
+                select (path, "a build starts or stops including this file"),
+                .. from file in renderedFiles
+                select (file.Path, $"the change to {file.Origin!.Name} can affect alerts, but the preview cannot evaluate it"),
+            ],
+        };
     }
+
+    private bool MayHoldAlerting(CheckoutFile file) => readerReport.HasComparedNodes(file) || AlertingText.MayHoldAlerting(file);
 
     /// <summary>A release can also render notification templates, Loki rules and the rules of other operators.</summary>
-    private void RecordUnreadRenderedFiles(CheckoutReport report)
+    private IEnumerable<CheckoutFile> ListUnreadRenderedFiles()
     {
-        string JoinUnreadValues(CheckoutVersion version, string name) =>
-            string.Concat(version.RenderedFiles.Where(file => file.Origin!.Name == name).Select(JoinAlertingValues));
+        IEnumerable<string> ListUnreadValues(CheckoutVersion version, string name) =>
+            from file in version.RenderedFiles
+            where file.Origin!.Name == name
+            from value in UnreadDocument.List(file, readerReport).SelectMany(document => document.Values)
+            where value.IsAlerting
+            select value.Text;
 
-        foreach (var file in _checkout.Versions.SelectMany(version => version.RenderedFiles).Where(file => file.Origin!.IsChanged))
-        {
-            var name = file.Origin!.Name;
-            if (JoinUnreadValues(_checkout.Before, name) != JoinUnreadValues(_checkout.After, name))
-            {
-                report.NotPreviewed.Add((file.Path, $"the change to {name} can affect alerts, but the preview cannot evaluate it"));
-                report.HasUnreadRules |= AlertingText.HasRules(file.Text);
-            }
-        }
+        return from file in checkout.Versions.SelectMany(version => version.RenderedFiles)
+            let name = file.Origin!.Name
+            where file.Origin!.IsChanged && !ListUnreadValues(checkout.Before, name).SequenceEqual(ListUnreadValues(checkout.After, name))
+            select file;
     }
 
-    private bool EntersOrLeavesBuild(string path)
+    private bool EntersOrLeavesBuild(string path) =>
+        checkout.Before.BuildInputs.Contains(path) != checkout.After.BuildInputs.Contains(path)
+        && checkout.Keeps(path)
+        && checkout.Versions.All(version => version.BuildError is null)
+        && (_guess.ServerPaths.Contains(path) || _guess.ListRelevantValues(checkout.After, path).Count > 0);
+
+    private UnreadChange? FindUnreadChange(string path)
     {
-        if (!ExistsInBothVersions(path) || _checkout.Versions.Any(version => version.BuildError is not null))
-        {
-            return false;
-        }
-
-        var wasBuildInput = _checkout.Before.BuildInputs.Contains(path);
-        var isBuildInput = _checkout.After.BuildInputs.Contains(path);
-        return wasBuildInput != isBuildInput && CanAffectAlerts(path);
-    }
-
-    private bool CanAffectAlerts(string path) =>
-        _alertingFiles.Exists(file => file.Path == path) || ListRelevantValues(_checkout.After, path, _unrelatedValues).Count > 0;
-
-    private bool ExistsInBothVersions(string path) => _checkout.Versions.All(version => version.Files.ContainsKey(path));
-
-    private string? FindNotPreviewedReason(string path)
-    {
-        var fileVersions = _checkout.ListVersions(path).ToList();
-        if (fileVersions.Exists(file => !file.IsReadable))
-        {
-            var mayHoldRules = fileVersions[0].HasYamlName || Path.GetExtension(path) is "" or ".tgz" || MonitoringWords.AreIn(path);
-            return mayHoldRules ? $"the preview cannot read submodules, symbolic links, or binary and very large files. {Fix}" : null;
-        }
-
-        if (
-            fileVersions.TrueForAll(_readerReport.ComparedFiles.Contains)
-            || ValueEdits.UpdateOnlyImages(fileVersions)
-            || MovesWithItsBuild(fileVersions)
-        )
+        var versions = checkout.ListVersions(path).ToList();
+        var isReported = checkout.Releases.Any(release => !release.IsRendered() && release.Reads(path));
+        if (isReported || versions.TrueForAll(readerReport.ComparedFiles.Contains) || ValueEdits.UpdateOnlyImages(versions))
         {
             return null;
         }
 
-        var oldValues = ListRelevantValues(_checkout.Before, path, _unrelatedValues);
-        var newValues = ListRelevantValues(_checkout.After, path, _unrelatedValues);
-        if (oldValues.SequenceEqual(newValues))
+        if (versions.Exists(file => !file.IsReadable))
         {
-            return ChangesRulePlacement(fileVersions)
-                ? "the object or key that holds the rules or routes changes. Check that the server still loads them"
-                : null;
+            var reason = $"the preview cannot read submodules, symbolic links, or binary and very large files. {Fix}";
+            var mayHoldRules = versions[0].HasYamlName || Path.GetExtension(path) is "" or ".tgz" || AlertingText.MentionsMonitoring(path);
+            return mayHoldRules ? new(path, reason, _guess.NeedsReview(path, changedValues: [])) : null;
         }
 
-        var changedValues = oldValues.Except(newValues).Concat(newValues.Except(oldValues));
-        return $"{DescribeChange(fileVersions[0], changedValues)} can affect alerts, but {FindSkipReason(fileVersions[^1])}";
-    }
-
-    /// <summary>Returns true if a tool may read the file, but neither mentions monitoring or a private chart.</summary>
-    private bool IsImplausible(string path)
-    {
-        var fileVersions = _checkout.ListVersions(path).ToList();
-        if (MonitoringWords.AreIn(path) || path.Contains("rule", StringComparison.Ordinal) || FindLostTarget(path) is not null)
+        var (oldValues, newValues) = (_guess.ListRelevantValues(checkout.Before, path), _guess.ListRelevantValues(checkout.After, path));
+        if (oldValues.SequenceEqual(newValues) || MovesWithItsBuild(versions))
         {
-            return false;
+            return (FindMovedRules(versions) ?? FindLostTarget(versions)) is { } cause ? new(path, cause, NeedsReview: true) : null;
         }
 
-        if (fileVersions.Exists(file => !file.IsReadable))
-        {
-            return !_checkout.Versions.Any(version => version.BuildInputs.Contains(path) || version.IsInChart(path));
-        }
-
-        // A new version of a chart can change the rules that the values next to it enable.
-        var folder = path[..(path.LastIndexOf('/') + 1)];
-        var valuesMentionMonitoring = _checkout.After.Files.Values.Any(file =>
-            file.Path.StartsWith(folder, StringComparison.Ordinal) && AlertingText.HoldsVariables(file) && MonitoringWords.AreIn(file.Text)
-        );
-        var oldValues = ListRelevantValues(_checkout.Before, path, _implausibleValues);
-        var newValues = ListRelevantValues(_checkout.After, path, _implausibleValues);
-        var mayUsePrivateChart = fileVersions.SelectMany(ChartOrigins.ListUrls).Any(url => ChartOrigins.MayBePrivate(url, _checkout));
-        return !valuesMentionMonitoring && !mayUsePrivateChart && oldValues.SequenceEqual(newValues) && !ChangesRulePlacement(fileVersions);
+        // Files of an unknown purpose get the same text, so that they share a line.
+        var changedValues = oldValues.Except(newValues).Concat(newValues.Except(oldValues)).ToList();
+        var fields = changedValues.Where(value => value.Field != "" && (versions[0].IsManifest || value.IsAlerting));
+        var names = fields.Select(value => DisplayText.EscapeAndShorten(value.Field, MaxFieldLength)).Distinct().ToList();
+        var subject = names.Count > 0 && versions[0].HasYamlName ? $"the change to {AlertingText.FormatList(names)}" : "the change";
+        return new(path, $"{subject} can affect alerts, but {FindSkipReason(versions[^1])}", _guess.NeedsReview(path, changedValues));
     }
 
     /// <summary>A renamed folder has the same output, if a build includes its files before and after.</summary>
     private bool MovesWithItsBuild(List<CheckoutFile> versions) =>
         versions is [var file]
-        && _checkout.Versions.All(version =>
+        && checkout.Versions.All(version =>
             version.Files.Values.Any(copy =>
-                copy.OriginalText == file.OriginalText && version.BuildInputs.Contains(copy.Path) && !ExistsInBothVersions(copy.Path)
+                copy.OriginalText == file.OriginalText && version.BuildInputs.Contains(copy.Path) && !checkout.Keeps(copy.Path)
             )
         );
 
+    private string? FindMovedRules(List<CheckoutFile> versions)
+    {
+        var places = versions.ConvertAll(file => UnreadDocument.List(file, readerReport).SelectMany(item => item.ListPlacements()));
+        return places is [var before, var after] && before.Except(after).Any() && after.Except(before).Any()
+            ? "the object or key that holds the rules or routes changes. Check that the server still loads them"
+            : null;
+    }
+
     /// <summary>A Service or a pod can leave a scrape job whose configuration stays the same.</summary>
-    private string? FindLostTarget(string path)
+    private string? FindLostTarget(List<CheckoutFile> versions)
     {
-        ChartRendering ReadObjects(CheckoutVersion version) =>
-            new(
-                Version: "",
-                [
-                    .. version
-                        .Files.Values.Where(file => file.HasYamlName && (file.Path == path || ServiceLinks.MayDefineMonitor(file.Text)))
-                        .SelectMany(file => file.Roots)
-                        .SelectMany(root => ChartObject.ListInDocument(root, "default")),
-                ]
-            );
+        ImmutableArray<ChartObject> ReadObjects(CheckoutVersion version) =>
+            [
+                .. from file in version.Files.Values
+                where file.HasYamlName && (versions.Contains(file) || ServiceLinks.MayDefineMonitor(file.Text))
+                from item in file.Roots.SelectMany(root => ChartObject.ListInDocument(root, "default"))
+                select item,
+            ];
 
-        var fields = ValueEdits.ListLostDiscoveryFields([.. _checkout.ListVersions(path)]);
-        return fields.Exists(name => name.Contains("prometheus.io/", StringComparison.Ordinal))
-            ? "an annotation of prometheus.io changes. Check that Prometheus still finds the target"
-            : (fields is [] ? [] : ServiceLinks.ListBroken(ReadObjects(_checkout.Before), ReadObjects(_checkout.After))).FirstOrDefault();
-    }
-
-    /// <summary>Files of an unknown purpose get the same text, so that they share a line.</summary>
-    private static string DescribeChange(CheckoutFile file, IEnumerable<FileValue> changedValues)
-    {
-        var isManifest = file.Roots.Any(root => root.FindText("kind") is not null);
-        var fields = changedValues.Where(value => value.Field.Length > 0 && (isManifest || value.IsAlerting)).Select(value => value.Field);
-        var names = fields.Distinct().Select(field => DisplayText.EscapeAndShorten(field, MaxFieldLength)).ToList();
-        return names.Count > 0 && file.HasYamlName ? $"the change to {AlertingText.FormatList(names)}" : "the change";
-    }
-
-    private bool ChangesRulePlacement(List<CheckoutFile> versions)
-    {
-        var placementsByVersion = versions.ConvertAll(file => new FileValues(file, _readerReport).ListComparedNodeLocations().ToHashSet());
-        if (placementsByVersion is not [var oldPlacements, var newPlacements])
+        return ValueEdits.ListLostDiscoveryFields(versions) switch
         {
-            return false;
-        }
-
-        var losesPlacement = !oldPlacements.IsSubsetOf(newPlacements);
-        var gainsPlacement = !newPlacements.IsSubsetOf(oldPlacements);
-        return losesPlacement && gainsPlacement;
+            [] => null,
+            var fields when fields.Exists(name => name.Contains("prometheus.io/", StringComparison.Ordinal)) =>
+                "an annotation of prometheus.io changes. Check that Prometheus still finds the target",
+            _ => ServiceLinks.ListBroken(new("", ReadObjects(checkout.Before)), new("", ReadObjects(checkout.After))).FirstOrDefault(),
+        };
     }
 
-    private string FindSkipReason(CheckoutFile file)
-    {
-        var skippedSource = _checkout.After.FindSkippedSource(file.Path);
-        return file switch
+    private string FindSkipReason(CheckoutFile file) =>
+        file switch
         {
-            _ when _readerReport.SkipReasons.TryGetValue(file, out var reason) => $"{reason}. {Fix}",
-            _ when _checkout.After.BuildError is { } error => $"no manifest was built. Correct {error.Location}: {error.Message}",
+            _ when readerReport.SkipReasons.TryGetValue(file, out var reason) => $"{reason}. {Fix}",
+            _ when checkout.After.BuildError is { } error => $"no manifest was built. Correct {error.Location}: {error.Message}",
             _ when AlertingText.IsTemplate(file.Text) => $"{AlertingText.TemplateReason} that belong to no release. {Fix}",
-            _ when file is { HasYamlName: true, Name: not "Chart.yaml" } && _checkout.After.IsInChart(file.Path) =>
+            { HasYamlName: true, Name: not "Chart.yaml" } when checkout.After.IsInChart(file.Path) =>
                 "no rendered release uses these values. Set --helm and --helm-root-values, or add --ignore-path",
-            _ when skippedSource is not null => $"no rendered source reads it. {Fix}. Possible cause: {skippedSource.Message}",
+            _ when checkout.After.FindSkippedSource(file.Path) is { } source =>
+                $"no rendered source reads it. {Fix}. Possible cause: {source.Message}",
             _ when file.Roots.Any(root => root.FindText("kind") is "PrometheusRule" or "AlertmanagerConfig") =>
                 "no rendered source includes this manifest. Add it to a kustomization, or preview its folder",
             _ => $"the preview cannot evaluate it. {Fix}",
         };
-    }
 
-    private List<FileValue> ListRelevantValues(CheckoutVersion version, string path, UnrelatedValues unrelatedValues)
-    {
-        if (!version.Files.TryGetValue(path, out var file))
-        {
-            return [];
-        }
-
-        var values =
-            from document in new FileValues(file, _readerReport).ListDocuments()
-            let isUnrelated = unrelatedValues.CreateTest(file, document.Key)
-            from value in document
-            where !isUnrelated(value) || _mounts.MountsAlertingFile(file, value)
-            select value;
-        return [.. values, .. _mounts.ListGeneratorSettings(file)];
-    }
-
-    private string JoinAlertingValues(CheckoutFile file) =>
-        string.Join('\n', new FileValues(file, _readerReport).ListValues().Where(value => value.IsAlerting).Select(value => value.Text));
+    private sealed record UnreadChange(string Path, string Reason, bool NeedsReview);
 }

@@ -1,4 +1,5 @@
 using GitOpsOperator.Preview.Checkouts;
+using static GitOpsOperator.Monitoring.Preview.UnreadDocument;
 
 namespace GitOpsOperator.Monitoring.Preview;
 
@@ -11,6 +12,13 @@ internal static partial class ValueEdits
     /// <summary>Returns true if an edit changes only the image of an application and how it is deployed.</summary>
     public static bool ChangeOnlyDeployment(IEnumerable<CheckoutFile> versions) =>
         CountImageUpdates(versions, isCompared: value => !IsDeploymentSetting(value)) is not null;
+
+    /// <summary>The quotes in a rule or a route need a validation, although they change no value.</summary>
+    public static bool ChangeOnlyDashboards(List<CheckoutFile> versions) =>
+        versions.TrueForAll(file => file.HasYamlName && AlertingText.HasDashboard(file.Text))
+        && ListValues(versions[^1]) is var values
+        && values.SequenceEqual(versions is [var before, _] ? ListValues(before) : [])
+        && !values.Exists(value => value.IsAlerting);
 
     /// <returns>Null if anything else changes, or if the file may define a server or an exporter.</returns>
     private static int? CountImageUpdates(IEnumerable<CheckoutFile> versions, Predicate<FileValue> isCompared)
@@ -32,25 +40,21 @@ internal static partial class ValueEdits
         var updatesImages =
             oldValues.Count == newValues.Count
             && edits.TrueForAll(edit => edit.First.Field == edit.Second.Field && IsImage(edit.Second))
-            && !names.Append(Path.GetFileName(Path.GetDirectoryName(after.Path)) + after.Name).Any(ServerRegex().IsMatch);
+            && !names.Append(Path.GetFileName(Path.GetDirectoryName(after.Path)) + after.Name).Any(AlertingText.MentionsServer);
         return updatesImages ? edits.Count : null;
     }
 
     /// <summary>Recognizes the settings of pods and their storage, and those that decide how Flux or Argo CD applies objects.</summary>
     public static bool IsDeploymentSetting(FileValue value) =>
         !value.IsAlerting
-        && (
-            IsRolloutSetting(value)
-            || (PodSettingRegex().Match(value.Field) is { Success: true } match && !MonitoringWords.AreIn(value.Field[..match.Index]))
-        );
-
-    public static bool IsRolloutSetting(FileValue value) => RolloutSettingRegex().IsMatch(value.Field);
+        && DeploymentSettingRegex().Match(value.Field) is { Success: true } match
+        && !AlertingText.MentionsMonitoring(value.Field[..match.Index]);
 
     public static bool MentionMonitoring(IEnumerable<CheckoutFile> versions) =>
         versions
             .SelectMany(file => ListValues(file).Distinct())
             .CountBy(value => value)
-            .Any(value => value.Value == 1 && MonitoringWords.AreIn(value.Key));
+            .Any(value => value.Value == 1 && AlertingText.MentionsMonitoring($"{value.Key.Field} {value.Key.Text}"));
 
     /// <summary>Lists the removed or changed labels, annotations and ports by which Prometheus may find a target.</summary>
     public static List<string> ListLostDiscoveryFields(List<CheckoutFile> versions) =>
@@ -59,29 +63,21 @@ internal static partial class ValueEdits
             : [];
 
     private static bool IsImage(FileValue value) =>
-        !value.IsAlerting && ImageRegex().IsMatch(value.Field) && !ServerRegex().IsMatch(value.Field);
-
-    public static List<FileValue> ListValues(CheckoutFile file) => [.. new FileValues(file, new()).ListValues()];
+        !value.IsAlerting && ImageRegex().IsMatch(value.Field) && !AlertingText.MentionsServer(value.Field);
 
     [GeneratedRegex(
         @"(?:(?:\A|\.)images?|Image)(?:\.?(?:[tT]ag|repository|registry|digest|sha|newTag|newName))?(?:\.value)?\z|\AappVersion\z"
     )]
     private static partial Regex ImageRegex();
 
-    /// <summary>Matches the fields that decide how Flux or Argo CD applies objects, but not which objects.</summary>
     [GeneratedRegex(
         @"\A(?:metadata\.(?:annotations|finalizers)|spec\.(?:interval|retryInterval|timeout|dependsOn|prune|wait|healthChecks|install"
             + @"|upgrade|rollback|project|syncPolicy|ignoreDifferences))\b"
+            + @"|(?:\A|(?<![lL]abels)\.)(?:env(?=\.)|envFrom|extraEnv\w*|resources\.(?:requests|limits)|affinity|tolerations|nodeSelector"
+            + @"|topologySpreadConstraints|priorityClassName|\w*[sS]ecurityContext|probes|(?:liveness|readiness|startup)Probe|strategy"
+            + @"|persistence|storage|ingress|route\.\w+\.(?:hostnames|parentRefs|annotations))(?:\.|\z)"
     )]
-    private static partial Regex RolloutSettingRegex();
-
-    [GeneratedRegex(
-        @"(?:\A|(?<![lL]abels)\.)(?:env(?=\.)|envFrom|extraEnv\w*|resources\.(?:requests|limits)|affinity|tolerations"
-            + "|nodeSelector|topologySpreadConstraints"
-            + @"|priorityClassName|\w*[sS]ecurityContext|probes|(?:liveness|readiness|startup)Probe|strategy|persistence|storage|ingress"
-            + @"|route\.\w+\.(?:hostnames|parentRefs|annotations))(?:\.|\z)"
-    )]
-    private static partial Regex PodSettingRegex();
+    private static partial Regex DeploymentSettingRegex();
 
     [GeneratedRegex(@"(?:chart|\Aname|(?:metadata|chartRef|dependencies)\.name)\z")]
     private static partial Regex NameRegex();
@@ -91,7 +87,4 @@ internal static partial class ValueEdits
 
     [GeneratedRegex(@"\A(.*)\.(?:repository|name|newName)\z")]
     private static partial Regex RepositoryRegex();
-
-    [GeneratedRegex("prometheus|alertmanager|exporter|thanos|mimir|victoria|kube-state-metrics", RegexOptions.IgnoreCase)]
-    private static partial Regex ServerRegex();
 }

@@ -26,6 +26,8 @@ public sealed record CheckoutComparison(CheckoutVersion Before, CheckoutVersion 
 
     public bool IsChanged(string path) => GitChanges.Contains(path) || Before.Files.ContainsKey(path) != After.Files.ContainsKey(path);
 
+    public bool Keeps(string path) => Before.Files.ContainsKey(path) && After.Files.ContainsKey(path);
+
     /// <summary>Returns true if a rule or a manifest with this location comes from the output of a release.</summary>
     public bool IsRendered(SourceLocation? location) => Releases.Any(release => release.Location == location);
 

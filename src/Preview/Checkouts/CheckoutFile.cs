@@ -41,6 +41,10 @@ public sealed class CheckoutFile(string path, string? text)
         || path.Contains("_vars/", StringComparison.Ordinal)
         || System.IO.Path.GetExtension(path).ToUpperInvariant() is ".YAML" or ".YML" or ".JSON" or ".RULES" or ".RULE";
 
+    public bool IsKustomization => Name.StartsWith("kustomization", StringComparison.OrdinalIgnoreCase);
+
+    public bool IsManifest => HasYamlName && Roots.Any(root => root is YamlMapping mapping && mapping["kind"] is YamlScalar);
+
     public IReadOnlyList<YamlDocument> Documents =>
         field ??= [
             .. DocumentSplitter
@@ -58,6 +62,9 @@ public sealed class CheckoutFile(string path, string? text)
 
     /// <summary>The number of lines that precede an embedded file.</summary>
     public int LineOffset { get; private init; }
+
+    /// <param name="folder">Ends with a slash, or is empty for the root.</param>
+    public bool IsIn(string folder) => path.StartsWith(folder, StringComparison.Ordinal);
 
     /// <summary>Returns the file that a string holds, as in a ConfigMap or a Secret. Returns null for an ordinary value.</summary>
     public CheckoutFile? GetOrParseEmbeddedFile(YamlScalar scalar)
@@ -88,7 +95,7 @@ public sealed class CheckoutFile(string path, string? text)
     }
 
     /// <summary>Lists a node and all values below it, except those in embedded files.</summary>
-    public static IEnumerable<YamlNode> ListNodes(YamlNode node)
+    public static IEnumerable<YamlNode> ListNodes(YamlNode? node)
     {
         var children = node switch
         {
@@ -96,7 +103,7 @@ public sealed class CheckoutFile(string path, string? text)
             YamlSequence sequence => sequence.Items,
             _ => [],
         };
-        return children.SelectMany(ListNodes).Prepend(node);
+        return node is null ? [] : children.SelectMany(ListNodes).Prepend(node);
     }
 }
 

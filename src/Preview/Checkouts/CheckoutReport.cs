@@ -18,7 +18,7 @@ public sealed class CheckoutReport
     public bool HasUnlistedRules { get; set; }
 
     /// <summary>The environments whose own changes were applied to the server, although it may belong to another one.</summary>
-    public HashSet<string> AssumedEnvironments { get; private init; } = [];
+    public HashSet<string> AssumedEnvironments { get; init; } = [];
 
     /// <summary>False if neither version has anything to do with alerting, which suggests a wrong path.</summary>
     public bool HasAlertingFiles { get; set; }
@@ -28,34 +28,34 @@ public sealed class CheckoutReport
     public bool HasErrors => Findings.Exists(finding => finding.Severity == FindingSeverity.Error);
 
     /// <inheritdoc cref="AlertPreview.Notes"/>
-    public List<string> Notes { get; private init; } = [];
+    public List<string> Notes { get; init; } = [];
 
     /// <summary>The reasons why a server cannot be queried.</summary>
-    public List<string> ServerErrors { get; private init; } = [];
+    public List<string> ServerErrors { get; init; } = [];
 
     /// <summary>The notes about programs that a changed file needs for its validation, but that are not installed.</summary>
-    public HashSet<string> MissingTools { get; private init; } = [];
+    public HashSet<string> MissingTools { get; init; } = [];
 
     /// <summary>Each reason is a sentence without a period. It must not quote a value, which could be a credential.</summary>
-    public HashSet<(string Path, string Reason)> NotPreviewed { get; private init; } = [];
+    public HashSet<(string Path, string Reason)> NotPreviewed { get; init; } = [];
 
     /// <summary>The items of <see cref="NotPreviewed"/> that do not mention monitoring, and so cause no comment.</summary>
-    public HashSet<(string Path, string Reason)> Implausible { get; private init; } = [];
+    public HashSet<(string Path, string Reason)> Implausible { get; init; } = [];
 
     /// <summary>The changed files that the user does not want reported.</summary>
-    public HashSet<string> IgnoredPaths { get; private init; } = [];
+    public HashSet<string> IgnoredPaths { get; init; } = [];
 
     /// <summary>The compared values, so that no other change goes unnoticed. Those of an embedded file belong to the outer file.</summary>
-    public HashSet<(CheckoutFile File, YamlNode Node)> ComparedNodes { get; private init; } = [];
+    public HashSet<(CheckoutFile File, YamlNode Node)> ComparedNodes { get; init; } = [];
 
     /// <summary>The compared files that are not YAML.</summary>
-    public HashSet<CheckoutFile> ComparedFiles { get; private init; } = [];
+    public HashSet<CheckoutFile> ComparedFiles { get; init; } = [];
 
     /// <summary>The kinds of the compared manifests that each file defines or patches.</summary>
-    public HashSet<(CheckoutFile File, string Kind)> ComparedKinds { get; private init; } = [];
+    public HashSet<(CheckoutFile File, string Kind)> ComparedKinds { get; init; } = [];
 
     /// <summary>Why rules or routes in a file were skipped, as a clause.</summary>
-    public Dictionary<CheckoutFile, string> SkipReasons { get; private init; } = [];
+    public Dictionary<CheckoutFile, string> SkipReasons { get; init; } = [];
 
     public bool HasComparedNodes(CheckoutFile file) => ComparedFiles.Contains(file) || ComparedNodes.Any(compared => compared.File == file);
 

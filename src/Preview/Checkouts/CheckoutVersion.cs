@@ -32,6 +32,8 @@ public sealed record CheckoutVersion(DesiredState Manifests, ImmutableSortedDict
     /// <summary>Returns true if a build that failed or was skipped may read the file.</summary>
     public bool MayBeUnbuiltInput(string path) => BuildError is not null || SkippedSources.Any(source => IsNextTo(source, path));
 
+    public bool Skips(string path) => MayBeUnbuiltInput(path) || SkippedSources.Any(source => source.Location.Path == path);
+
     /// <summary>Finds the source that most likely reads a file. A broken source is assumed to read only its own folder.</summary>
     public Finding? FindSkippedSource(string path) =>
         SkippedSources.FirstOrDefault(source => source.Location.Path == path || IsNextTo(source, path))

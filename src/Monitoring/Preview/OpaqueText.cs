@@ -1,0 +1,51 @@
+using GitOpsOperator.Preview.Checkouts;
+using GitOpsOperator.Specs.Reading;
+
+namespace GitOpsOperator.Monitoring.Preview;
+
+/// <summary>A text that the preview cannot evaluate, such as a rule template or a Helmfile. Whatever it names can affect alerts.</summary>
+/// <param name="IsInstaller">True for the file or block of a tool such as Helmfile. False for a rule, a command or a mount.</param>
+internal sealed partial record OpaqueText(string Path, string Text, bool IsInstaller = false)
+{
+    /// <summary>The variables and files that the text names.</summary>
+    public HashSet<string> Names { get; } = [.. NameRegex().Matches(Text).Select(match => match.Groups["name"].Value)];
+
+    /// <summary>Lists the parts of a file that install charts or mount a file into a server's container.</summary>
+    public static IEnumerable<OpaqueText> List(CheckoutFile file) =>
+        from block in UnreadDocument.SplitBlocks(file.Name, file.OriginalText)
+        let isInstaller = Installs(file, block)
+        from text in isInstaller ? [block] : CommandOrMountRegex().Matches(block).Select(match => match.Value)
+        where isInstaller || CallsHelm(text) || AlertingText.MentionsServer(text)
+        select new OpaqueText(file.Path, text, isInstaller);
+
+    public static bool IsTerraform(CheckoutFile file) => System.IO.Path.GetExtension(file.Name) is ".tf" or ".tfvars" or ".hcl";
+
+    public static bool Installs(CheckoutFile file, string block) =>
+        IsTerraform(file)
+            ? TerraformRegex().Matches(block).Any(match => match.Groups["release"].Success || AlertingText.MentionsMonitoring(block))
+            : GeneratorFiles.Contains(file.Path) || InstallerRegex().IsMatch(block);
+
+    public static bool CallsHelm(string text) => CommandOrMountRegex().Matches(text).Any(match => match.Groups["helm"].Success);
+
+    public bool Reads(FileValue value) => Names.Overlaps(value.Keys);
+
+    /// <summary>A template often names only the folder of its values files, and a plugin of Argo CD can read any file.</summary>
+    public bool Reads(CheckoutFile file) =>
+        Names.Contains(file.Name)
+        || (IsInstaller && file.HasYamlName && file.Path.Split('/')[..^1].Select(name => $"{name}/").Append("plugin:").Any(Text.Contains));
+
+    [GeneratedRegex(
+        @"(?:\$[{(]|\$(?=[A-Z])|\b(?:var|local)\.|\.Values\.|\{\{-? *\.?(?!(?:Values|if|else|end|range|with|template)\b))(?<name>\w+)"
+            + @"|(?<![\w-])(?<name>[\w-]+(?:\.[\w-]+)+)"
+    )]
+    private static partial Regex NameRegex();
+
+    [GeneratedRegex("""(?m)^\w+ +"(?:(?<release>helm_|\w*(?:prometheus|alert|rule_group))|kube|argo|flux)|^(?:module|locals|inputs)""")]
+    private static partial Regex TerraformRegex();
+
+    [GeneratedRegex(@"(?m)kind: (?:ApplicationSet|ResourceSet)|\bplugin:|\bchart_ref:|^(?:helm|releases):|\bhelm\.v\d|\bnew Helm\(")]
+    private static partial Regex InstallerRegex();
+
+    [GeneratedRegex(@"\b(?<helm>helm) +(?:install|upgrade|template)\b(?:.*\\\r?\n)*.*|\./[\w./-]+:/[\w./-]+")]
+    private static partial Regex CommandOrMountRegex();
+}
