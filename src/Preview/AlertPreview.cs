@@ -34,6 +34,8 @@ public sealed record AlertPreview(ImmutableArray<RulePreview> Rules, ImmutableAr
     /// <summary>True if a search for reasons why a rule cannot fire has ended early.</summary>
     public bool HasSkippedChecks { get; init; }
 
+    public AlertJudgment Judgment => new(this);
+
     public bool IsEmpty =>
         Losses.IsEmpty
         && Renotified.IsEmpty

@@ -85,23 +85,9 @@ internal sealed class PreviewSummarizer(CheckoutComparison checkout, CheckoutRep
             return new(Verdict.Blocked, "Cannot preview invalid files. Correct the errors.");
         }
 
-        if (FindFailedRule(ReplayFailureKind.InvalidExpression) is { } invalidRule)
-        {
-            return new(Verdict.Blocked, $"{invalidRule.Location}: the expression of {invalidRule.Alert} is invalid.");
-        }
-
-        if (preview.ServerError is not null)
-        {
-            return null;
-        }
-
-        return FindFailedRule(ReplayFailureKind.EvaluationError) is { } failingRule
-            ? new(Verdict.Blocked, $"{failingRule.Location}: the expression of {failingRule.Alert} fails on the stored samples.")
-            : null;
+        var errors = preview.Judgment.BrokenRules.Select(broken => $"{broken.Rule.Location}: {broken.Text}.");
+        return errors.FirstOrDefault() is { } error ? new(Verdict.Blocked, error) : null;
     }
-
-    private RulePreview? FindFailedRule(ReplayFailureKind kind) =>
-        preview.Rules.FirstOrDefault(rule => rule.After?.History.Failure?.Kind == kind);
 
     private IEnumerable<string> DescribeChanges(RuleChange ruleChange)
     {
@@ -131,6 +117,11 @@ internal sealed class PreviewSummarizer(CheckoutComparison checkout, CheckoutRep
         if (failedReplayCount > 0)
         {
             yield return $"The firings of {Plural.Format(failedReplayCount, "rule")} are unknown.";
+        }
+
+        foreach (var doubt in checkout.IsOffline || preview.ServerError is not null ? [] : preview.Judgment.ListDoubts())
+        {
+            yield return $"Not checked: {doubt}.";
         }
 
         if (report.ChangesRoutes)

@@ -1,5 +1,6 @@
 using GitOpsOperator.Drift.Comparison;
 using GitOpsOperator.Preview;
+using GitOpsOperator.Preview.Impact;
 using GitOpsOperator.Reconcile.Commands;
 using GitOpsOperator.Reconcile.Decisions;
 using GitOpsOperator.Specs.Findings;
@@ -61,7 +62,11 @@ public sealed record Review
 
     /// <summary>The skipped checks of the review, of its plans and of the alert preview.</summary>
     public ImmutableArray<string> NotChecked =>
-        [.. SkippedChecks.Union(Clusters.SelectMany(cluster => cluster.Plan?.NotChecked ?? [])), .. AlertEffects.ListSkippedChecks(Alerts)];
+        [
+            .. SkippedChecks.Union(Clusters.SelectMany(cluster => cluster.Plan?.NotChecked ?? [])),
+            .. Alerts.Judgment.UndecidedLosses,
+            .. Alerts.Judgment.ListDoubts(),
+        ];
 
     /// <summary>
     /// The changed files that the review has not read, but that can hold rules or monitors. Set only if no cluster manifest changes.
@@ -71,7 +76,7 @@ public sealed record Review
     /// <summary>The changed Helm releases. They affect the verdict only through the clusters that they supply.</summary>
     public ImmutableArray<ReleaseReview> Releases { get; init; } = [];
 
-    /// <summary>The effect of the merge on alerts. <see cref="AlertEffects"/> selects the part that affects the verdict.</summary>
+    /// <summary>The effect of the merge on alerts. <see cref="AlertJudgment"/> selects the part that affects the verdict.</summary>
     public AlertPreview Alerts { get; init; } = AlertPreview.Empty;
 
     /// <summary>The time when the live state was observed, or null if it was not observed.</summary>
@@ -83,7 +88,13 @@ public sealed record Review
     /// <summary>The monitors, rules and AlertmanagerConfigs that the operator would skip as a result of the pull request.</summary>
     public ImmutableArray<SkippedResource> Skipped => [.. Clusters.SelectMany(cluster => cluster.Skipped).Distinct()];
 
-    public IEnumerable<PlanEffect> Effects => Clusters.SelectMany(cluster => cluster.Plan?.Effects ?? []).Concat(AlertEffects.List(Alerts));
+    public IEnumerable<PlanEffect> AlertEffects =>
+        Alerts.Judgment.Harms.Select(harm => new PlanEffect(
+            harm.Kind == AlertLossKind.Outage ? EffectKind.Outage : EffectKind.AtRisk,
+            harm.Text
+        ));
+
+    public IEnumerable<PlanEffect> Effects => Clusters.SelectMany(cluster => cluster.Plan?.Effects ?? []).Concat(AlertEffects);
 
     /// <summary>The overall verdict on the pull request. If several verdicts apply, the most severe one is returned.</summary>
     public ReviewVerdict Verdict
@@ -101,7 +112,7 @@ public sealed record Review
             }
 
             var minVerdict = HoldReason is null ? ReviewVerdict.NothingToDo : ReviewVerdict.NeedsApproval;
-            var alertVerdict = AlertEffects.List(Alerts).Select(VerdictRules.Decide).FirstOrDefault();
+            var alertVerdict = AlertEffects.Select(VerdictRules.Decide).FirstOrDefault();
             var verdict = Clusters.Select(cluster => cluster.Verdict).Append(alertVerdict).Append(minVerdict).Max();
 
             // A lost alert hides every later failure, so it outweighs a rollout that may not complete.

@@ -120,7 +120,7 @@ public static class ReviewMarkdown
         }
 
         var lines = review
-            .NotChecked.Except(AlertEffects.ListUndecidedLosses(review.Alerts))
+            .NotChecked.Except(review.Alerts.Judgment.UndecidedLosses)
             .Select(check => $"\nNot checked: {Escape(check, MaxMessageLength)}.\n")
             .ToList();
         var omittedCount = lines.Count - text.AppendWhileFits(maxLength, lines);
@@ -155,7 +155,7 @@ public static class ReviewMarkdown
             .Clusters.OrderByDescending(cluster => (cluster.Verdict, RiskMessages.ListRisks(cluster.Plan).Length))
             .ThenBy(cluster => cluster.Cluster);
         var groups = IdenticalChangeGroup.Group(clustersByRisk).ToArray();
-        var alertRisks = AlertEffects.List(review.Alerts).Select(effect => $"**{effect.Label}**").Distinct().ToList();
+        var alertRisks = review.AlertEffects.Select(effect => $"**{effect.Label}**").Distinct().ToList();
         if (groups.Length > 0)
         {
             text.Append("\n| cluster | change | risk |\n|---|---|---|\n");

@@ -121,7 +121,7 @@ public static class ReviewMessages
         var deletions = review.Clusters.Where(cluster => cluster.Plan is { DeletesCluster: true } && cluster.Verdict == verdict).ToList();
         PlanEffect[] effects =
         [
-            .. AlertEffects.List(review.Alerts),
+            .. review.AlertEffects,
             .. deletions.Select(DescribeDeletion),
             .. review.Clusters.Except(deletions).SelectMany(cluster => cluster.Plan?.Effects ?? []),
         ];
