@@ -1,4 +1,3 @@
-using System.Text;
 using GitOpsOperator.Preview.Checkouts;
 using GitOpsOperator.Specs.Charts;
 
@@ -7,43 +6,22 @@ namespace GitOpsOperator.Monitoring.Preview;
 /// <summary>Hides the documents that Helm has consumed, so that the preview neither reads their rules twice nor guesses at them.</summary>
 internal sealed class ReleaseInputs(IReadOnlyList<ReleaseChange> releases)
 {
-    public static bool DefinesRelease(string? kind) => kind is "HelmRelease" or "Application";
-
     public CheckoutVersion RemoveFrom(CheckoutVersion version)
     {
         var consumedFiles = version.Files.Values.Where(file => releases.Any(release => release.IsRendered() && release.Reads(file.Path)));
-        var remainingFiles = consumedFiles.Select(file => KeyValuePair.Create(file.Path, RemoveConsumedDocuments(file)));
-        return version with { Files = version.Files.SetItems(remainingFiles) };
+        var remainingFiles = consumedFiles.Select(file => file.Without(root => IsTemplate(file) || IsConsumed(file, root)));
+        return version with { Files = version.Files.SetItems(remainingFiles.ToDictionary(file => file.Path)) };
     }
 
-    /// <summary>The remaining documents keep their line numbers.</summary>
-    private CheckoutFile RemoveConsumedDocuments(CheckoutFile file)
-    {
-        var isTemplate =
-            file.Path.Split("templates/") is [var chart, _, ..] && releases.Any(release => release.Reads($"{chart}Chart.yaml"));
-        var documents = isTemplate ? [] : DocumentSplitter.Split(file.Text).Zip(file.Documents);
-        var text = new StringBuilder();
-        var nextLine = 1;
-        foreach (var (part, _) in documents.Where(document => !IsConsumed(file, document.Second.Root)))
-        {
-            text.Append('\n', Math.Max(0, part.FirstLine - nextLine)).Append(part.Text);
-            nextLine = part.FirstLine + part.Text.AsSpan().Count('\n');
-        }
-
-        return new(file.Path, $"{text}")
-        {
-            IsInScope = file.IsInScope,
-            IsExplicit = file.IsExplicit,
-            OriginalText = file.Text,
-        };
-    }
+    private bool IsTemplate(CheckoutFile file) =>
+        file.Path.Split("templates/") is [var chart, _, ..] && releases.Any(release => release.Reads($"{chart}Chart.yaml"));
 
     /// <summary>The inputs can include a kustomization and all of its files, so a document must also look like an input of Helm.</summary>
     private bool IsConsumed(CheckoutFile file, YamlNode? root) =>
         root.FindText("kind") switch
         {
-            _ when root.FindField("sops") is not null || file.Name.StartsWith("kustomization.", StringComparison.Ordinal) => false,
-            var kind when DefinesRelease(kind) => !IsUnrenderedRelease(file, root),
+            _ when root.FindField("sops") is not null || file.IsKustomization => false,
+            "HelmRelease" or "Application" => !IsUnrenderedRelease(file, root),
             "ConfigMap" or "Secret" => HoldsOnlyValues(file, root!),
             null => AlertingText.HoldsVariables(file) || !IsServerFile(root),
             var kind => kind is "HelmRepository" or "OCIRepository" or "GitRepository" or "HelmChart",

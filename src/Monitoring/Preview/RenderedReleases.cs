@@ -1,6 +1,4 @@
-using System.Text.Json.Nodes;
 using GitOpsOperator.Preview.Checkouts;
-using GitOpsOperator.Reconcile.Applied;
 using GitOpsOperator.Specs.Charts;
 using GitOpsOperator.Specs.Findings;
 
@@ -15,20 +13,27 @@ public sealed partial class RenderedReleases(
 {
     public (CheckoutComparison Checkout, CheckoutReport Report) AddTo(CheckoutComparison checkout)
     {
-        var ignoredReleases = allReleases.Where(release => !release.IsRendered() && ignored.Contains(release)).ToList();
-        var unrelatedReleases = allReleases.Where(release => !release.IsRendered() && IsUnrelated(checkout, release)).ToList();
-        var releases = allReleases.Except(ignoredReleases).Except(unrelatedReleases).ToList();
-        var report = new CheckoutReport { HasAlertingFiles = allReleases.Count > 0 };
-        report.IgnoredPaths.UnionWith(checkout.GitChanges.Where(path => ignoredReleases.Exists(release => release.Reads(path))));
+        // A release that is not reported counts as rendered without output, so its inputs are removed too.
+        var silenced = allReleases.Where(item => !item.IsRendered() && (ignored.Contains(item) || IsUnrelated(checkout, item))).ToList();
+        var releases = allReleases.Except(silenced).ToList();
+        var emptyReleases = silenced.Select(release => release with { Before = ChartRendering.Empty, After = ChartRendering.Empty });
+        var inputs = new ReleaseInputs([.. releases, .. emptyReleases]);
+        checkout = checkout with
+        {
+            Before = inputs.RemoveFrom(checkout.Before),
+            After = inputs.RemoveFrom(checkout.After),
+            Releases = releases,
+        };
 
-        checkout = RemoveInputs(checkout, releases, [.. ignoredReleases, .. unrelatedReleases]);
+        var ignoredPaths = checkout.GitChanges.Where(path => silenced.Exists(release => ignored.Contains(release) && release.Reads(path)));
+        var report = new CheckoutReport { HasAlertingFiles = allReleases.Count > 0, IgnoredPaths = [.. ignoredPaths] };
         foreach (var release in releases.Where(release => release.IsRendered()).OrderBy(release => release.IsOutsidePath))
         {
-            checkout = AddRelease(checkout, release, report);
+            (checkout, var releaseReport) = AddRelease(checkout, release);
+            report = report.Combine(releaseReport);
         }
 
-        ReportRenderFailures(checkout, releases, report);
-        return (checkout with { Releases = releases }, report);
+        return (checkout, ReportRenderFailures(checkout).Aggregate(report, (all, failure) => all.Combine(failure)));
     }
 
     /// <summary>Returns true if a reviewer gains nothing from learning that the release was not rendered.</summary>
@@ -49,47 +54,26 @@ public sealed partial class RenderedReleases(
         return !release.MayRenderAlerts || isRepairWithoutAlerts || (edits.Count > 0 && edits.TrueForAll(ValueEdits.ChangeOnlyDeployment));
     }
 
-    /// <summary>An ignored release counts as rendered without output, so its inputs are removed too.</summary>
-    private static CheckoutComparison RemoveInputs(
-        CheckoutComparison checkout,
-        List<ReleaseChange> releases,
-        List<ReleaseChange> ignoredReleases
-    )
-    {
-        var emptyReleases = ignoredReleases.Select(release => release with { Before = ChartRendering.Empty, After = ChartRendering.Empty });
-        var inputs = new ReleaseInputs([.. releases, .. emptyReleases]);
-        return checkout with { Before = inputs.RemoveFrom(checkout.Before), After = inputs.RemoveFrom(checkout.After) };
-    }
-
     /// <summary>Adds both renders of a release, unless one of their objects is already defined.</summary>
-    private CheckoutComparison AddRelease(CheckoutComparison checkout, ReleaseChange release, CheckoutReport report)
+    private (CheckoutComparison, CheckoutReport) AddRelease(CheckoutComparison checkout, ReleaseChange release)
     {
         var oldOutput = ReadOutput(release, release.Before!, otherRendering: release.After!);
         var newOutput = ReadOutput(release, release.After!, otherRendering: release.Before!);
-        var extended = checkout with { Before = AddOutput(checkout.Before, oldOutput), After = AddOutput(checkout.After, newOutput) };
-        ReleaseChange[] reportedReleases = ignored.Contains(release) ? [] : [release];
+        var extended = checkout with { Before = oldOutput.AddTo(checkout.Before), After = newOutput.AddTo(checkout.After) };
+        ReleaseChange[] reported = ignored.Contains(release) ? [] : [release];
         if ((FindDuplicate(extended.Before) ?? FindDuplicate(extended.After)) is { } duplicate)
         {
             var reason = $"{release.Source} renders {duplicate}, which is defined twice. Select one environment or --argo-destination";
-            ReportNotPreviewed(checkout, report, reportedReleases, reason);
-            return checkout;
+            return (checkout, ReportNotPreviewed(checkout, reported, [reason]));
         }
-
-        report.HasUnreadRules |= release.HasGuessedValues;
-        report.Findings.AddRange(newOutput.Errors);
 
         // prometheus-operator accepts some servers that this operator would refuse to run.
-        foreach (var error in oldOutput.ServerErrors.Concat(newOutput.ServerErrors).Take(1))
-        {
-            ReportNotPreviewed(checkout, report, reportedReleases, $"cannot compare {error.Field}: {error.Message}");
-        }
-
-        foreach (var gap in ListGaps(checkout, release))
-        {
-            ReportNotPreviewed(checkout, report, reportedReleases, $"{release.Source} {gap}");
-        }
-
-        return extended;
+        var errors = oldOutput
+            .ServerErrors.Concat(newOutput.ServerErrors)
+            .Select(error => $"cannot compare {error.Field}: {error.Message}");
+        var gaps = ListGaps(checkout, release).Select(gap => $"{release.Source} {gap}");
+        var report = ReportNotPreviewed(checkout, reported, [.. errors.Take(1), .. gaps]);
+        return (extended, report.Combine(new() { HasUnreadRules = release.HasGuessedValues, Findings = [.. newOutput.Errors] }));
     }
 
     /// <summary>Lists the changes of a rendered release that its output does not show.</summary>
@@ -116,22 +100,16 @@ public sealed partial class RenderedReleases(
     }
 
     /// <summary>Failures that differ only in a URL share a line, which lists all of their URLs.</summary>
-    private static void ReportRenderFailures(CheckoutComparison checkout, List<ReleaseChange> releases, CheckoutReport report)
-    {
-        var failedReleases = releases.Where(release => !release.IsRendered()).OrderByDescending(release => release.MayInstallServers);
-        var groups = failedReleases.GroupBy(release =>
-            (Failure: UrlRegex().Replace(DescribeFailure(release), "", count: 1), IsImplausible: IsImplausible(checkout, release))
-        );
-        foreach (var group in groups)
-        {
-            var names = AlertingText.FormatList([.. group.Select(release => release.Source)]);
-            var urls = string.Join(", ", group.Select(release => UrlRegex().Match(DescribeFailure(release)).Value).Distinct());
-            var failure = UrlRegex().Replace(DescribeFailure(group.First()), _ => urls, count: 1);
-            var reason = $"cannot render {names}{failure}";
-            ReportNotPreviewed(checkout, report, group, reason);
-            report.Implausible.UnionWith(report.NotPreviewed.Where(change => group.Key.IsImplausible && change.Reason == reason));
-        }
-    }
+    private static IEnumerable<CheckoutReport> ReportRenderFailures(CheckoutComparison checkout) =>
+        from release in checkout.Releases
+        where !release.IsRendered()
+        orderby release.MayInstallServers descending
+        group release by (UrlRegex().Replace(DescribeFailure(release), "", count: 1), IsQuiet: IsImplausible(checkout, release)) into alike
+        let names = AlertingText.FormatList([.. alike.Select(release => release.Source)])
+        let urls = string.Join(", ", alike.Select(release => UrlRegex().Match(DescribeFailure(release)).Value).Distinct())
+        let failure = UrlRegex().Replace(DescribeFailure(alike.First()), _ => urls, count: 1)
+        let report = ReportNotPreviewed(checkout, alike, [$"cannot render {names}{failure}"])
+        select report.Combine(new() { Implausible = alike.Key.IsQuiet ? report.NotPreviewed : [] });
 
     private static bool IsImplausible(CheckoutComparison checkout, ReleaseChange release) =>
         release is { IsUnreadApplication: true, HidesReleases: false } and not { IsEnabled: true, IsFixable: true }
@@ -141,19 +119,11 @@ public sealed partial class RenderedReleases(
     private static string DescribeFailure(ReleaseChange release) =>
         release.After is null ? $": {release.AfterFailure}" : $" at the base commit: {release.BeforeFailure}";
 
-    private static void ReportNotPreviewed(
-        CheckoutComparison checkout,
-        CheckoutReport report,
-        IEnumerable<ReleaseChange> releases,
-        string reason
-    )
+    private static CheckoutReport ReportNotPreviewed(CheckoutComparison checkout, IEnumerable<ReleaseChange> releases, string[] reasons)
     {
-        foreach (var release in releases)
-        {
-            var paths = checkout.GitChanges.Where(release.Reads).Prepend(release.Location.Path);
-            report.NotPreviewed.UnionWith(paths.Select(path => (path, reason)));
-            report.HasUnreadRules = true;
-        }
+        var paths = releases.SelectMany(release => checkout.GitChanges.Where(release.Reads).Prepend(release.Location.Path));
+        var changes = reasons.SelectMany(_ => paths, (reason, path) => (path, reason)).ToList();
+        return new() { NotPreviewed = [.. changes], HasUnreadRules = changes.Count > 0 };
     }
 
     private static string? FindDuplicate(CheckoutVersion version)
@@ -165,17 +135,6 @@ public sealed partial class RenderedReleases(
         var environmentsByName = names.ToLookup(name => name.Name, name => name.Environment);
         return environmentsByName.FirstOrDefault(group => group.Count() > Math.Max(1, group.Except([""]).Count()))?.Key;
     }
-
-    private static CheckoutVersion AddOutput(CheckoutVersion version, Output output) =>
-        version with
-        {
-            Manifests = version.Manifests with
-            {
-                Manifests = version.Manifests.Manifests.AddRange(output.Servers),
-                Resources = version.Manifests.Resources.AddRange(output.Resources),
-            },
-            RenderedFiles = version.RenderedFiles.AddRange(output.Files),
-        };
 
     private Output ReadOutput(ReleaseChange release, ChartRendering rendering, ChartRendering otherRendering)
     {
@@ -193,12 +152,12 @@ public sealed partial class RenderedReleases(
             }
 
             // The user did not write this manifest, so neither its warnings nor its old errors matter.
-            var state = ParseResource(kind, item);
+            var state = new ManifestReader([kind]).Read([item.ToManifest(location)]);
             var errors = state.Findings.Where(finding => isChanged && finding.Severity == FindingSeverity.Error);
-            errors = errors.Select(error => error with { Location = location, Field = $"{item} {error.Field}".TrimEnd() });
+            errors = errors.Select(error => error with { Field = $"{item} {error.Field}".TrimEnd() });
             (item.Kind is "Prometheus" or "Alertmanager" ? output.ServerErrors : output.Errors).AddRange(errors);
-            output.Servers.AddRange(state.Manifests.Select(server => server with { Location = location, Origin = origin }));
-            output.Resources.AddRange(state.Resources.Select(resource => resource with { Location = location, Origin = origin }));
+            output.Servers.AddRange(state.Manifests.Select(server => server with { Origin = origin }));
+            output.Resources.AddRange(state.Resources.Select(resource => resource with { Origin = origin }));
         }
 
         return output;
@@ -209,24 +168,9 @@ public sealed partial class RenderedReleases(
             ? kinds.FirstOrDefault(kind => kind.Name == item.Kind && kind.ApiVersion == item.ApiVersion)
             : null;
 
-    private static DesiredState ParseResource(ManifestKind kind, ChartObject item)
-    {
-        var resource = new CustomObject
-        {
-            Metadata = new()
-            {
-                Name = item.Name,
-                NamespaceProperty = item.Namespace,
-                Labels = ObjectChange.ReadStrings(item.Root["metadata"]["labels"]),
-            },
-            Spec = item.Root["spec"].IsMapping ? JsonNode.Parse($"{item.Root["spec"]}")!.AsObject() : [],
-        };
-        return new ManifestReader([kind]).Read([new("object.yaml", BlobId: "", CustomObjectYaml.Write(kind, resource))]);
-    }
-
     private static IEnumerable<CheckoutFile> ListAlertingFiles(ChartObject item, ReleaseChange release, bool isChanged)
     {
-        if (ReleaseInputs.DefinesRelease(item.Kind))
+        if (item.Kind is "HelmRelease" or "Application")
         {
             // The values in a nested release belong to that release's own output.
             yield break;
@@ -264,5 +208,12 @@ public sealed partial class RenderedReleases(
         public List<ClusterManifest> Servers { get; } = [];
 
         public List<Finding> ServerErrors { get; } = [];
+
+        public CheckoutVersion AddTo(CheckoutVersion version)
+        {
+            var state = version.Manifests;
+            state = state with { Manifests = state.Manifests.AddRange(Servers), Resources = state.Resources.AddRange(Resources) };
+            return version with { Manifests = state, RenderedFiles = version.RenderedFiles.AddRange(Files) };
+        }
     }
 }

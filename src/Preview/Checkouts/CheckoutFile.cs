@@ -32,7 +32,7 @@ public sealed class CheckoutFile(string path, string? text)
     public RenderedOrigin? Origin { get; init; }
 
     /// <summary>The whole text, including the documents that a rendered release has consumed.</summary>
-    public string OriginalText { get; init; } = text ?? "";
+    public string OriginalText { get; private init; } = text ?? "";
 
     /// <summary>The variable files of Ansible need no extension.</summary>
     public bool HasYamlName =>
@@ -45,12 +45,16 @@ public sealed class CheckoutFile(string path, string? text)
 
     public bool IsManifest => HasYamlName && Roots.Any(root => root is YamlMapping mapping && mapping["kind"] is YamlScalar);
 
-    public IReadOnlyList<YamlDocument> Documents =>
-        field ??= [
-            .. DocumentSplitter
+    public IEnumerable<YamlDocument> Documents => Parts.Select(part => part.Document);
+
+    private List<(string Text, YamlDocument Document)> Parts
+    {
+        get =>
+            field ??= DocumentSplitter
                 .Split(Text)
-                .Select(part => YamlDocument.ReadConfiguration(path, part.Text, Limits, part.FirstLine + LineOffset)),
-        ];
+                .ConvertAll(part => (part.Text, YamlDocument.ReadConfiguration(path, part.Text, Limits, part.FirstLine + LineOffset)));
+        init;
+    }
 
     public IEnumerable<YamlNode> Roots =>
         Documents.Select(document => document.Root).OfType<YamlNode>().Where(root => root is not YamlScalar { Type: ScalarType.Null });
@@ -65,6 +69,20 @@ public sealed class CheckoutFile(string path, string? text)
 
     /// <param name="folder">Ends with a slash, or is empty for the root.</param>
     public bool IsIn(string folder) => path.StartsWith(folder, StringComparison.Ordinal);
+
+    /// <summary>The remaining documents keep their locations.</summary>
+    public CheckoutFile Without(Predicate<YamlNode?> isRemoved)
+    {
+        var parts = Parts.FindAll(part => !isRemoved(part.Document.Root));
+        var remainingText = string.Concat(parts.Select(part => part.Text));
+        return new(path, remainingText)
+        {
+            Parts = parts,
+            IsInScope = IsInScope,
+            IsExplicit = IsExplicit,
+            OriginalText = Text,
+        };
+    }
 
     /// <summary>Returns the file that a string holds, as in a ConfigMap or a Secret. Returns null for an ordinary value.</summary>
     public CheckoutFile? GetOrParseEmbeddedFile(YamlScalar scalar)

@@ -32,6 +32,36 @@ public sealed partial record ChartObject(string Namespace, SpecNode Root)
         return objects.Select(item => new ChartObject(item["metadata"]["namespace"].NonEmptyText ?? defaultNamespace, item));
     }
 
+    /// <summary>Returns the fields that define the object as a manifest. All of its nodes have the location of the release.</summary>
+    public SourceFile ToManifest(SourceLocation location)
+    {
+        YamlScalar ToText(string text) => new(location, text, plain: false);
+        YamlMapping ToMapping(params IEnumerable<(string Key, YamlNode Value)> fields)
+        {
+            var mapping = new YamlMapping(location) { IsComplete = true };
+            mapping.Entries.AddRange(fields.Select(field => new YamlEntry(ToText(field.Key), field.Value)));
+            return mapping;
+        }
+
+        YamlNode Convert(SpecNode node)
+        {
+            var list = new YamlSequence(location);
+            list.Items.AddRange(node.Items.Select(Convert));
+            return node switch
+            {
+                { IsList: true } => list,
+                { IsMapping: true } => ToMapping(node.Fields.Select(field => (field.Key, Convert(field.Value)))),
+                _ => new YamlScalar(location, node.ScalarText ?? "null", plain: !node.IsText),
+            };
+        }
+
+        var labels = ObjectChange.ReadStrings(Root["metadata"]["labels"]).Select(label => (label.Key, (YamlNode)ToText(label.Value)));
+        var metadata = ToMapping(("name", ToText(Name)), ("namespace", ToText(Namespace)), ("labels", ToMapping(labels)));
+        var spec = Root["spec"].IsMapping ? Convert(Root["spec"]) : ToMapping();
+        var root = ToMapping(("apiVersion", ToText(ApiVersion)), ("kind", ToText(Kind)), ("metadata", metadata), ("spec", spec));
+        return new(location.Path, BlobId: "", Content: default) { IsExplicit = true, Root = root };
+    }
+
     /// <summary>Converts a node to the JSON that the API server would store. The API server drops fields whose value is null.</summary>
     private static JsonNode? ToJson(YamlNode node) =>
         node switch

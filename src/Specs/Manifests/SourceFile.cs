@@ -14,6 +14,9 @@ public sealed record SourceFile(string Path, string BlobId, ReadOnlyMemory<byte>
     /// </summary>
     public IManifestRendering? Rendering { get; init; }
 
+    /// <summary>The manifest of a rendered object, which takes the place of the content.</summary>
+    public YamlMapping? Root { get; init; }
+
     /// <summary>The file in the repository's configured folder that contains or includes this content.</summary>
     public string EntryPath => Rendering?.Origin.Entry.Path ?? Path;
 }

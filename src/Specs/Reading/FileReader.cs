@@ -37,7 +37,9 @@ public sealed class FileReader(ImmutableArray<ManifestKind> kinds, ReadingLimits
     /// read.
     /// </param>
     public FileContent Read(SourceFile file, Action<long>? trackMemory = null) =>
-        FindRejectionBeforeDecoding(file) ?? DecodeAndRead(file, trackMemory);
+        file.Root is { } root
+            ? InterpretDocument(YamlDocument.FromRoot(root), file, new("", root.Location.Line), new(kinds, _recognizer, documentLimit: 1))
+            : FindRejectionBeforeDecoding(file) ?? DecodeAndRead(file, trackMemory);
 
     /// <summary>Returns the rejection, or null if the file may be decoded.</summary>
     private FileContent? FindRejectionBeforeDecoding(SourceFile file)

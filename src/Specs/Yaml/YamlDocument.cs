@@ -94,6 +94,9 @@ public sealed partial class YamlDocument
         return document;
     }
 
+    public static YamlDocument FromRoot(YamlNode root) =>
+        new(root.Location.Path, new("", root.Location.Line), new(), _ => false, isManifest: true) { Root = root, IsComplete = true };
+
     public void ReplaceRoot(YamlNode root) => Root = root;
 
     private void ReportSyntaxError(YamlException exception)
