@@ -374,14 +374,29 @@ internal sealed class ExpressionAnalysis
         var isJoin = function == "label_join";
         string[] sourceLabels = isJoin ? [.. Enumerable.Range(3, Math.Max(0, arguments.Count - 3)).Select(GetText)] : [GetText(3)];
         _linkedLabels.UnionWith(sourceLabels);
-        var rule = new ConfigMapping
+        var pattern = isJoin ? "(.*)" : GetText(4);
+        var ignoresSource = sourceLabels is [""] || (!isJoin && pattern is ".*" or "(.*)" && !GetText(2).Contains('$'));
+        var rule = new RelabelRule(
+            new()
+            {
+                { "source_labels", ConfigSequence.FromTexts(ignoresSource ? [] : sourceLabels) },
+                { "target_label", GetText(1) },
+                { isJoin ? "separator" : "replacement", GetText(2) },
+                { "regex", pattern },
+            }
+        );
+        var labels = WithComputedLabel(input.Labels, arguments[1]);
+        var isPredictable = rule.SetsTargetLabel && arguments.Skip(1).All(argument => argument.Text is not null);
+        try
         {
-            { "source_labels", ConfigSequence.FromTexts(sourceLabels) },
-            { "target_label", GetText(1) },
-            { isJoin ? "separator" : "replacement", GetText(2) },
-            { "regex", isJoin ? "(.*)" : GetText(4) },
-        };
-        return new(WithComputedLabel(input.Labels, arguments[1]), SeriesFlows.Relabel(input.Flow, new(rule)));
+            labels = isPredictable ? rule.Apply(input.Labels)! : labels;
+        }
+        catch (RelabelingException)
+        {
+            // The label remains unknown if .NET cannot evaluate the pattern.
+        }
+
+        return new(labels, SeriesFlows.Relabel(input.Flow, rule));
     }
 
     private static Selector WatchIfRequired(Selector selector) =>
