@@ -27,6 +27,7 @@ public sealed class AlertImpactTests(ScrapedShop shop) : IClassFixture<ScrapedSh
     [InlineData(ShopJob, ShopJob + "  honor_labels: true\n")]
     [InlineData("scrape_interval: 1s", "scrape_interval: 10s")]
     [InlineData("- {job_name: unused", "# ")]
+    [InlineData("  - {targets: [EXPORTER], labels: {instance: b, team: sales, __param_copy: b}}\n", "")]
     [InlineData("job_name: inventory", "job_name: stock")]
     [InlineData("job_name: shop", "job_name: store", "job=\"shop\"", "job=\"store\"")]
     [InlineData("(queue_depth)", "(queue_depth{job=\"shop\"}) * 2")]
@@ -81,8 +82,8 @@ public sealed class AlertImpactTests(ScrapedShop shop) : IClassFixture<ScrapedSh
     )]
     [InlineData(
         "AtRisk: Errors, Busy, Panics, Down would lose some series: the job shop no longer selects a current target",
-        "  - {targets: [EXPORTER], labels: {instance: b, team: sales, __param_copy: b}}\n",
-        ""
+        ShopJob,
+        ShopJob + "  relabel_configs: [{action: drop, source_labels: [instance], regex: b}]\n"
     )]
     [InlineData(
         "Outage: BackupLate can no longer fire: the job gateway changes the label \"job\"",

@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Json;
+using System.Text.RegularExpressions;
 using GitOpsOperator.Preview.Checkouts;
 using GitOpsOperator.Specs.Charts;
 
@@ -38,6 +39,22 @@ public sealed class ScrapePreviewTests(ScrapedShop shop) : IClassFixture<Scraped
             StringComparison.Ordinal
         );
         Assert.Equal(("Errors", "outage"), ($"{loss.GetProperty("alert")}", $"{loss.GetProperty("severity")}"));
+    }
+
+    [Theory]
+    [InlineData(".*instance: b.*", 0, "No rule has changed.")]
+    [InlineData(".*job_name: unused.*", 0, "No rule has changed.")]
+    [InlineData(@"(?<=static_configs: \[).*instance: a\}\}", 1, "Backlog can no longer fire: the job inventory no longer lists a target")]
+    public async Task Removed_target_is_reported_only_if_an_alert_keeps_no_other(string removed, int expectedCode, string expected)
+    {
+        var (url, configuration) = await shop.DescribeAsync();
+        using var checkout = new PreviewCheckout(url, ("prometheus.yml", configuration));
+        checkout.Write("prometheus.yml", Regex.Replace(configuration, removed, ""));
+
+        var (code, output, _) = await checkout.RunAsync(CurrentPeriod);
+
+        Assert.Contains(expected, output, StringComparison.Ordinal);
+        Assert.Equal(expectedCode, code);
     }
 
     [Fact]

@@ -144,7 +144,7 @@ internal static class MonitorEditCatalog
 
     private static IEnumerable<ManifestEdit> ListDatabaseEdits() =>
         [
-            Remove(DatabaseMonitor, "spec/staticConfigs/0/targets/1"),
+            Set(DatabaseMonitor, "spec/relabelings", Keep("__address__", ".*[.]40:.*")),
             .. Vary(DatabaseMonitor, "spec/staticConfigs/0/labels", "{env: prod}", "{env: production, engine: postgres}"),
             Set(DatabaseMonitor, "spec/jobName", "postgres"),
             .. Vary(DatabaseMonitor, "spec/metricsPath", "/metrics", "/stats"),
@@ -159,7 +159,8 @@ internal static class MonitorEditCatalog
             Set(StorefrontProbe, "spec/jobName", "blackbox"),
             Set(StorefrontProbe, "spec/prober/path", "/check"),
             .. Vary(StorefrontProbe, "spec/interval", "2s", "7s"),
-            .. Vary(StorefrontProbe, "spec/targets/staticConfig/static", "[shop.example]", "[api.example, shop.example]"),
+            Set(StorefrontProbe, "spec/targets/staticConfig/relabelingConfigs", Keep("instance", "shop.*")),
+            Set(StorefrontProbe, "spec/targets/staticConfig/static", "[api.example, shop.example]"),
             .. Vary(StorefrontProbe, "spec/targets/staticConfig/labels", "{site: public}", "{cluster: edge}"),
             .. Vary(StorefrontProbe, "spec/targets/staticConfig/relabelingConfigs", Drop("instance", "api.*"), Drop("instance", "test.*")),
             .. Vary(StorefrontProbe, "spec/metricRelabelings", Keep(Name, "probe_success"), Keep(Name, "probe_http_.*")),

@@ -132,6 +132,8 @@ internal sealed class ScrapeComparison(CheckoutComparison checkout, CheckoutRepo
             ];
 
         Jobs = new(ListTexts(_before, Settings?.Before), ListTexts(_after, Settings?.After));
-        report.ChangesJobs = true;
+
+        // An alert that keeps other targets does not count as harmed, but it does not keep its data either.
+        report.ChangesJobs = !Jobs.RemovesTargets;
     }
 }

@@ -45,6 +45,12 @@ internal sealed partial class ScrapeChange
             || new MetricRelabeling(previous, job).MayAddSeries
         );
 
+    /// <summary>True if a job or one of its static targets is deleted.</summary>
+    public bool RemovesTargets =>
+        Before.Values.Any(job =>
+            After.GetValueOrDefault(job.Name) is not { } successor || job.ListStaticUrls(job).Except(job.ListStaticUrls(successor)).Any()
+        );
+
     public ScrapeJob? FindRunningJob(string name) => _runningJobs.Value.GetValueOrDefault(name);
 
     /// <summary>Lists the jobs that may take over a job's targets. A monitor can be renamed, or reorder its endpoints.</summary>

@@ -132,6 +132,9 @@ internal sealed partial class ScrapeJob(string text, Dictionary<string, string> 
     public static string GetUrl(AlertLabels? labels) =>
         labels?.ToKey(["__scheme__", "__address__", "__metrics_path__", .. ListParameters(labels).Order(StringComparer.Ordinal)]) ?? "";
 
+    /// <summary>Lists the requests for the static targets of a job, after the relabeling of this job.</summary>
+    public IEnumerable<string> ListStaticUrls(ScrapeJob owner) => owner.ListStaticTargets().Select(Relabel).Select(GetUrl);
+
     /// <summary>Predicts the discovered targets from those of other jobs. Kubernetes gives a pod the same labels in each job.</summary>
     public IEnumerable<AlertLabels> Discover(IEnumerable<AlertLabels> discovered) =>
         IsStatic ? ListStaticTargets()

@@ -33,7 +33,7 @@ internal sealed record LossCause(Certainty Certainty, string Text);
 
 internal enum Certainty
 {
-    /// <summary>The change deletes the series' monitor. That matters only to an alert that has no other data.</summary>
+    /// <summary>The change deletes the series' monitor, job or static target. That matters only to an alert without other data.</summary>
     Deliberate,
 
     /// <summary>The series counts as lost only because the evidence cannot show that it remains.</summary>

@@ -175,6 +175,11 @@ internal sealed class TargetPrediction(ScrapeChange change, TraceRequest request
         var ownHeirs = heirs.FindAll(heir => isDeleted || heir.Title == job.Title);
         var host = GetHost(job.Relabel(target.Discovered));
         var replacement = newTargets.Find(successor => ownHeirs.Contains(successor.Job) && GetHost(successor.Labels) == host);
+        var isDelisted =
+            job.IsStatic
+            && ownHeirs.Exists(heir => heir.Name == job.Name)
+            && !newTargets.Exists(successor => ownHeirs.Contains(successor.Job))
+            && !ownHeirs.SelectMany(job.ListStaticUrls).Contains(GetUrl(job.Relabel(target.Discovered)));
         LossCause loss = (replacement, ownHeirs.Find(heir => heir.Rediscover(job, []) is null)) switch
         {
             ({ }, _) => new(
@@ -188,6 +193,7 @@ internal sealed class TargetPrediction(ScrapeChange change, TraceRequest request
                 Certainty.Deliberate,
                 $"{job.Title} moves to another server"
             ),
+            _ when isDelisted => new(Certainty.Deliberate, $"{job.Title} no longer lists a target"),
             _ when ownHeirs.Exists(MergedContainers.ReadsContainerLabels) && MergedContainers.MayBeMerged(target, job) => new(
                 Certainty.Possible,
                 $"{job.Title} selects containers, and the server reports only one container of each pod"
