@@ -29,7 +29,6 @@ public sealed class NotificationPreviewTests
     [InlineData("slack.tmpl", ".CommonLabels.alertname", ".Labels.alertname", "\"title\" of chat reads a field that does not exist")]
     [InlineData("slack.tmpl", ".summary", ".sumary", "\"text\" of chat is empty")]
     [InlineData("slack.tmpl", "\"title\"", "\"headline\"", "\"title\" of chat calls an undefined name")]
-    [InlineData("slack.tmpl", ".alertname", ".alertname | upcase", "a template file is invalid")]
     [InlineData("alertmanager.yml", "10s", "1m", null)]
     [InlineData("alertmanager.yml", "10s", "10h", "Page would reach shop/team/team up to 10h late")]
     [InlineData(

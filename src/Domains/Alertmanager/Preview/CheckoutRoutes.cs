@@ -35,9 +35,15 @@ internal sealed class CheckoutRoutes(string imageFolder) : ICheckoutReader<Route
         );
         var amtoolPath = ConfigurationTool.FindProgram("amtool", parsed.GetValue(_amtoolOption), imageFolder);
         var comparison = new RoutingComparison(checkout, report);
-        await comparison.ReportAndValidateChangesAsync(new RoutingValidation(checkout, report, amtoolPath), cancellationToken);
+        var validation = new RoutingValidation(checkout, report, amtoolPath);
+        await comparison.ReportAndValidateChangesAsync(validation, cancellationToken);
         var templates = new CheckoutTemplates(checkout, report, amtoolPath);
         templates.ReportAsNotPreviewed(comparison.TemplatePatterns);
+        foreach (var file in templates.ListChangedFiles(comparison.TemplatePatterns))
+        {
+            await validation.ValidateTemplateAsync(file, cancellationToken);
+        }
+
         if (checkout.IsOffline)
         {
             return (CreateUnknownRoutes("receivers are unknown, because --validate-only is set"), report);

@@ -17,6 +17,9 @@ internal sealed class CheckoutTemplates(CheckoutComparison checkout, CheckoutRep
         report.NotPreviewed.UnionWith(files.Where(file => checkout.IsChanged(file.Path)).Select(file => (file.Path, Reason)));
     }
 
+    public IEnumerable<CheckoutFile> ListChangedFiles(IEnumerable<string> patterns) =>
+        ListFiles(checkout.After, patterns).Where(file => checkout.IsChanged(file.Path));
+
     /// <param name="rootBefore">The root of the base configuration, or null if it is unknown.</param>
     public (TemplateRenderer Before, TemplateRenderer After) CreateRenderersAndMarkCompared(RouteNode? rootBefore, RouteNode? rootAfter)
     {

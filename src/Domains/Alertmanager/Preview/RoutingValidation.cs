@@ -32,14 +32,14 @@ internal sealed partial class RoutingValidation(CheckoutComparison checkout, Che
 
         var wasValidBefore = previousSource is not null && previousError is null;
         var mayLackChartDefaults = !wasValidBefore || AlertingText.IsTemplate(source.Text);
-        var hadSameErrorBefore = RemovePositions(previousError ?? "") == RemovePositions(error);
+        var hadSameErrorBefore = EditedText.RemovePositions(previousError) == EditedText.RemovePositions(error);
         if (source.IsPartial && mayLackChartDefaults)
         {
             report.NotPreviewed.Add((source.Location.Path, "amtool cannot validate these values without their chart or role"));
         }
         else if (!hasFinished)
         {
-            ReportNotValidated(source, "amtool did not finish", error);
+            ReportNotValidated(source, "amtool cannot decide", error);
         }
         else if (hadSameErrorBefore)
         {
@@ -51,7 +51,36 @@ internal sealed partial class RoutingValidation(CheckoutComparison checkout, Che
         }
         else
         {
-            ReportInvalid(source, error);
+            ReportInvalid(source, previousSource, error);
+        }
+    }
+
+    /// <summary>amtool parses the template files that a configuration lists, and resolves their paths from its folder.</summary>
+    public async Task ValidateTemplateAsync(CheckoutFile file, CancellationToken cancellationToken)
+    {
+        const string Configuration = "{route: {receiver: a}, receivers: [{name: a}], templates: [1.yaml]}";
+        Task<ToolRun> RunAsync(string text) =>
+            ConfigurationTool.RunAsync(
+                amtoolPath!,
+                [Configuration, text],
+                paths => ["check-config", paths[0]],
+                AmtoolCheck.Limits,
+                cancellationToken
+            );
+
+        var run = amtoolPath is null || AlertingText.IsTemplate(file.Text) ? null : await RunAsync(file.Text);
+        if (run is not { IsDone: true, Error: { } error })
+        {
+            return;
+        }
+
+        var previousError = checkout.Before.Files.TryGetValue(file.Path, out var previous) ? (await RunAsync(previous.Text)).Error : null;
+        if (EditedText.RemovePositions(previousError) != EditedText.RemovePositions(error))
+        {
+            AddError(
+                new(file.Path, EditedText.FindErrorLineIndex(error, file.Text, previous?.Text) + 1, 1),
+                EditedText.RemovePositions(error)
+            );
         }
     }
 
@@ -60,13 +89,24 @@ internal sealed partial class RoutingValidation(CheckoutComparison checkout, Che
     private void ReportNotValidated(RoutingSource source, string cause, string error) =>
         report.NotPreviewed.Add((source.Location.Path, $"the change was not validated, because {cause}: {FormatSafely(error, source)}"));
 
-    private void ReportInvalid(RoutingSource source, string error)
+    private void ReportInvalid(RoutingSource source, RoutingSource? previousSource, string error)
     {
-        var message = $"amtool validation failed: {FormatSafely(error, source)}";
-        var lineOffset = source is { IsBase: true, Origin: null } ? FindErrorLineIndex(error, source.Text) : 0;
-        var location = source.Location with { Line = source.Location.Line + lineOffset };
-        report.Findings.Add(new(FindingSeverity.Error, location, "", message, AlertmanagerValidationRules.RefusedByAlertmanager.Id));
+        var lineOffset = source is { IsBase: true, Origin: null }
+            ? EditedText.FindErrorLineIndex(error, source.Text, previousSource?.Text)
+            : 0;
+        AddError(source.Location with { Line = source.Location.Line + lineOffset }, FormatSafely(error, source));
     }
+
+    private void AddError(SourceLocation location, string error) =>
+        report.Findings.Add(
+            new(
+                FindingSeverity.Error,
+                location,
+                "",
+                $"amtool validation failed: {error}",
+                AlertmanagerValidationRules.RefusedByAlertmanager.Id
+            )
+        );
 
     private string FormatSafely(string error, RoutingSource source)
     {
@@ -75,16 +115,20 @@ internal sealed partial class RoutingValidation(CheckoutComparison checkout, Che
             return $"the error can quote {origin.Name}, so it is not shown. Render the file, and run amtool check-config";
         }
 
-        var message = SensitiveConfigValues.MaskInMessage(RemovePositions(error), source.Text);
+        var message = SensitiveConfigValues.MaskInMessage(EditedText.RemovePositions(error), source.Text);
         return checkout.IsRendered(source.Location) ? $"AlertmanagerConfig {source.Id}: {message}" : message;
     }
 
-    private Task<(bool IsDone, string? Error)> RunCheckConfigAsync(string yaml, CancellationToken cancellationToken)
-    {
-        var yamlWithSampleValues = PlaceholderRegex().Replace(yaml, SubstituteSampleValue);
-        var checkableYaml = CheckableText.RemoveTemplates(yamlWithSampleValues) ?? yamlWithSampleValues;
-        return ConfigurationTool.ValidateAsync(amtoolPath!, [checkableYaml], ["check-config"], AmtoolCheck.Limits, cancellationToken);
-    }
+    private Task<(bool IsDone, string? Error)> RunCheckConfigAsync(string yaml, CancellationToken cancellationToken) =>
+        EditedText.ValidateAsync(PlaceholderRegex().Replace(yaml, SubstituteSampleValue), text =>
+            ConfigurationTool.ValidateAsync(
+                amtoolPath!,
+                [CheckableText.RemoveTemplates(text) ?? text],
+                ["check-config"],
+                AmtoolCheck.Limits,
+                cancellationToken
+            )
+        );
 
     private static string SubstituteSampleValue(Match placeholder)
     {
@@ -96,27 +140,6 @@ internal sealed partial class RoutingValidation(CheckoutComparison checkout, Che
         };
         return placeholder.Groups["prefix"].Value + sampleValue;
     }
-
-    /// <summary>Only YAML errors have a line number. Other errors quote the invalid value.</summary>
-    private static int FindErrorLineIndex(string error, string yaml)
-    {
-        if (LineRegex().Match(error) is { Success: true } position)
-        {
-            return int.Parse(position.Groups[1].Value, CultureInfo.InvariantCulture) - 1;
-        }
-
-        var firstQuotedValue = error.Split('"').ElementAtOrDefault(1) ?? "";
-        var lineIndex = Array.FindIndex(yaml.Split('\n'), line => line.Contains(firstQuotedValue, StringComparison.Ordinal));
-        return Math.Max(0, lineIndex);
-    }
-
-    private static string RemovePositions(string error) => NoiseRegex().Replace(LineRegex().Replace(error, ""), "").Trim();
-
-    [GeneratedRegex("line ([0-9]{1,9}): ")]
-    private static partial Regex LineRegex();
-
-    [GeneratedRegex(@"\A.*amtool: error: failed to validate 1 file\(s\)|yaml: unmarshal errors: ")]
-    private static partial Regex NoiseRegex();
 
     /// <summary>Teams keep credentials out of Git, and insert them when they deploy. amtool checks the format of these fields.</summary>
     [GeneratedRegex(

@@ -11,6 +11,18 @@ internal sealed record RuleFileText(ClusterKey? Resource, string Text, RuleLocat
     /// <summary>The index of the ConfigMap that holds the file, which is part of its path.</summary>
     public int Folder { get; init; }
 
+    /// <summary>The path of a plain file in the checkout or on the server. A ConfigMap counts as a folder.</summary>
+    public string? Path { get; init; }
+
+    /// <summary>The name of the manifest or the file in messages. Empty if it is unknown.</summary>
+    public string Name =>
+        this switch
+        {
+            { Resource: { } key } => $"{MonitoringKind.PrometheusRule.Name} {key.Namespace}/{key.Name}",
+            { Path: { } path } => $"the rule file {path}",
+            _ => "",
+        };
+
     /// <summary>The object that a release has rendered, or null if the rules are written in Git.</summary>
     public string? RenderedName { get; init; }
 
@@ -32,12 +44,12 @@ internal sealed class RuleFileParser(ServerSettings settings)
         var recordings = new List<RecordingRule>();
         foreach (var file in files)
         {
-            var (resource, yaml, locations) = file;
+            var (_, yaml, locations) = file;
             foreach (var (groupIndex, group) in ListItems(ConfigParser.Parse(yaml), "groups").Index())
             {
                 foreach (var (ruleIndex, ruleFields) in ListItems(group, "rules").Index())
                 {
-                    var rule = ParseRule(resource, group, ruleFields) with
+                    var rule = ParseRule(file, group, ruleFields) with
                     {
                         Location = locations?.Find(groupIndex, ruleIndex),
                         Group = GetText(group["name"]) ?? "",
@@ -59,7 +71,7 @@ internal sealed class RuleFileParser(ServerSettings settings)
         return settings.CreateRuleSet(alerts, recordings);
     }
 
-    private AlertRule ParseRule(ClusterKey? resource, ConfigMapping group, ConfigMapping rule)
+    private AlertRule ParseRule(RuleFileText file, ConfigMapping group, ConfigMapping rule)
     {
         var name = GetText(rule["alert"]) ?? "";
         var expression = (GetText(rule["expr"]) ?? "").Trim();
@@ -69,9 +81,9 @@ internal sealed class RuleFileParser(ServerSettings settings)
         var fields = FlattenRuleFields(group, rule);
         var normalizedExpression = ExpressionTokens.Normalize(expression);
         var definition = JsonSerializer.Serialize(fields.SetItem("expr", normalizedExpression).SetItem("alert", name));
-        return new(name, resource, expression, definition, PredictLabels(facts, labels).With("alertname", name))
+        return new(name, file.Resource, expression, definition, PredictLabels(facts, labels).With("alertname", name))
         {
-            ResourceName = resource is { } key ? $"{MonitoringKind.PrometheusRule.Name} {key.Namespace}/{key.Name}" : "",
+            ResourceName = file.Name,
             ReadsNoSeries = facts?.Selectors.IsEmpty == true,
             Evaluation = evaluation,
             LabelTemplates = labels,

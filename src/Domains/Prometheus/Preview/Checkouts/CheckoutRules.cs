@@ -1,6 +1,7 @@
 using System.CommandLine;
 using GitOpsOperator.Domains.Prometheus.Configuration.Rules;
 using GitOpsOperator.Domains.Prometheus.Preview.Impact;
+using GitOpsOperator.Monitoring.Checking;
 using GitOpsOperator.Monitoring.Preview;
 using GitOpsOperator.Preview.Checkouts;
 using GitOpsOperator.Reconcile.Commands;
@@ -65,6 +66,7 @@ internal sealed class CheckoutRules(string imageFolder) : ICheckoutRuleReader
         }
 
         await scraping.RunAsync(server, cancellationToken);
+        var lists = (Before: RuleFileList.ReadAll(checkout.Before), After: RuleFileList.ReadAll(checkout.After));
         var baseFindings = checkout.Before.Manifests.Findings.ToList();
         List<RuleFileText> baseFiles =
         [
@@ -74,41 +76,55 @@ internal sealed class CheckoutRules(string imageFolder) : ICheckoutRuleReader
         List<RuleFileText> proposedFiles =
         [
             .. RenderPrometheusRules(checkout, scraping.NewServer, scraping.OldServer),
-            .. ReadProposedFilesAndReportFindings(checkout, baseFindings),
+            .. ReadProposedFilesAndReportFindings(checkout, lists, baseFindings),
         ];
 
         LokiRules.RemoveAndReport(baseFiles, proposedFiles, _report);
 
         // Rules that can no longer be read are not removed.
         baseFiles.RemoveAll(file => IsEntirelySkipped(checkout.After, RuleValidation.LocateStart(file).Path));
-        var validation = new RuleValidation(checkout, _report, server, parsed.GetValue(_promtoolOption), imageFolder);
-        foreach (var file in proposedFiles.ExceptBy(baseFiles.Select(file => file.Text), file => file.Text))
+        var needsServerRules =
+            !baseFiles.Select(file => file.Text).SequenceEqual(proposedFiles.Select(file => file.Text))
+            || checkout.ChangesRoutes
+            || scraping.Jobs is not null
+            || scraping.OldServer.Manifest?.Spec != scraping.NewServer.Manifest?.Spec;
+        var serverFiles = needsServerRules ? await server.ReadRulesAsync(cancellationToken) : [];
+        var serverPatterns = HaveSharedFile(serverFiles ?? [], baseFiles) ? loaded?.RuleFiles : null;
+        var matching = new RuleFileMatching(checkout, lists, (ListPaths(baseFiles), ListPaths(proposedFiles)), [.. serverPatterns ?? []]);
+        var rules = CreateRuleLoading(checkout, scraping, matching, serverFiles ?? []).Select(baseFiles, proposedFiles);
+
+        // A file that a server starts to load is validated too.
+        var promtool = ConfigurationTool.FindProgram("promtool", parsed.GetValue(_promtoolOption), imageFolder);
+        var validation = new RuleValidation(checkout, _report, server, promtool, imageFolder);
+        foreach (var file in ListNewTexts(baseFiles, proposedFiles).Union(ListNewTexts(rules.Before, rules.After)))
         {
-            await validation.ReportErrorsAsync(file, cancellationToken);
+            var previous = rules.Before.Find(item => RuleLoading.GetName(item) == RuleLoading.GetName(file));
+            await validation.ReportErrorsAsync(file, previous, cancellationToken);
         }
 
         var (oldSettings, newSettings) = scraping.Settings is var (before, after)
             ? Settings.ReadChange(before, after, parsed)
             : (settings, settings);
-        var (oldRules, newRules) = (new RuleFileParser(oldSettings).Parse(baseFiles), new RuleFileParser(newSettings).Parse(proposedFiles));
-        var changesRules = !baseFiles.Select(file => file.Text).SequenceEqual(proposedFiles.Select(file => file.Text));
-        var foreignRules =
-            changesRules
-            || checkout.ChangesRoutes
-            || scraping.Jobs is not null
-            || scraping.OldServer.Manifest?.Spec != scraping.NewServer.Manifest?.Spec
-                ? await ReadForeignRulesAsync(server, settings, [oldRules, newRules], cancellationToken)
-                : AlertRuleSet.Empty;
-        scraping.ReportUnknownAlerts(foreignRules);
+        var (oldRules, newRules) = (
+            new RuleFileParser(oldSettings).Parse(rules.Before),
+            new RuleFileParser(newSettings).Parse(rules.After)
+        );
+        var serverFilesByIsDelisted = (serverFiles ?? []).ToLookup(file => matching.IsDelisted(file.Path!));
+        var keptRules = ParseForeignRules(serverFilesByIsDelisted[false], settings, [oldRules, newRules]);
+        var foreignRules = keptRules.Add(ParseForeignRules(serverFilesByIsDelisted[true], settings, [oldRules, newRules]));
+        var unselectedNames = rules.Unselected.Concat(serverFilesByIsDelisted[true].Select(file => file.Name));
+        scraping.ReportUnknownAlerts(serverFiles is null ? null : foreignRules);
 
         IQueryTransport transport = _server is null ? new UnavailableServer("--validate-only is set") : _server;
         var tracer = new AlertTracer(transport, (_, expression) => expression, () => scraping.Jobs);
         var change = new RuleChange(
             cluster: null,
             oldRules.Add(foreignRules),
-            newRules.Add(foreignRules) with
+            newRules.Add(keptRules) with
             {
-                Selection = scraping.NewServer.Selection,
+                Selection = scraping
+                    .NewServer.Selection.ToImmutableDictionary()
+                    .SetItems(unselectedNames.Select(name => KeyValuePair.Create(name, false))),
                 ExpectsNewSeries = tracer.AddsTargets,
             },
             new RuleReplayer(transport, (_, expression) => expression),
@@ -116,30 +132,64 @@ internal sealed class CheckoutRules(string imageFolder) : ICheckoutRuleReader
         );
         new MovedRules(checkout, _report).Report(change);
         var mayAffectOtherRules = checkout.ChangesRoutes || scraping.Jobs is not null || change.ChangedMetrics.Count > 0;
-        _report.HasUnlistedRules = foreignRules is null && mayAffectOtherRules && !checkout.IsOffline;
+        _report.HasUnlistedRules = serverFiles is null && mayAffectOtherRules && !checkout.IsOffline;
         if (change.ChangedMetrics.Count > 0)
         {
             _report.Notes.Add($"affected recorded metrics: {PreviewMessages.JoinNames(change.ChangedMetrics, MaxListedMetrics)}");
         }
 
-        return (change, _report);
+        var configurationReport = await new ConfigurationValidation(checkout, promtool).RunAsync(cancellationToken);
+        return (change, _report.Combine(configurationReport).Combine(matching.CreateReport()).Combine(rules.Report));
     }
 
     public void Dispose() => _server?.Dispose();
 
-    /// <summary>The server also loads rules from other repositories, and from charts that the change does not render.</summary>
-    /// <returns>Null if the server does not list its rules.</returns>
-    private static async Task<AlertRuleSet?> ReadForeignRulesAsync(
-        LoadedState server,
-        ServerSettings settings,
-        AlertRuleSet[] ownRules,
-        CancellationToken cancellationToken
+    private static List<string> ListPaths(List<RuleFileText> files) => [.. files.Select(file => file.Path).OfType<string>().Distinct()];
+
+    private static IEnumerable<RuleFileText> ListNewTexts(List<RuleFileText> before, List<RuleFileText> after) =>
+        after.ExceptBy(before.Select(file => file.Text), file => file.Text);
+
+    /// <summary>The server's <c>rule_files</c> describes the checkout only if both have a rule file with the same name.</summary>
+    private static bool HaveSharedFile(List<RuleFileText> serverFiles, List<RuleFileText> baseFiles) =>
+        serverFiles
+            .Join(baseFiles, file => Path.GetFileName(file.Path), file => Path.GetFileName(file.Path), (outer, inner) => (outer, inner))
+            .Any(pair => RuleLoading.ListRuleNames(pair.outer).Intersect(RuleLoading.ListRuleNames(pair.inner)).Any());
+
+    private static RuleLoading CreateRuleLoading(
+        CheckoutComparison checkout,
+        ScrapeComparison scraping,
+        RuleFileMatching matching,
+        List<RuleFileText> serverFiles
     )
     {
-        var names = ownRules.SelectMany(set =>
-            set.Rules.Select(rule => (rule.Group, rule.Name)).Concat(set.Recordings.Select(item => (item.Rule.Group, item.Metric)))
+        var (before, after) = (
+            new RuleSelectors(checkout.Before, scraping.OldServer),
+            new RuleSelectors(checkout.After, scraping.NewServer)
         );
-        return await server.ReadRulesAsync([.. names], cancellationToken) is { } file ? new RuleFileParser(settings).Parse([file]) : null;
+        Loading Decide(RuleFileText file, bool isAfterChange) =>
+            file switch
+            {
+                { Resource: { } key } => (isAfterChange ? after : before).Decide(key),
+                { Path: { } path } => matching.Decide(path, isAfterChange),
+                _ => Loading.Unknown,
+            };
+        return new(Decide, serverFiles);
+    }
+
+    /// <summary>The server also loads rules from other repositories, and from charts that the change does not render.</summary>
+    private static AlertRuleSet ParseForeignRules(IEnumerable<RuleFileText> serverFiles, ServerSettings settings, AlertRuleSet[] ownRules)
+    {
+        var ownNames = ownRules
+            .SelectMany(set =>
+                set.Rules.Select(rule => (rule.Group, rule.Name)).Concat(set.Recordings.Select(item => (item.Rule.Group, item.Metric)))
+            )
+            .ToHashSet();
+        var serverRules = new RuleFileParser(settings).Parse(serverFiles);
+        return serverRules with
+        {
+            Rules = serverRules.Rules.RemoveAll(rule => ownNames.Contains((rule.Group, rule.Name))),
+            Recordings = serverRules.Recordings.RemoveAll(item => ownNames.Contains((item.Rule.Group, item.Metric))),
+        };
     }
 
     private bool IsEntirelySkipped(CheckoutVersion version, string path) =>
@@ -159,16 +209,26 @@ internal sealed class CheckoutRules(string imageFolder) : ICheckoutRuleReader
         return files;
     }
 
-    private List<RuleFileText> ReadProposedFilesAndReportFindings(CheckoutComparison checkout, List<Finding> baseFindings)
+    private List<RuleFileText> ReadProposedFilesAndReportFindings(
+        CheckoutComparison checkout,
+        (List<RuleFileList> Before, List<RuleFileList> After) lists,
+        List<Finding> baseFindings
+    )
     {
+        static bool IsListed(List<RuleFileList> owners, CheckoutFile file) =>
+            file.Origin is null && owners.SelectMany(list => list.RelativeEntries).Any(entry => entry.MatchesExactly(file.Path));
+
         var plainFiles = new List<RuleFileText>();
         foreach (var file in AlertingText.ListYamlFiles(checkout.After))
         {
             var findings = new List<Finding>();
             var baseFile = file.Origin is null ? checkout.Before.Files.GetValueOrDefault(file.Path) : null;
-            plainFiles.AddRange(new RuleFileFinder(file, baseFile, _report, findings).FindRuleFiles());
+            plainFiles.AddRange(
+                new RuleFileFinder(file, baseFile, _report, findings) { IsListed = IsListed(lists.After, file) }.FindRuleFiles()
+            );
             var relevantFindings = findings.Where(finding => IsErrorOrRelevantWarning(finding, baseFindings));
-            _report.Findings.AddRange(checkout.SelectFindingsIfChanged(file, relevantFindings));
+            var isNewlyListed = findings.Count > 0 && IsListed(lists.After, file) && !IsListed(lists.Before, file);
+            _report.Findings.AddRange(isNewlyListed ? relevantFindings : checkout.SelectFindingsIfChanged(file, relevantFindings));
         }
 
         return plainFiles;

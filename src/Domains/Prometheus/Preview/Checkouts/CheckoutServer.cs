@@ -24,9 +24,9 @@ internal sealed partial class CheckoutServer(CheckoutVersion version, LoadedConf
     public IEnumerable<object> Inputs =>
         Monitors.Select(monitor => (object)(monitor.Key, monitor.Spec, IsSelected(monitor))).Append(Manifest?.Spec ?? default);
 
-    private CheckoutVersion Version => version;
+    public List<MonitoringManifest> Servers => field ??= ListServers(version);
 
-    private List<MonitoringManifest> Servers => ListServers(version);
+    private CheckoutVersion Version => version;
 
     private IEnumerable<MonitoringManifest> Monitors => Resources.Where(resource => resource.Kind != MonitoringKind.PrometheusRule.Name);
 

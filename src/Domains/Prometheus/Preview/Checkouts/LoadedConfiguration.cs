@@ -8,6 +8,9 @@ internal sealed record LoadedConfiguration(string Text, ConfigMapping Global)
 {
     public ConfigMapping Settings => new() { { "global", Global }, { "alerting", ReadSection(Text, "alerting") ?? [] } };
 
+    public IEnumerable<string> RuleFiles =>
+        ((Read(RemoveJobs(Text)) as ConfigMapping)?[RuleFileList.Key] as ConfigSequence ?? []).Select(GetText).OfType<string>();
+
     /// <summary>Returns true if the server has another value for an external label. A value with a variable matches any other.</summary>
     public bool HasOtherLabel(string name, string? value) =>
         GetText((Global["external_labels"] as ConfigMapping)?[name]) is { } loadedValue

@@ -26,29 +26,28 @@ internal sealed class LoadedState(RemoteServer? server, TimeSpan timeout, Checko
     public Task<List<string>?> ListJobNamesAsync(CancellationToken cancellationToken) =>
         QueryAsync("scrape_pools", "scrapePools", names => names.EnumerateArray().Select(name => $"{name}").ToList(), cancellationToken);
 
-    /// <summary>Converts the loaded rules to a rule file.</summary>
-    /// <param name="knownNames">The alerts and recorded metrics to omit, with their groups.</param>
-    public Task<RuleFileText?> ReadRulesAsync(HashSet<(string Group, string Name)> knownNames, CancellationToken cancellationToken)
+    /// <summary>Converts the loaded rules to rule files.</summary>
+    public Task<List<RuleFileText>?> ReadRulesAsync(CancellationToken cancellationToken)
     {
-        ConfigMapping ReadGroup(JsonElement group)
-        {
-            var groupName = $"{group.GetProperty("name")}";
-            var rules = group
-                .GetProperty("rules")
-                .EnumerateArray()
-                .Where(rule => !knownNames.Contains((groupName, $"{rule.GetProperty("name")}")));
-            return new()
+        static ConfigMapping ReadGroup(JsonElement group) =>
+            new()
             {
-                { "name", groupName },
+                { "name", $"{group.GetProperty("name")}" },
                 { "interval", ReadDuration(group, "interval") },
-                { "rules", new ConfigSequence(rules.Select(ReadRule)) },
+                { "rules", new ConfigSequence(group.GetProperty("rules").EnumerateArray().Select(ReadRule)) },
             };
-        }
 
-        RuleFileText ReadFile(JsonElement groups) =>
-            new(null, ConfigWriter.Write(new() { { "groups", new ConfigSequence(groups.EnumerateArray().Select(ReadGroup)) } }), null);
+        static RuleFileText WriteFile(IGrouping<string, ConfigMapping> groups) =>
+            new(null, ConfigWriter.Write(new() { { "groups", new ConfigSequence(groups) } }), null) { Path = groups.Key };
 
-        return QueryAsync("rules?exclude_alerts=true", "groups", ReadFile, cancellationToken);
+        static string GetPath(JsonElement group) => group.TryGetProperty("file", out var path) ? $"{path}" : "";
+
+        return QueryAsync(
+            "rules?exclude_alerts=true",
+            "groups",
+            groups => groups.EnumerateArray().GroupBy(GetPath, ReadGroup).Select(WriteFile).ToList(),
+            cancellationToken
+        );
     }
 
     private static ConfigMapping ReadRule(JsonElement rule) =>

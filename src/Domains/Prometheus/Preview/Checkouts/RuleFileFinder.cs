@@ -10,6 +10,13 @@ namespace GitOpsOperator.Domains.Prometheus.Preview.Checkouts;
 /// <param name="findings">Receives the errors, and the warnings that apply only to a real Prometheus.</param>
 internal sealed partial class RuleFileFinder(CheckoutFile outerFile, CheckoutFile? baseFile, CheckoutReport report, List<Finding> findings)
 {
+    private static readonly string[] VmalertFields = ["type", "concurrency", "params", "headers", "tenant", "eval_offset", "eval_delay"];
+
+    /// <summary>True if <c>rule_files</c> matches the file, so that it must have the format of a rule file.</summary>
+    public bool IsListed { get; init; }
+
+    private bool WasValidAtBase => baseFile is not null && !report.SkipReasons.ContainsKey(baseFile) && report.HasComparedNodes(baseFile);
+
     private static bool IsRuleFile(CheckoutFile file) => !AlertingText.HoldsVariables(file) && HasTopLevelRuleGroups(file);
 
     public List<RuleFileText> FindRuleFiles() =>
@@ -22,11 +29,11 @@ internal sealed partial class RuleFileFinder(CheckoutFile outerFile, CheckoutFil
 
     private List<RuleFileText> ReadRuleFiles()
     {
-        var wasRuleFile = baseFile is not null && IsRuleFile(baseFile);
-        bool IsDamagedRuleFile() => wasRuleFile && outerFile.Roots.All(root => root.FindField("kind") is null);
+        var mustBeRuleFile = (baseFile is not null && IsRuleFile(baseFile)) || (IsListed && AlertingText.HasRules(outerFile.Text));
+        bool IsDamagedRuleFile() => mustBeRuleFile && outerFile.Roots.All(root => root.FindField("kind") is null);
         if (IsRuleFile(outerFile) || IsDamagedRuleFile())
         {
-            return ReadRuleFile(outerFile);
+            return ReadRuleFile(outerFile).ConvertAll(file => file with { Path = RuleFileList.GetPath(outerFile) });
         }
 
         if (!AlertingText.HasRules(outerFile.Text) || outerFile.SyntaxErrors.Any())
@@ -56,7 +63,10 @@ internal sealed partial class RuleFileFinder(CheckoutFile outerFile, CheckoutFil
         {
             YamlSequence groups when groups.Items.Exists(IsGroup) => ReadGroupList(groups),
             YamlSequence list => list.Items.SelectMany(ReadNestedRuleFiles),
-            YamlMapping mapping => mapping.Entries.SelectMany(entry => ReadNestedRuleFiles(entry.Value)),
+            YamlMapping mapping => mapping.Entries.SelectMany(
+                entry => ReadNestedRuleFiles(entry.Value),
+                (entry, file) => entry.Value is YamlScalar ? file with { Path = $"{outerFile.Path}/{entry.Key.Text}" } : file
+            ),
             YamlScalar scalar when outerFile.GetOrParseEmbeddedFile(scalar) is { } file && HasTopLevelRuleGroups(file) => ReadRuleFile(
                 file
             ),
@@ -76,8 +86,7 @@ internal sealed partial class RuleFileFinder(CheckoutFile outerFile, CheckoutFil
         var files = ReadRuleDocument(root, groupFindings);
         if (groupFindings.Find(finding => finding.Severity == FindingSeverity.Error) is { } firstError)
         {
-            var wasValidAtBase = baseFile is not null && !report.SkipReasons.ContainsKey(baseFile) && report.HasComparedNodes(baseFile);
-            if (wasValidAtBase)
+            if (WasValidAtBase)
             {
                 findings.AddRange(groupFindings);
             }
@@ -123,13 +132,18 @@ internal sealed partial class RuleFileFinder(CheckoutFile outerFile, CheckoutFil
         return [file];
     }
 
-    private static string? FindSkipReason(YamlNode root)
+    private string? FindSkipReason(YamlNode root)
     {
         var nodes = CheckoutFile.ListNodes(root).ToList();
         var expressions = nodes.Select(node => node.FindText("expr")).OfType<string>().ToList();
         if (expressions.Exists(LokiRules.IsLogQuery))
         {
             return LokiRules.SkipReason;
+        }
+
+        if (!WasValidAtBase && nodes.Exists(node => IsGroup(node) && VmalertFields.Any(name => node.FindField(name) is not null)))
+        {
+            return "these are vmalert rules, which Prometheus cannot load";
         }
 
         var texts = nodes.OfType<YamlScalar>().Select(scalar => scalar.Text);

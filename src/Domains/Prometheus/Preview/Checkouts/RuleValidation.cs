@@ -7,40 +7,50 @@ using GitOpsOperator.Specs.Findings;
 namespace GitOpsOperator.Domains.Prometheus.Preview.Checkouts;
 
 /// <summary>Validates the changed rule files of a checkout with promtool.</summary>
-/// <param name="promtoolFlag">The program or folder that the user has specified, or null.</param>
+/// <param name="promtool">Null if the program is not installed.</param>
 /// <param name="imageFolder">The folder of promtool in the container image.</param>
 internal sealed class RuleValidation(
     CheckoutComparison checkout,
     CheckoutReport report,
     LoadedState server,
-    string? promtoolFlag,
+    string? promtool,
     string imageFolder
 )
 {
+    public const string NotInstalled =
+        "promtool is not installed. Install it from a Prometheus release, and add it to PATH or set --promtool";
+
     private const int ToolIsOlder = -1;
     private const int ToolIsSameRelease = 0;
 
-    private static readonly ParsingLimits Limits = new(TimeSpan.FromSeconds(20), 384L << 20);
+    public static readonly ParsingLimits Limits = new(TimeSpan.FromSeconds(20), 384L << 20);
 
-    private readonly string? _promtool = ConfigurationTool.FindProgram("promtool", promtoolFlag, imageFolder);
     private bool? _isServerNewer;
 
     public static SourceLocation LocateStart(RuleFileText file) =>
         file.Locations!.Groups.SelectMany(group => group).FirstOrDefault(new SourceLocation($"{file.Resource}", 1, 1));
 
-    public async Task ReportErrorsAsync(RuleFileText file, CancellationToken cancellationToken)
+    /// <param name="previous">The file's version at the base commit, or null.</param>
+    public async Task ReportErrorsAsync(RuleFileText file, RuleFileText? previous, CancellationToken cancellationToken)
     {
-        if (_promtool is null)
+        if (promtool is null)
         {
-            report.MissingTools.Add(
-                "templates and recording rules were not validated, because promtool is not installed. "
-                    + "Install it from a Prometheus release, and add it to PATH or set --promtool"
-            );
+            report.MissingTools.Add($"templates and recording rules were not validated, because {NotInstalled}");
             return;
         }
 
-        switch (await RunPromtoolAsync(_promtool, file.Text, cancellationToken))
+        // A plain file with an old error is meant for another product.
+        async Task<bool> HadErrorAsync(string error) =>
+            previous is { Resource: null }
+            && await RunPromtoolAsync(previous.Text, cancellationToken) is ToolResult.Invalid old
+            && EditedText.RemovePositions(old.Error) == EditedText.RemovePositions(error);
+
+        switch (await RunPromtoolAsync(file.Text, cancellationToken))
         {
+            case ToolResult.Invalid old when await HadErrorAsync(old.Error):
+                var reason = $"some rules were not validated, because promtool also rejects the base: {old.Error}";
+                report.NotPreviewed.Add((LocateStart(file).Path, reason));
+                break;
             case ToolResult.Invalid invalid:
                 report.Findings.Add(CreateError(file, invalid.Error));
                 break;
@@ -50,11 +60,11 @@ internal sealed class RuleValidation(
         }
     }
 
-    private async Task<ToolResult> RunPromtoolAsync(string promtool, string ruleText, CancellationToken cancellationToken)
+    private async Task<ToolResult> RunPromtoolAsync(string ruleText, CancellationToken cancellationToken)
     {
         // The server may know newer fields than promtool, and may enable experimental functions.
         var (hasToolFinished, error) = await ConfigurationTool.ValidateAsync(
-            promtool,
+            promtool!,
             [ruleText],
             PromtoolCheck.BuildRuleCheckArguments(["promql-experimental-functions"]),
             Limits,
@@ -63,7 +73,7 @@ internal sealed class RuleValidation(
         var hasUnknownField = error?.Contains("not found in type", StringComparison.Ordinal) == true;
         var hasUnknownFunction = error?.Contains("unknown function", StringComparison.Ordinal) == true;
         var mayBeNewerThanTool =
-            hasUnknownField || (hasUnknownFunction && (_isServerNewer ??= await IsServerNewerAsync(promtool, cancellationToken)));
+            hasUnknownField || (hasUnknownFunction && (_isServerNewer ??= await IsServerNewerAsync(cancellationToken)));
         var versionOrder = mayBeNewerThanTool ? ToolIsOlder : ToolIsSameRelease;
         var needsFeature = error?.Contains("is not enabled", StringComparison.Ordinal) == true;
         var errorWithoutPosition = error is null ? null : PromtoolError.RemovePosition(error);
@@ -72,7 +82,7 @@ internal sealed class RuleValidation(
     }
 
     /// <summary>Returns false if the server's release is unknown, so that a misspelled function remains an error.</summary>
-    private async Task<bool> IsServerNewerAsync(string promtool, CancellationToken cancellationToken)
+    private async Task<bool> IsServerNewerAsync(CancellationToken cancellationToken)
     {
         if (await StandaloneTool.FindAsync("promtool", promtool, imageFolder, cancellationToken) is not { } tool)
         {

@@ -44,7 +44,7 @@ internal sealed partial record ScrapeSource(string Name, string Path, ConfigMapp
         }
     }
 
-    private static IEnumerable<YamlNode> ListRoots(CheckoutFile file)
+    public static IEnumerable<YamlNode> ListRoots(CheckoutFile file)
     {
         var embeddedFiles =
             from root in file.Roots
@@ -58,7 +58,7 @@ internal sealed partial record ScrapeSource(string Name, string Path, ConfigMapp
             .SelectMany(item => item.Roots);
     }
 
-    private static bool IsSource(YamlNode root) =>
+    public static bool IsSource(YamlNode root) =>
         root is YamlSequence list
             ? list.Items.Exists(job => job.FindField("job_name") is not null)
             : root.FindField(JobsKey) is not null || (root.FindField("rule_files") is not null && root.FindField("tests") is null);

@@ -1,0 +1,184 @@
+using GitOpsOperator.Domains.Prometheus.Checking;
+using GitOpsOperator.Domains.Prometheus.Spec.Validation;
+using GitOpsOperator.Monitoring.Checking;
+using GitOpsOperator.Monitoring.Preview;
+using GitOpsOperator.Preview.Checkouts;
+using GitOpsOperator.Reconcile.Objects.Pods;
+using GitOpsOperator.Specs.Charts;
+using GitOpsOperator.Specs.Findings;
+using GitOpsOperator.Specs.Yaml;
+
+namespace GitOpsOperator.Domains.Prometheus.Preview.Checkouts;
+
+/// <summary>Validates the changed configurations, job lists and target lists of a checkout with promtool.</summary>
+/// <param name="promtool">Null if the program is not installed.</param>
+internal sealed partial class ConfigurationValidation(CheckoutComparison checkout, string? promtool)
+{
+    /// <summary>A job in a separate file inherits an unknown interval, which must not be shorter than its timeout.</summary>
+    private const string LongInterval = "\nglobal: {scrape_interval: 1y}\n";
+
+    public async Task<CheckoutReport> RunAsync(CancellationToken cancellationToken)
+    {
+        var report = new CheckoutReport();
+        var previousTexts = ListChangedTexts(checkout.Before).ToLookup(text => text.Name);
+        foreach (var text in ListChangedTexts(checkout.After))
+        {
+            var previous = previousTexts[text.Name].FirstOrDefault()?.Content;
+            var isConfiguration = IsConfiguration(text.Content) || (previous is not null && IsConfiguration(previous));
+            var isEdited = text.Content.Text != previous?.Text && !IsForAnotherProgram(text.Content.Text);
+            if (isEdited && (isConfiguration || IsTargetList(previous ?? text.Content)))
+            {
+                await ValidateAsync(text, previous, report, cancellationToken);
+            }
+        }
+
+        return report;
+    }
+
+    private async Task ValidateAsync(NamedText text, CheckoutFile? previous, CheckoutReport report, CancellationToken cancellationToken)
+    {
+        if (promtool is null)
+        {
+            report.MissingTools.Add($"the Prometheus configuration was not validated, because {RuleValidation.NotInstalled}");
+            report.NotPreviewed.Add((text.File.Path, "the change was not validated, because promtool is not installed"));
+            return;
+        }
+
+        var isTargetList = IsTargetList(previous ?? text.Content);
+        var (isDone, error) = await RunPromtoolAsync(text.Content, isTargetList, cancellationToken);
+        if (error is null)
+        {
+            return;
+        }
+
+        // A file that already has unknown fields is meant for another product, or for a newer release than this promtool.
+        var oldError = previous is null ? null : (await RunPromtoolAsync(previous, isTargetList, cancellationToken)).Error;
+        var hasSameError = EditedText.RemovePositions(oldError) == EditedText.RemovePositions(error);
+        var isOldProblem = hasSameError || (NamesUnknownField(error) && NamesUnknownField(oldError));
+        var message = FormatSafely(error, text);
+        if (isOldProblem || ToolResult.Interpret("promtool", versionOrder: 0, isDone, error) is ToolResult.NotChecked)
+        {
+            var cause = isOldProblem ? "promtool also rejects the base" : "promtool cannot decide";
+            report.NotPreviewed.Add((text.File.Path, $"the change was not validated, because {cause}: {message}"));
+            return;
+        }
+
+        var lineIndex = EditedText.FindErrorLineIndex(error, text.Content.Text, previous?.Text, IsJobList(text.Content) ? 1 : 0);
+        var location = text.File.Origin?.Location ?? text.Scalar?.LocateLine(lineIndex) ?? new(text.File.Path, lineIndex + 1, 1);
+        var fix = NamesUnknownField(error) ? ". Correct the field, or set --promtool to a newer release" : "";
+        var (field, rule) = (text.File.Origin?.Name ?? "", PrometheusValidationRules.RefusedByPrometheus.Id);
+        report.Findings.Add(new(FindingSeverity.Error, location, field, $"promtool validation failed: {message}{fix}", rule));
+    }
+
+    private static bool NamesUnknownField(string? error) => error?.Contains("not found in type", StringComparison.Ordinal) == true;
+
+    private Task<(bool IsDone, string? Error)> RunPromtoolAsync(CheckoutFile file, bool isTargetList, CancellationToken cancellationToken)
+    {
+        // promtool finds a target list through a job, and chooses the parser by the file's extension.
+        var listName = file.Name.EndsWith(".json", StringComparison.Ordinal) ? "a.json" : "a.yml";
+        var job = $"scrape_configs: [{{job_name: a, file_sd_configs: [{{files: [{listName}]}}]}}]";
+        string[] RenameTargetList(string[] paths)
+        {
+            File.Move(paths[1], Path.Combine(Path.GetDirectoryName(paths[1])!, listName));
+            return ["check", "config", paths[0]];
+        }
+
+        async Task<(bool IsDone, string? Error)> RunOnTextAsync(string text)
+        {
+            var command = PromtoolCheck.BuildConfigurationCheckArguments(isAgent: false);
+            var run = await ConfigurationTool.RunAsync(
+                promtool!,
+                isTargetList ? [job, text] : [Complete(file, text)],
+                paths => isTargetList ? RenameTargetList(paths) : [.. command, .. paths],
+                RuleValidation.Limits,
+                cancellationToken
+            );
+            return (run.IsDone, run.Error);
+        }
+
+        return EditedText.ValidateAsync(
+            file.Text.Replace(ChartRendering.UnknownValue, "$UNKNOWN", StringComparison.Ordinal),
+            RunOnTextAsync
+        );
+    }
+
+    private string Complete(CheckoutFile file, string text)
+    {
+        if (IsJobList(file))
+        {
+            var indentedJobs = DocumentStartRegex().Replace(text, "").Replace("\n", "\n ", StringComparison.Ordinal);
+            return $"{ScrapeSource.JobsKey}:\n {indentedJobs}{LongInterval}";
+        }
+
+        var hasOnlyJobs =
+            file.Roots.FirstOrDefault() is YamlMapping { Entries: [{ Key: { Text: ScrapeSource.JobsKey, Location.Column: 1 } }] };
+        return hasOnlyJobs && IsMentioned("scrape_config_files") ? text + LongInterval : text;
+    }
+
+    private IEnumerable<NamedText> ListChangedTexts(CheckoutVersion version) =>
+        from file in AlertingText.ListYamlFiles(version)
+        where (file.Origin?.IsChanged ?? checkout.IsChanged(file.Path)) && !AlertingText.HoldsVariables(file)
+        from text in ListEmbeddedTexts(file).Prepend(new(file.Origin?.Name ?? file.Path, file, file, Scalar: null))
+        select text;
+
+    private static IEnumerable<NamedText> ListEmbeddedTexts(CheckoutFile file) =>
+        from root in file.Roots
+        where root.FindText("kind") is "ConfigMap" or "Secret" && !AlertingText.IsTemplate(file.Text)
+        from entry in CheckoutFile.ListNodes(root).OfType<YamlMapping>().SelectMany(mapping => mapping.Entries)
+        let content = entry.Value is YamlScalar scalar ? file.GetOrParseEmbeddedFile(scalar) : null
+        where content is not null
+        let name = $"{file.Path} {root.FindField("metadata").FindText("name")} {entry.Key.Text}"
+        select new NamedText(name, file, content, (YamlScalar)entry.Value);
+
+    /// <summary>The text decides too, because a syntax error can precede the first known key.</summary>
+    private static bool IsConfiguration(CheckoutFile file) =>
+        SectionRegex().IsMatch(file.Text) || file.Roots.Any(root => root is YamlMapping && ScrapeSource.IsSource(root)) || IsJobList(file);
+
+    private static bool IsJobList(CheckoutFile file) =>
+        file.Roots.FirstOrDefault() is YamlSequence list
+        && ScrapeSource.IsSource(list)
+        && file.Text.Contains("_config", StringComparison.Ordinal);
+
+    private bool IsTargetList(CheckoutFile file) =>
+        file.Roots.FirstOrDefault() is YamlSequence groups
+        && groups.Items.Exists(group => group.FindField("targets") is YamlSequence)
+        && groups.Items.TrueForAll(group => group is YamlMapping { Entries.Count: <= 2 } && group.FindField("name") is null)
+        && IsMentioned("file_sd_configs");
+
+    private bool IsMentioned(string key) =>
+        AlertingText.ListYamlFiles(checkout.After).Any(file => file.Text.Contains(key, StringComparison.Ordinal));
+
+    private static bool IsForAnotherProgram(string text) => AlertingText.IsTemplate(text) || ForeignSyntaxRegex().IsMatch(text);
+
+    private static string FormatSafely(string error, NamedText text) =>
+        text.File.Origin?.IsSecret == true || text.File.Roots.Any(root => root.FindText("kind") == "Secret")
+            ? "the error can quote a Secret, so it is not shown. Extract the file, and run promtool check config"
+            : SecretMask.Redact(
+                EditedText.RemovePositions(error),
+                [.. CredentialRegex().Matches(text.Content.Text).Select(match => match.Groups["value"].Value)]
+            );
+
+    [GeneratedRegex(
+        @"^(?:scrape_configs|scrape_config_files|rule_files|remote_write|remote_read):|^global:\s+(?:scrape|evaluation)_",
+        RegexOptions.Multiline
+    )]
+    private static partial Regex SectionRegex();
+
+    /// <summary>Matches a unit test, a manifest, a block of a template, SOPS, and the fields of Promtail and vmagent.</summary>
+    [GeneratedRegex(
+        @"^(?:tests|apiVersion|sops|clients|positions|server):|\{\{-? *end\b|\b(?:pipeline_stages|__path__|stream_parse|series_limit"
+            + @"|scrape_align_interval|scrape_offset|no_stale_markers|disable_keepalive)\b",
+        RegexOptions.Multiline
+    )]
+    private static partial Regex ForeignSyntaxRegex();
+
+    [GeneratedRegex("""(?:url|password|token|secret|credentials|key)["']?: *["']?(?<value>[^"',}\r\n]+)|//(?<value>[^\s/@]+)@""")]
+    private static partial Regex CredentialRegex();
+
+    [GeneratedRegex("^---", RegexOptions.Multiline)]
+    private static partial Regex DocumentStartRegex();
+
+    /// <param name="Name">Identifies the text in both versions of the checkout.</param>
+    /// <param name="Scalar">The value that holds the text, or null if the text is the whole file.</param>
+    private sealed record NamedText(string Name, CheckoutFile File, CheckoutFile Content, YamlScalar? Scalar);
+}

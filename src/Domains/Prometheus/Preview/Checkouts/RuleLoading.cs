@@ -1,0 +1,89 @@
+using GitOpsOperator.Monitoring.Preview;
+using GitOpsOperator.Preview.Checkouts;
+using GitOpsOperator.Specs.Findings;
+using static GitOpsOperator.Domains.Prometheus.Spec.ConfigReader;
+
+namespace GitOpsOperator.Domains.Prometheus.Preview.Checkouts;
+
+/// <summary>Whether a server loads a rule file or a PrometheusRule.</summary>
+/// <param name="IsLoaded">Null if the checkout does not show it.</param>
+/// <param name="Cause">The reason why no server loads it, with the fix and without a period.</param>
+internal sealed record Loading(bool? IsLoaded, string Cause = "")
+{
+    public static readonly Loading Loaded = new(true);
+    public static readonly Loading Unknown = new(IsLoaded: null);
+}
+
+/// <summary>The rules of a checkout that count, because a server loads them or may load them.</summary>
+/// <param name="Unselected">The names of the files and manifests that remain, but are no longer loaded.</param>
+internal sealed record LoadedRules(List<RuleFileText> Before, List<RuleFileText> After, List<string> Unselected, CheckoutReport Report);
+
+/// <summary>Omits the rules that no server loads, and reports the cause for those that have changed.</summary>
+/// <param name="decide">Judges a file from the checkout alone. Its second argument is true for the version after the change.</param>
+/// <param name="serverFiles">The rules that the queried server lists.</param>
+internal sealed class RuleLoading(Func<RuleFileText, bool, Loading> decide, List<RuleFileText> serverFiles)
+{
+    private HashSet<(string?, string?)> ServerRules => field ??= [.. serverFiles.SelectMany(ListRuleNames)];
+
+    public static IEnumerable<(string? Group, string? Name)> ListRuleNames(RuleFileText file) =>
+        from ruleGroup in ListItems(Read(file.Text), "groups")
+        from rule in ListItems(ruleGroup, "rules")
+        select (GetText(ruleGroup["name"]), GetText(rule["alert"] ?? rule["record"]));
+
+    /// <summary>Identifies a file in both versions. Rule groups in values have only the path of those values.</summary>
+    public static string GetName(RuleFileText file) =>
+        file.Name is "" ? $"the rules in {RuleValidation.LocateStart(file).Path}" : file.Name;
+
+    public LoadedRules Select(List<RuleFileText> baseFiles, List<RuleFileText> proposedFiles)
+    {
+        var (before, after) = (baseFiles.ToLookup(GetName), proposedFiles.ToLookup(GetName));
+        var oldLoadings = before.ToDictionary(files => files.Key, files => decide(files.First(), false));
+        var misjudgedFiles = ListMisjudgedFiles(baseFiles.ToLookup(file => oldLoadings[GetName(file)].IsLoaded == false));
+        var result = new LoadedRules([], [], [], new());
+        var assumedNames = new List<string>();
+        foreach (var file in proposedFiles.Concat(baseFiles).DistinctBy(GetName))
+        {
+            // If the server has rules that seem unloaded, the checkout does not show how this kind of file reaches the server.
+            var name = GetName(file);
+            var (was, will) = (oldLoadings.GetValueOrDefault(name), after.Contains(name) ? decide(file, true) : null);
+            var isMisjudgedKind = misjudgedFiles.Exists(other => other.Resource.HasValue == file.Resource.HasValue);
+            if (was != Loading.Loaded && (was == Loading.Unknown || will == Loading.Unknown || isMisjudgedKind))
+            {
+                (was, will) = (Loading.Unknown, will?.IsLoaded == false ? Loading.Unknown : will);
+            }
+
+            result.Before.AddRange(was?.IsLoaded == false ? [] : before[name]);
+            result.After.AddRange(will?.IsLoaded == false ? [] : after[name]);
+            var isEdited = !before[name].Select(item => item.Text).SequenceEqual(after[name].Select(item => item.Text));
+            if (will?.IsLoaded == false && was == Loading.Loaded)
+            {
+                result.Unselected.Add(name);
+            }
+            else if (will?.IsLoaded == false && isEdited)
+            {
+                var (location, message) = (RuleValidation.LocateStart(file), $"no server loads these rules, because {will.Cause}");
+                result.Report.Findings.Add(new(FindingSeverity.Warning, location, file.RenderedName ?? "", message, "rules-not-loaded"));
+            }
+            else if (will == Loading.Unknown && isEdited && !before[name].SelectMany(ListRuleNames).Any(rule => ServerRules.Contains(rule)))
+            {
+                assumedNames.Add(name);
+            }
+        }
+
+        if (assumedNames.Count > 0)
+        {
+            result.Report.Notes.Add($"the preview assumes that a server loads {AlertingText.FormatList(assumedNames)}");
+        }
+
+        return result;
+    }
+
+    /// <summary>Lists the files that seem unloaded, although the server has a rule that only they define.</summary>
+    private List<RuleFileText> ListMisjudgedFiles(ILookup<bool, RuleFileText> filesByIsUnloaded)
+    {
+        var unexplainedRules = filesByIsUnloaded.Contains(true)
+            ? ServerRules.Except(filesByIsUnloaded[false].SelectMany(ListRuleNames)).ToHashSet()
+            : [];
+        return [.. filesByIsUnloaded[true].Where(file => unexplainedRules.Overlaps(ListRuleNames(file)))];
+    }
+}
