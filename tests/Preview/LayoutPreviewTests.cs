@@ -133,7 +133,7 @@ public sealed class LayoutPreviewTests : IAsyncLifetime
     [Theory, InlineData("web", 0), InlineData("shop", 1)]
     public async Task Unsupported_release_is_reported_only_if_its_chart_has_rules(string chart, int expected)
     {
-        const string Unsupported = "postRenderers: [{kustomize: {}}]";
+        const string Unsupported = "upgrade: {preserveValues: true}";
         Commit(("app.yaml", Release(chart, 1, Unsupported)));
         _checkout.Write("app.yaml", Release(chart, 2, Unsupported));
 

@@ -166,6 +166,8 @@ public sealed partial class RepositoryConfigurationTests
         // These are fields of Flux, Argo CD and Kustomize.
         named.ExceptWith(["kubeConfig", "postBuild", "secretGenerator", "sourceHydrator", "templatePatch", "basenameNormalized"]);
         named.ExceptWith(["helmCharts", "postRenderers", "preserveValues", "semverFilter", "valueFiles", "valuesFrom", "valuesKey"]);
+        named.ExceptWith(["releaseName", "valuesFile", "valuesInline", "valuesMerge", "additionalValuesFiles", "apiVersions"]);
+        named.ExceptWith(["kubeVersion", "skipHooks", "skipTests", "namePrefix", "nameSuffix", "commonLabels", "commonAnnotations"]);
 
         Assert.Contains("caFile", named);
         Assert.Contains("limits.maxMemoryBytes", named);

@@ -43,14 +43,29 @@ internal sealed class FluxRelease
 
     private void ReadSpec()
     {
-        if (_spec.GetItems("postRenderers").Count > 0 || _spec.IsTrue("upgrade", "preserveValues"))
+        if (_spec.IsTrue("upgrade", "preserveValues"))
         {
-            _release.RefuseUnsupported("postRenderers and upgrade.preserveValues are not supported. Use the chart's values instead");
+            _release.RefuseUnsupported("upgrade.preserveValues is not supported. Use the chart's values instead");
         }
 
         ReadChart();
         _spec.GetItems("valuesFrom").ForEach(ReadValuesReference);
         _release.AddValues(FlowYaml.Write(_spec.Find("values")), _manifest);
+        _spec.GetItems("postRenderers").Select(item => item.Find("kustomize")).OfType<YamlMapping>().ToList().ForEach(ReadPostRenderer);
+    }
+
+    /// <summary>Only Flux's own fields reach Kustomize, because other fields could name a file or a URL.</summary>
+    private void ReadPostRenderer(YamlMapping fields)
+    {
+        var patchKeys = fields.GetItems("patches").SelectMany(patch => patch.GetEntries()).Select(field => field.Key.Text);
+        var otherKeys = fields.Entries.Select(field => field.Key.Text).Except(["patches", "images"]);
+        if (otherKeys.Concat(patchKeys.Except(["patch", "target"])).FirstOrDefault() is { } key)
+        {
+            _release.RefuseUnsupported($"{DisplayText.Quote(key)} in postRenderers is not supported. Use inline patches or images");
+            return;
+        }
+
+        _release.PostRenderers.Add(PostRenderer.FromFields(fields, text => _release.MarkUnknownValues(text, _manifest)));
     }
 
     private void ReadChart()

@@ -13,7 +13,7 @@ internal sealed record HelmOutput(ImmutableArray<ChartObject> Objects, Immutable
     public required ILookup<string, string> DigestsByTemplate { get; init; }
 }
 
-/// <summary>Runs <c>helm template</c> on a private copy of a chart, and caches the latest results.</summary>
+/// <summary>Runs <c>helm template</c> and the post-renderers on a private copy of a chart, and caches the latest results.</summary>
 internal sealed partial class HelmProgram
 {
     private const int MaxOutputLength = 16 * 1024 * 1024;
@@ -28,6 +28,8 @@ internal sealed partial class HelmProgram
     {
         MissingMessage = "helm is not on the PATH. Install Helm 3.16 or later",
     };
+
+    private readonly KustomizeProgram _kustomize = KustomizeProgram.FromPath();
 
     public int Runs => _program.Runs;
 
@@ -48,7 +50,7 @@ internal sealed partial class HelmProgram
             return cachedOutput;
         }
 
-        var output = Parse(await RunAsync(files, arguments, budget, cancellationToken), release);
+        var output = await RunAsync(release, files, arguments, budget, cancellationToken);
         Cache(digest, output);
         return output;
     }
@@ -81,7 +83,12 @@ internal sealed partial class HelmProgram
             arguments.Add($"--values={name}");
         }
 
-        return (files, [.. arguments, "--", release.Id.Name, "./chart"]);
+        foreach (var (index, renderer) in release.PostRenderers.Index())
+        {
+            renderer.Files.ToList().ForEach(file => files[$"build{index}/{file.Key}"] = file.Value);
+        }
+
+        return (files, [.. arguments, "--", release.HelmName, "./chart"]);
     }
 
     private static byte[] ReadChartValues(IReadOnlyDictionary<string, byte[]> chart, ValuesFile values)
@@ -94,7 +101,8 @@ internal sealed partial class HelmProgram
             : throw new ChartException($"cannot find the values file {DisplayText.Quote(values.ChartPath)} in the chart. Correct the path");
     }
 
-    private async Task<string> RunAsync(
+    private async Task<HelmOutput> RunAsync(
+        ReleaseDefinition release,
         Dictionary<string, byte[]> files,
         List<string> arguments,
         BuildBudget budget,
@@ -125,15 +133,14 @@ internal sealed partial class HelmProgram
                 budget,
                 cancellationToken
             );
-            return exit switch
+            var templates = GetOutput(exit, error => $"helm template failed: {Summarize(error.Replace($"{folder}/", ""))}");
+            var manifests = templates;
+            foreach (var (index, renderer) in release.PostRenderers.Index())
             {
-                { IsAborted: true } => throw new ChartException(exit.Error!),
-                { Error: { } error } => throw new ChartException($"helm template failed: {Summarize(error.Replace($"{folder}/", ""))}"),
-                { Output.Length: >= MaxOutputLength } => throw new ChartException(
-                    $"the output exceeds {MaxOutputLength} characters. Split the chart"
-                ),
-                _ => exit.Output,
-            };
+                manifests = PostRender(manifests, renderer, $"{folder}/build{index}", budget);
+            }
+
+            return Parse(manifests, templates, release);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
@@ -145,6 +152,27 @@ internal sealed partial class HelmProgram
         }
     }
 
+    private string PostRender(string manifests, PostRenderer renderer, string folder, BuildBudget budget)
+    {
+        var outputFile = $"{folder}.yaml";
+        File.WriteAllText(Path.Combine(folder, renderer.InputFile), manifests);
+        var exit = _kustomize.Run(Path.Combine(folder, renderer.Folder), outputFile, budget);
+        return GetOutput(
+            exit.Error is null ? exit with { Output = renderer.SelectChartOutput(File.ReadAllText(outputFile)) } : exit,
+            error => BuildErrors.Explain(BuildErrors.ToDisplayMessage(error, folder, showsAbsolutePaths: false))
+        );
+    }
+
+    private static string GetOutput(ProgramExit exit, Func<string, string> describeError) =>
+        exit switch
+        {
+            { Error: { } error } => throw new ChartException(exit.IsAborted ? error : describeError(error)),
+            { Output.Length: >= MaxOutputLength } => throw new ChartException(
+                $"the output exceeds {MaxOutputLength} characters. Split the chart"
+            ),
+            _ => exit.Output,
+        };
+
     /// <summary>The start of an error names the template, and its end has the cause.</summary>
     private static string Summarize(string errors)
     {
@@ -154,7 +182,8 @@ internal sealed partial class HelmProgram
         return DisplayText.EscapeInvisible(line.Length <= MaxErrorLength ? line : $"{line[..Half]} … {line[^Half..]}");
     }
 
-    private static HelmOutput Parse(string text, ReleaseDefinition release)
+    /// <param name="templates">The output before the post-renderers, which remove the comments that name the templates.</param>
+    private static HelmOutput Parse(string text, string templates, ReleaseDefinition release)
     {
         var path = release.LocalChart is { } chart
             ? TreePath.GetChild(chart.Folder, HelmCharts.FileName)
@@ -177,8 +206,9 @@ internal sealed partial class HelmProgram
             parts.Sum(part => part.Text.Length)
         )
         {
-            DigestsByTemplate = parts
-                .Where(part => ChartRules.MayDefineAlerting(part.Text))
+            DigestsByTemplate = DocumentSplitter
+                .Split(templates)
+                .Where(part => !CrdPattern().IsMatch(part.Text) && ChartRules.MayDefineAlerting(part.Text))
                 .ToLookup(
                     part => SourcePattern().Match(part.Text).Groups[1].Value,
                     part => BuildInput.ComputeDigest([LabelsPattern().Replace(part.Text, "")])

@@ -16,6 +16,9 @@ internal sealed partial class ManifestGroup(SourceTree tree, string key, HashSet
 
     public HashSet<string> Inputs => inputs;
 
+    /// <summary>Null for a plain file.</summary>
+    public Kustomization? Build { get; private init; }
+
     /// <summary>The manifests, or null until the group is loaded.</summary>
     public List<DeliveryManifest>? Manifests { get; private set; }
 
@@ -30,7 +33,7 @@ internal sealed partial class ManifestGroup(SourceTree tree, string key, HashSet
         inputs.Where(file => tree.Find(file)?.Size <= RepositoryLimits.MaxInspectedFileBytes).Select(tree.ReadText);
 
     public static ManifestGroup FromBuild(SourceTree tree, KustomizeBuilder builder, Kustomization root, ManifestSource source) =>
-        new(tree, $"{root.Path}\0{source.Key}", [.. root.Inputs], () => Build(tree, builder, root, source));
+        new(tree, $"{root.Path}\0{source.Key}", [.. root.Inputs], () => RunBuild(tree, builder, root, source)) { Build = root };
 
     public static ManifestGroup FromFile(SourceTree tree, string path, YamlScalar? defaultNamespace) =>
         new(tree, $"{path}\0{defaultNamespace?.Text}", [path], () => [.. Parse(tree, path, defaultNamespace)]);
@@ -58,7 +61,7 @@ internal sealed partial class ManifestGroup(SourceTree tree, string key, HashSet
         }
     }
 
-    private static List<DeliveryManifest> Build(SourceTree tree, KustomizeBuilder builder, Kustomization root, ManifestSource source)
+    private static List<DeliveryManifest> RunBuild(SourceTree tree, KustomizeBuilder builder, Kustomization root, ManifestSource source)
     {
         var output = new RenderedSource();
         BuiltManifestConverter.AddBuild(tree, builder, root, source, output);
@@ -67,28 +70,7 @@ internal sealed partial class ManifestGroup(SourceTree tree, string key, HashSet
             throw new BuildException(error.Location, error.Message);
         }
 
-        var charts = root.All.SelectMany(kustomization => kustomization.Charts, (kustomization, chart) => WrapChart(kustomization, chart));
-        return [.. output.DeliveryManifests, .. charts];
-
-        DeliveryManifest WrapChart(Kustomization owner, YamlNode chart)
-        {
-            var @namespace = chart.Find("namespace") ?? root.Fields.Find("namespace") ?? source.DefaultNamespace;
-            var metadata = YamlTrees.ToMapping(
-                chart.Location,
-                ("name", chart.Find("releaseName") ?? chart.Find("name")),
-                ("namespace", @namespace)
-            );
-            var kind = YamlTrees.ToScalar(chart.Location, ReleaseCatalog.KustomizeChartKind);
-            var valuesFiles = chart.GetItems("additionalValuesFiles").Append(chart.Find("valuesFile"));
-            var paths = valuesFiles
-                .Select(file => tree.Resolve(owner.Folder, file.GetText(), []))
-                .Where(file => file.Kind == PathKind.File);
-            return new(
-                YamlTrees.ToMapping(chart.Location, ("kind", kind), ("metadata", metadata), ("spec", chart)),
-                [.. paths.Select(file => file.Path)],
-                []
-            );
-        }
+        return [.. output.DeliveryManifests, .. KustomizeRelease.ListManifests(root, source.DefaultNamespace)];
     }
 
     private static IEnumerable<DeliveryManifest> Parse(SourceTree tree, string path, YamlScalar? defaultNamespace)

@@ -5,11 +5,8 @@ namespace GitOpsOperator.Sync.Rendering.Helm;
 /// <summary>The manifests that define releases in one part of one revision.</summary>
 internal sealed class ReleaseCatalog(SourceTree tree, RepositoryIdentity identity, List<ManifestGroup> groups)
 {
-    /// <summary>The kind of a manifest that stands for an entry of a kustomization's <c>helmCharts</c>.</summary>
-    public const string KustomizeChartKind = "helmCharts entry";
-
     private readonly SourceMatcher _matcher = new(tree, identity, new(tree, rootFolder: ""), warnings: []);
-    private readonly Dictionary<DeliveryManifest, ReleaseDefinition> _fluxReleases = [];
+    private readonly Dictionary<DeliveryManifest, ReleaseDefinition?> _releasesByManifest = [];
 
     public SourceTree Tree => tree;
 
@@ -30,20 +27,23 @@ internal sealed class ReleaseCatalog(SourceTree tree, RepositoryIdentity identit
 
     public bool HasReleases => ArgoReleases.Count > 0 || groups.Exists(group => group.MayDefine("HelmRelease"));
 
-    /// <summary>Returns the releases of Argo CD, and the Flux releases of the groups that are loaded so far.</summary>
+    /// <summary>Returns the releases of Argo CD, and the releases of the groups that are loaded so far.</summary>
     public List<ReleaseDefinition> ListReleases()
     {
-        foreach (
-            var manifest in Manifests
-                .Where(manifest => manifest.Kind is "HelmRelease" or KustomizeChartKind)
-                .Except(_fluxReleases.Keys)
-                .ToList()
-        )
+        var definitions =
+            from container in groups
+            from manifest in container.Manifests ?? []
+            where manifest.Kind is "HelmRelease" or KustomizeRelease.Kind && !_releasesByManifest.ContainsKey(manifest)
+            select (manifest, container.Build);
+        foreach (var (manifest, build) in definitions.ToList())
         {
-            _fluxReleases[manifest] = manifest.Kind == KustomizeChartKind ? ReadKustomizeChart(manifest) : FluxRelease.Read(this, manifest);
+            _releasesByManifest[manifest] =
+                manifest.Kind == "HelmRelease"
+                    ? FluxRelease.Read(this, manifest)
+                    : KustomizeRelease.Read(tree, build, manifest, identity.IsPreview);
         }
 
-        return [.. ArgoReleases, .. _fluxReleases.Values];
+        return [.. ArgoReleases, .. _releasesByManifest.Values.OfType<ReleaseDefinition>()];
     }
 
     public void Load(string kind, string name) =>
@@ -104,19 +104,4 @@ internal sealed class ReleaseCatalog(SourceTree tree, RepositoryIdentity identit
 
     public string? ExplainOtherDestination(DeliveryManifest application) =>
         new ArgoApplication(tree, _matcher).ExplainOtherDestination(application.Manifest);
-
-    private ReleaseDefinition ReadKustomizeChart(DeliveryManifest entry)
-    {
-        var spec = entry.Manifest.Find("spec");
-        var release = new ReleaseDefinition(entry, new(entry.Namespace, entry.Name))
-        {
-            ChartName = spec.GetText("name"),
-            ChartUrl = spec.GetText("repo"),
-        };
-        release.UnrenderedSettings.AddRange(entry.Inputs.Where(path => tree.Find(path)?.Size is not null).Select(tree.ReadText));
-        return release.Read(
-            () => release.RefuseUnsupported("Kustomize's helmCharts is not supported. Use a HelmRelease or an Application"),
-            spec
-        );
-    }
 }

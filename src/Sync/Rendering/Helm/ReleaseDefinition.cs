@@ -19,6 +19,13 @@ internal sealed class ReleaseDefinition(DeliveryManifest source, ReleaseId id)
 
     public ReleaseId Id => id;
 
+    /// <summary>The value of <c>.Release.Name</c>.</summary>
+    public string HelmName
+    {
+        get => field ?? id.Name;
+        init;
+    }
+
     public string Namespace => id.Namespace.Length > 0 ? id.Namespace : "default";
 
     /// <summary>The chart argocd-apps renders the Applications that its values list.</summary>
@@ -45,6 +52,8 @@ internal sealed class ReleaseDefinition(DeliveryManifest source, ReleaseId id)
 
     /// <summary>Further flags for Helm, each with its value after an equals sign.</summary>
     public List<string> Flags { get; } = [];
+
+    public List<PostRenderer> PostRenderers { get; } = [];
 
     /// <summary>The labels that Flux adds to every object.</summary>
     public YamlNode? Labels { get; init; }
@@ -81,11 +90,12 @@ internal sealed class ReleaseDefinition(DeliveryManifest source, ReleaseId id)
     /// <summary>Covers everything except the content of a local chart.</summary>
     public string Digest =>
         field ??= BuildInput.ComputeDigest([
-            $"{id} {RemoteChart} {ReplacesDefaults} {IsSuspended} {Obstacle is null}",
+            $"{id} {HelmName} {RemoteChart} {ReplacesDefaults} {IsSuspended} {Obstacle is null}",
             FlowYaml.Write(Labels),
             .. LocalChart?.PathsByName.Select(file => $"{file}") ?? [],
             .. Values.Select(file => $"{file.ChartPath} {file.IsOptional} {file.Text}"),
             .. Flags,
+            .. PostRenderers.Select(renderer => renderer.Settings),
             .. NotChecked,
             .. UnrenderedSettings,
             .. GitRevisions,
@@ -112,9 +122,18 @@ internal sealed class ReleaseDefinition(DeliveryManifest source, ReleaseId id)
         return this;
     }
 
+    /// <summary>Reads the files that Helm and Kustomize need after the revision is closed.</summary>
+    public void Load(SourceTree tree) =>
+        Read(() =>
+        {
+            LocalChart?.Load(tree);
+            PostRenderers.ForEach(renderer => renderer.Files = Obstacle is null ? renderer.ReadFiles() : []);
+        });
+
     public bool MentionsMonitoring() =>
         Values
             .Select(file => file.Text ?? "")
+            .Concat(PostRenderers.Select(renderer => renderer.Settings))
             .Concat(UnrenderedSettings.Select(settings => settings.Replace('\0', '\n')))
             .Append(Encoding.UTF8.GetString(LocalChart?.Files.GetValueOrDefault("values.yaml") ?? []))
             .Any(ChartRules.MentionsAlerting);

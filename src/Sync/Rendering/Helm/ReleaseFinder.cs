@@ -67,8 +67,8 @@ internal sealed class ReleaseFinder(HelmOptions options, TimeProvider time)
         var pairs = comparison.ListPairs();
         foreach (var pair in loadsCharts ? pairs : [])
         {
-            pair.Before?.Read(() => pair.Before.LocalChart?.Load(before.Tree));
-            pair.After?.Read(() => pair.After.LocalChart?.Load(after.Tree));
+            pair.Before?.Load(before.Tree);
+            pair.After?.Load(after.Tree);
         }
 
         var paths = comparison.PossibleInputs.Except(pairs.Where(pair => !pair.RendersApplications).SelectMany(pair => pair.Files));

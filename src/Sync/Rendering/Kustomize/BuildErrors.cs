@@ -32,12 +32,13 @@ internal static partial class BuildErrors
         var location = LocateSyntaxError(tree, root, error)
             ?? LocateMentionedPatch(tree, root, error)
             ?? LocateMentionedResource(tree, root, error);
-        var hint =
-            Mentions(error, "replace operation does not apply") && Mentions(error, "missing key")
-                ? ". Unlike the official releases, Debian's Kustomize cannot replace a missing key. Use op: add"
-                : "";
-        return new(location ?? root.Fields.Location, $"kustomize build failed: {error}{hint}");
+        return new(location ?? root.Fields.Location, Explain(error));
     }
+
+    public static string Explain(string error) =>
+        Mentions(error, "replace operation does not apply") && Mentions(error, "missing key")
+            ? $"kustomize build failed: {error}. Unlike the official releases, Debian's Kustomize cannot replace a missing key. Use op: add"
+            : $"kustomize build failed: {error}";
 
     private static SourceLocation? LocateSyntaxError(SourceTree tree, Kustomization root, string error)
     {

@@ -11,7 +11,8 @@ internal sealed class BuildInput
     private readonly Dictionary<string, string> _filesByStagedPath = new(StringComparer.Ordinal);
 
     /// <param name="withoutSecrets">Removes the contents of generated Secrets, so that an error message cannot quote them.</param>
-    public BuildInput(SourceTree tree, Kustomization root, bool withoutSecrets = false)
+    /// <param name="chart">Adds a rendered chart to the resources of a kustomization.</param>
+    public BuildInput(SourceTree tree, Kustomization root, bool withoutSecrets = false, (Kustomization Owner, string Path)? chart = null)
     {
         _tree = tree;
         _resources = [.. root.All.SelectMany(kustomization => kustomization.Resources)];
@@ -25,7 +26,13 @@ internal sealed class BuildInput
         _kustomizationYamlByPath = [];
         foreach (var kustomization in root.All)
         {
-            var fields = hasSkippedSources ? TolerateMissingTargets(kustomization) : kustomization.Fields;
+            var fields = hasSkippedSources ? TolerateMissingTargets(kustomization, chart is not null) : kustomization.Fields;
+            if (chart is var (owner, path) && owner == kustomization)
+            {
+                var resources = fields.GetItems("resources").Append(YamlTrees.ToScalar(fields.Location, path));
+                fields = fields.With("resources", YamlTrees.ToSequence(fields.Location, resources));
+            }
+
             if (withoutSecrets && kustomization.GeneratesSecrets)
             {
                 fields = RemoveSecrets(fields);
@@ -53,18 +60,24 @@ internal sealed class BuildInput
     /// <summary>Writes the files to an empty folder, using the same relative paths as in the repository.</summary>
     public void WriteTo(string folder)
     {
-        var totalBytes = 0L;
-        foreach (var (path, content) in ReadFilesToWrite())
+        foreach (var (path, content) in ReadFiles())
         {
-            totalBytes += content.Length;
-            if (totalBytes > _tree.Limits.MaxTotalBytes)
-            {
-                throw new RenderLimitException($"has a build with more than {_tree.Limits.MaxTotalBytes} bytes of input");
-            }
-
             var targetPath = Path.Combine(folder, path);
             Directory.CreateDirectory(Path.GetDirectoryName(targetPath)!);
             File.WriteAllBytes(targetPath, content);
+        }
+    }
+
+    /// <summary>If a path occurs twice, the later content must replace the earlier one.</summary>
+    public IEnumerable<KeyValuePair<string, byte[]>> ReadFiles()
+    {
+        var totalBytes = 0L;
+        foreach (var file in ReadFilesToWrite())
+        {
+            totalBytes += file.Value.Length;
+            yield return totalBytes <= _tree.Limits.MaxTotalBytes
+                ? file
+                : throw new RenderLimitException($"has a build with more than {_tree.Limits.MaxTotalBytes} bytes of input");
         }
     }
 
@@ -118,11 +131,11 @@ internal sealed class BuildInput
     /// <summary>
     /// Adjusts a kustomization so that the build succeeds even though the operator skipped a remote base. Without the base, a patch or
     /// generator may refer to a missing object. Kustomize would reject such a patch unless the patch has an explicit target. Kustomize
-    /// would also reject a generator that merges into a missing object.
+    /// would also reject a generator that merges into a missing object, and the replicas of a missing workload.
     /// </summary>
-    private YamlMapping TolerateMissingTargets(Kustomization kustomization)
+    private YamlMapping TolerateMissingTargets(Kustomization kustomization, bool keepsReplacements)
     {
-        var fields = kustomization.Fields;
+        var fields = kustomization.Fields.With("replicas", null);
         var patches = Patch
             .ReadAll(_tree, kustomization)
             .Where(patch => patch.Field != "patchesJson6902")
@@ -139,7 +152,7 @@ internal sealed class BuildInput
 
         // Replacements can depend on each other, so they are removed only if none of them matters.
         var needsReplacements = Root.All.SelectMany(included => included.Fields.GetItems("replacements")).Any(MayAffectManifests);
-        return needsReplacements ? fields : fields.With("replacements", null);
+        return keepsReplacements || needsReplacements ? fields : fields.With("replacements", null);
     }
 
     private YamlNode ToTolerantPatchEntry(Patch patch)

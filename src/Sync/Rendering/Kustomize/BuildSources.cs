@@ -30,11 +30,10 @@ internal sealed class BuildSources(SourceTree tree, BuildInput input)
     /// All input files of the build, if any kustomization uses one of the <c>GlobalFields</c>. Otherwise, the value is null, and the input
     /// files are determined separately for each manifest.
     /// </summary>
-    private readonly IReadOnlyList<string>? _allInputs = input.Root.All.Any(kustomization =>
-        GlobalFields.Any(field => kustomization.Fields.GetItems(field).Count > 0)
-    )
-        ? [.. input.Root.Inputs]
-        : null;
+    private readonly IReadOnlyList<string>? _allInputs = input.Root.All.Any(HasGlobalFields) ? [.. input.Root.Inputs] : null;
+
+    public static bool HasGlobalFields(Kustomization kustomization) =>
+        GlobalFields.Any(field => kustomization.Fields.GetItems(field).Count > 0);
 
     public ManifestSources Trace(BuiltManifest manifest)
     {

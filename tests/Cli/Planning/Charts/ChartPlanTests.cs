@@ -137,7 +137,7 @@ public sealed class ChartPlanTests : IAsyncLifetime
         await ExpectAsync("app", "removed: true", 1, ["PrometheusRule default/app spec (installed) → (none)", "| Down | removed"]);
         await ExpectAsync("app", "use: 'no'", 1, ["| Down | removed", "no server of this repository selects"]);
         await ExpectAsync("new", "use: 'no'", 0, ["⚠️", "no server of this repository selects PrometheusRule default/new"]);
-        await ExpectAsync("app", "}\npostRenderers: [{}]\nunused: {", 0, ["Partly checked", "postRenderers"]);
+        await ExpectAsync("app", "}\nupgrade: {preserveValues: true}\nunused: {", 0, ["Partly checked", "preserveValues"]);
         await ExpectAsync("app", "}\nvaluesFrom: [{kind: Secret, name: token}]\nunused: {", 0, ["Partly checked", "Secret token"]);
         _addedManifest = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: extra, namespace: default}";
         await ExpectAsync("app", "}\nvaluesFrom: [{kind: ConfigMap, name: extra}]\nunused: {", 2, ["Unknown", "Correct valuesKey"]);

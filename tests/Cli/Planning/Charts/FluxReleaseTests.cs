@@ -242,12 +242,12 @@ public sealed class FluxReleaseTests
     public async Task Removal_of_a_release_that_cannot_be_rendered_is_not_planned()
     {
         await using var checkout = await StartAsync();
-        checkout.CommitBase(("source.yaml", checkout.Source), ("app.yaml", Release(more: "postRenderers: [{}]")));
+        checkout.CommitBase(("source.yaml", checkout.Source), ("app.yaml", Release(more: "upgrade: {preserveValues: true}")));
 
         var change = Assert.Single(await checkout.RenderAsync(("app.yaml", null)));
 
         Assert.True(change is { After: null, IsFixable: false });
-        Assert.Contains("postRenderers", change.AfterFailure);
+        Assert.Contains("preserveValues", change.AfterFailure);
     }
 
     [Fact]

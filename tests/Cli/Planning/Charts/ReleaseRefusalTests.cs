@@ -27,7 +27,7 @@ public sealed class ReleaseRefusalTests
     }
 
     [Theory]
-    [InlineData("postRenderers: [{kustomize: {}}]", "", "postRenderers")]
+    [InlineData("postRenderers: [{kustomize: {patchesJson6902: []}}]", "", "postRenderers")]
     [InlineData("", "valuesFiles: [../../etc/passwd]", "cannot find the values file")]
     [InlineData("releaseName: --help", "", "helm template failed")]
     public async Task Unsupported_setting_is_reported(string setting, string templateSetting, string expectedFailure)
