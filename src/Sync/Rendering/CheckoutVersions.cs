@@ -12,7 +12,11 @@ public sealed record FolderVersion(
     IReadOnlyDictionary<string, string?> OtherChanges,
     ImmutableArray<Finding> SkippedSources,
     ImmutableArray<SourceLocation> ForeignSources
-);
+)
+{
+    /// <summary>A sentence without a period for each file that is read without its source.</summary>
+    public ImmutableArray<string> Assumptions { get; init; } = [];
+}
 
 public sealed record FolderVersions(FolderVersion Before, FolderVersion After, IReadOnlySet<string> ChangedPaths);
 
@@ -111,7 +115,17 @@ public sealed partial class CheckoutVersions(
         var otherChanges = new CheckoutTexts(tree, ignoreRules, changedPaths).Read(
             possibleInputPaths.Select(changed => HelmCharts.FindEnclosingChart(tree, changed) ?? changed)
         );
-        return new(renderResult, inputTexts, otherChanges, skippedSources, [.. warnings[true].Select(warning => warning.Location)]);
+        var changedTexts = otherChanges.Where(file => changedPaths.Contains(file.Key));
+        var plainRules = renderedFiles is null ? [] : new PlainRules(tree, renderedFiles, skippedSources).Find(changedTexts).ToList();
+        if (renderedFiles is not null)
+        {
+            renderResult = renderedFiles with { Files = [.. renderedFiles.Files, .. plainRules.Select(rule => rule.File)] };
+        }
+
+        return new(renderResult, inputTexts, otherChanges, skippedSources, [.. warnings[true].Select(warning => warning.Location)])
+        {
+            Assumptions = [.. plainRules.Select(rule => rule.Assumption)],
+        };
     }
 
     /// <summary>A broken kustomization is hidden from the builds, so a build that includes its folder reports it as missing.</summary>

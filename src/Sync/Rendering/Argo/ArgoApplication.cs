@@ -9,6 +9,7 @@ namespace GitOpsOperator.Sync.Rendering.Argo;
 internal sealed class ArgoApplication(SourceTree tree, SourceMatcher matcher)
 {
     public const string HelmObstacle = "the Application uses Helm, whose output the operator never applies";
+    public const string OtherDestinationFix = "To preview it, add it to --argo-destination";
     private const string InCluster = "in-cluster";
     private const string InClusterServer = "https://kubernetes.default.svc";
 
@@ -109,7 +110,7 @@ internal sealed class ArgoApplication(SourceTree tree, SourceMatcher matcher)
         {
             return matcher.Identity.ArgoDestinations.Count == 0 || IsThisCluster(destination)
                 ? null
-                : $"the destination is {DisplayText.Quote(destination)}. To preview it, add it to --argo-destination";
+                : $"the destination is {DisplayText.Quote(destination)}. {OtherDestinationFix}";
         }
 
         return IsThisCluster(destination)

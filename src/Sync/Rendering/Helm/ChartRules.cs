@@ -10,6 +10,8 @@ internal static partial class ChartRules
     /// <summary>Returns true if an API group, or a line of values other than a comment, plausibly concerns alerts.</summary>
     public static bool MentionsAlerting(string text) => WordPattern().IsMatch(text);
 
+    public static List<string> ListAlertNames(string text) => [.. AlertNamePattern().Matches(text).Select(match => match.Groups[1].Value)];
+
     /// <returns>For each path in the chart, a text that changes with the template and with the default values that it reads.</returns>
     /// <exception cref="ChartException">The archive of a subchart is invalid.</exception>
     public static Dictionary<string, string> Read(IReadOnlyDictionary<string, byte[]> files)
@@ -50,6 +52,9 @@ internal static partial class ChartRules
 
     [GeneratedRegex(@"\{\{-? */\*(?s:.*?)\*/ *-?\}\}|^ *#.*\n", RegexOptions.Multiline)]
     private static partial Regex CommentPattern();
+
+    [GeneratedRegex("""\balert"?: *["']?(\w+)""")]
+    private static partial Regex AlertNamePattern();
 
     [GeneratedRegex(@"\.Values\.([\w.]+)")]
     private static partial Regex ValuePattern();

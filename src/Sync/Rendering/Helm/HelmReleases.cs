@@ -99,28 +99,28 @@ public sealed class HelmReleases(ImmutableArray<ManifestKind> kinds, HelmOptions
 
         IEnumerable<string> ListRules(ChartRendering rendering) =>
             rendering.Objects.Where(item => item.Root["spec"]["groups"].Exists).Select(item => $"{item.Root["spec"]}");
-        IEnumerable<string> ListMonitors(ChartRendering rendering) =>
-            rendering.Objects.Where(item => ChartRules.MentionsAlerting(item.ApiVersion)).Select(item => $"{item.Root["spec"]}");
-
-        // If only a dependency changes, its templates show whether other values could change a rule.
-        var onlyUpgrades =
-            rendered.Pair is { IsGuessed: true, Before.LocalChart: { } old, After.LocalChart: { } latest }
-            && old.ListEditedFiles(latest).TrueForAll(name => name is "Chart.yaml" or "Chart.lock");
-        var mayChangeRules = onlyUpgrades ? !change.UnreadTemplates.IsEmpty : change.MayRenderAlerts;
-        return ListRules(before).SequenceEqual(ListRules(after))
-            ? change with
-            {
-                After = null,
-                AfterFailure = advice,
-                MayRenderAlerts = mayChangeRules || !ListMonitors(before).SequenceEqual(ListMonitors(after)),
-                IsFixable = false,
-            }
-            : change with
+        var changesRules = !ListRules(before).SequenceEqual(ListRules(after));
+        if (changesRules || (rendered.Pair.IsGuessed && !MayChangeServers(rendered)))
+        {
+            return change with
             {
                 NotChecked = [.. change.NotChecked, $"the release's real values, because {advice}"],
-                HasGuessedValues = true,
+                HasGuessedValues = changesRules,
             };
+        }
+
+        return change with
+        {
+            After = null,
+            AfterFailure = advice,
+            IsFixable = false,
+        };
     }
+
+    /// <summary>The values of a server's chart can contain the rules and routes themselves, so its templates do not show them.</summary>
+    private static bool MayChangeServers(RenderedPair rendered) =>
+        rendered is { Change.MayInstallServers: true, Pair: { Latest.LocalChart: { } chart } pair }
+        && pair.Inputs.Intersect(pair.ListEditedFiles().Select(name => TreePath.GetChild(chart.Folder, name))).Any();
 
     private ReleaseChange MarkDisabledTemplates(RenderedPair rendered)
     {

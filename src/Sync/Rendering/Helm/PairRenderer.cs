@@ -83,24 +83,47 @@ internal sealed class PairRenderer(
     private static bool MayConfigureMonitoring(ReleasePair pair, Result before, Result after) =>
         (before.Failure ?? after.Failure) is not null && pair.Versions.Any(release => release.MentionsMonitoring());
 
-    /// <summary>Lists the changed rule templates whose output is the same, although the missing values could reveal their change.</summary>
+    /// <summary>Lists the templates of rules and monitors whose output is the same, although other values could reveal a change.</summary>
     private IEnumerable<string> ListUnreadTemplates(ReleasePair pair, Result before, Result after)
     {
-        var lacksValues = pair.Latest.LacksValues || (pair.Latest.Id.RootFolder is not null && options.RootValues.Count == 0);
+        var isInstalledByHand = pair.Latest.Id.RootFolder is not null;
         if (
-            !lacksValues
-            || before is not { Rules: { } oldRules, DigestsByTemplate: { } old }
-            || after is not { Rules: { } newRules, DigestsByTemplate: { } latest }
+            !(isInstalledByHand || pair.Latest.LacksValues)
+            || before is not { Rules: { } oldRules, DigestsByTemplate: { } old, Rendering: { } oldOutput }
+            || after is not { Rules: { } newRules, DigestsByTemplate: { } latest, Rendering: { } output }
         )
         {
             return [];
         }
 
+        static IEnumerable<string> ListSpecs(ChartRendering rendering, string suffix) =>
+            rendering.Objects.Where(item => item.Kind.EndsWith(suffix, StringComparison.Ordinal)).Select(item => $"{item.Root["spec"]}");
+
+        var lacksValues = pair.Latest.LacksValues || options.RootValues.Count == 0;
+        var editsHelpers = pair.ListEditedFiles().Exists(IsHelper);
+        var editsServices = !ListSpecs(oldOutput, "Service").SequenceEqual(ListSpecs(output, "Service"));
+        var renderedAlerts = ListSpecs(output, "Rule").SelectMany(ChartRules.ListAlertNames).ToHashSet();
+        bool MayHideChange(string path)
+        {
+            var text = newRules.GetValueOrDefault(path) ?? oldRules[path];
+            var isInRepository = pair.Versions.Any(version => version.LocalChart?.PathsByName.ContainsKey(path) == true);
+            var isDisabled = isInRepository && !latest.Contains(path) && !IsHelper(path);
+            if (oldRules.GetValueOrDefault(path) != newRules.GetValueOrDefault(path))
+            {
+                return lacksValues || isDisabled || (isInRepository && !renderedAlerts.IsSupersetOf(ChartRules.ListAlertNames(text)));
+            }
+
+            var mayLoseService = editsServices && text.Contains("ServiceMonitor", StringComparison.Ordinal);
+            return lacksValues && isDisabled && (editsHelpers || mayLoseService);
+        }
+
         return from path in oldRules.Keys.Union(newRules.Keys)
-            where oldRules.GetValueOrDefault(path) != newRules.GetValueOrDefault(path) && old[path].SequenceEqual(latest[path])
+            where old[path].SequenceEqual(latest[path]) && MayHideChange(path)
             where pair.Latest.LocalChart?.ApplicationTemplates.Contains(path) != true
             select DisplayText.EscapeAndShorten(path, 100);
     }
+
+    private static bool IsHelper(string template) => TreePath.GetName(template).StartsWith('_');
 
     /// <summary>The real values of a chart that is installed by hand may enable more Applications than its defaults.</summary>
     private List<string> ListDisabledTemplates(ReleasePair pair, ILookup<string, string>? before, ILookup<string, string>? after)

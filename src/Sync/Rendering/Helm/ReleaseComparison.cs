@@ -27,6 +27,10 @@ internal sealed record ReleasePair(ReleaseDefinition? Before, ReleaseDefinition?
     public bool IsGuessed { get; init; }
 
     public bool RendersApplications => Before?.RendersApplications == true || After?.RendersApplications == true;
+
+    /// <inheritdoc cref="LocalChart.ListEditedFiles"/>
+    public List<string> ListEditedFiles() =>
+        Before?.LocalChart is { } old && After?.LocalChart is { } latest ? old.ListEditedFiles(latest) : [];
 }
 
 /// <summary>Finds the releases that a change affects, without running Helm.</summary>

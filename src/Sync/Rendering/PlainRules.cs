@@ -1,0 +1,48 @@
+using GitOpsOperator.Sync.Rendering.Argo;
+using GitOpsOperator.Sync.Rendering.Kustomize;
+
+namespace GitOpsOperator.Sync.Rendering;
+
+/// <summary>Finds the changed rule manifests that only a skipped or broken source may apply, so that a preview can replay them.</summary>
+internal sealed class PlainRules(SourceTree tree, RevisionFiles.Read rendered, ImmutableArray<Finding> skippedSources)
+{
+    /// <param name="changedTexts">The texts of the changed files, by path.</param>
+    /// <returns>Each file with a sentence, without a period, that states the assumption.</returns>
+    public IEnumerable<(SourceFile File, string Assumption)> Find(IEnumerable<KeyValuePair<string, string?>> changedTexts) =>
+        from file in changedTexts
+        let text = file.Value ?? ""
+        where !rendered.Inputs.Contains(file.Key) && !rendered.Files.Any(other => other.Path == file.Key)
+        where DefinesPlainRules(file.Key, text) && MayBeListed(file.Key)
+        let source = FindSource(file.Key)
+        where source is not null && !source.Message.Contains(ArgoApplication.OtherDestinationFix, StringComparison.Ordinal)
+        select (
+            new SourceFile(file.Key, BuildInput.ComputeDigest([text]), Encoding.UTF8.GetBytes(text)),
+            $"the preview assumes that a server loads {DisplayText.EscapeAndShorten(file.Key, 200)} as it is written, without patches or "
+                + $"another namespace. Possible cause: {source.Message.TrimEnd('.')}"
+        );
+
+    private bool DefinesPlainRules(string path, string text) =>
+        ManifestReader.IsDocumentFile(path)
+        && HelmCharts.FindEnclosingChart(tree, path) is null
+        && !text.Contains("${", StringComparison.Ordinal)
+        && YamlTrees.ParseManifests(path, text, tree.Filter.ContainsOwnManifest).Any(root => root.Find("spec", "groups") is not null);
+
+    private bool MayBeListed(string path) =>
+        Kustomization
+            .FileNames.Select(name => tree.Resolve(TreePath.GetParent(path), name, []))
+            .Where(file => file.Kind == PathKind.File && tree.Find(file.Path)?.Size <= tree.Limits.MaxFileBytes)
+            .All(file => tree.ReadText(file.Path).Contains(TreePath.GetName(path), StringComparison.Ordinal));
+
+    /// <summary>Prefers the source whose path shares the most folders with the file.</summary>
+    private Finding? FindSource(string path) =>
+        skippedSources.MaxBy(source =>
+        {
+            var references = rendered
+                .Sources.Skipped.Where(item => item.Warning.Location == source.Location)
+                .Select(item => item.Reference);
+            return references.DefaultIfEmpty(source.Location.Path).Max(reference => CountSharedFolders(reference, path));
+        });
+
+    private static int CountSharedFolders(string reference, string path) =>
+        TreePath.Split(TreePath.Join("", reference) ?? "").Zip(TreePath.Split(path)).TakeWhile(pair => pair.First == pair.Second).Count();
+}
