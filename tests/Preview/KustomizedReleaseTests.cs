@@ -81,6 +81,23 @@ public sealed class KustomizedReleaseTests : IAsyncLifetime
         Assert.DoesNotContain(_charts.Requests, request => $"{request}".Contains("forbidden", StringComparison.Ordinal));
     }
 
+    [Theory]
+    [InlineData("valuesFile: a.yaml", 3)]
+    [InlineData("valuesFile: a.yaml, valuesInline: {limit: 4}", 4)]
+    [InlineData("valuesInline: {limit: 4}, valuesMerge: merge", 1)]
+    [InlineData("valuesFile: a.yaml, valuesInline: {other: 4}, valuesMerge: replace", 1)]
+    [InlineData("valuesInline: {limit: 4}, additionalValuesFiles: [a.yaml]", 3)]
+    public async Task Upgrade_of_a_Kustomize_chart_is_replayed_with_its_values(string values, int limit)
+    {
+        Commit(("app/kustomization.yaml", Charts(1, values)), ("app/a.yaml", "limit: 3"));
+
+        await ExpectReplayAsync(
+            "app/kustomization.yaml",
+            Charts(2, values),
+            $"Slow\n      expr: latency > {limit} + 1 → latency > {limit} + 2"
+        );
+    }
+
     [Fact]
     public async Task Overlays_patch_a_Kustomize_chart_and_its_neighbors_are_not_repeated()
     {
@@ -92,6 +109,14 @@ public sealed class KustomizedReleaseTests : IAsyncLifetime
         );
 
         await ExpectReplayAsync("base/values.yaml", "limit: 5", "Patched\n      expr: latency > 1 + 1 → latency > 5 + 1");
+    }
+
+    [Fact]
+    public async Task Changed_patch_of_a_Kustomize_chart_is_replayed()
+    {
+        Commit(("app/kustomization.yaml", Charts(1) + "patches: [{path: patch.yaml}]"), ("app/patch.yaml", Rule("shop", "up > 1")));
+
+        await ExpectReplayAsync("app/patch.yaml", Rule("shop", "up > 2"), "up > 1 → up > 2");
     }
 
     [Fact]

@@ -78,6 +78,7 @@ public sealed class UnknownDeploymentTests : IAsyncLifetime
         var (code, output) = await EditAsync("apps/shop/rule.yaml", "== 0", "== 1");
 
         Assert.Contains("up == 0 → up == 1", output);
+        Assert.Matches("assumes that a server loads apps/shop/rule.yaml as it is written.*skipped Application", output);
         Assert.DoesNotContain("Not previewed", output);
         Assert.Equal(1, code);
     }

@@ -132,6 +132,7 @@ internal sealed class LocalFolder(string path, ImmutableArray<IDomainModule> mod
             BuildInputs = (version.Rendered as RevisionFiles.Read)?.Inputs ?? [],
             SkippedSources = version.SkippedSources,
             ForeignSources = version.ForeignSources,
+            Assumptions = version.Assumptions,
             BuildError = (version.Rendered as RevisionFiles.BuildFailed)?.Error,
         };
     }

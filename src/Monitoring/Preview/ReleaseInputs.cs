@@ -4,14 +4,20 @@ using GitOpsOperator.Specs.Charts;
 namespace GitOpsOperator.Monitoring.Preview;
 
 /// <summary>Hides the documents that Helm has consumed, so that the preview neither reads their rules twice nor guesses at them.</summary>
-internal sealed class ReleaseInputs(IReadOnlyList<ReleaseChange> releases)
+internal sealed partial class ReleaseInputs(IReadOnlyList<ReleaseChange> releases)
 {
     public CheckoutVersion RemoveFrom(CheckoutVersion version)
     {
         var consumedFiles = version.Files.Values.Where(file => releases.Any(release => release.IsRendered() && release.Reads(file.Path)));
-        var remainingFiles = consumedFiles.Select(file => file.Without(root => IsTemplate(file) || IsConsumed(file, root)));
+        var remainingFiles = consumedFiles.Select(file =>
+            file.IsKustomization ? RemoveCharts(file) : file.Without(root => IsTemplate(file) || IsConsumed(file, root))
+        );
         return version with { Files = version.Files.SetItems(remainingFiles.ToDictionary(file => file.Path)) };
     }
+
+    /// <summary>The remaining fields keep their line numbers.</summary>
+    private static CheckoutFile RemoveCharts(CheckoutFile file) =>
+        new(file.Path, ChartsRegex().Replace(file.Text, charts => new('\n', charts.ValueSpan.Count('\n')))) { IsInScope = file.IsInScope };
 
     private bool IsTemplate(CheckoutFile file) =>
         file.Path.Split("templates/") is [var chart, _, ..] && releases.Any(release => release.Reads($"{chart}Chart.yaml"));
@@ -20,7 +26,7 @@ internal sealed class ReleaseInputs(IReadOnlyList<ReleaseChange> releases)
     private bool IsConsumed(CheckoutFile file, YamlNode? root) =>
         root.FindText("kind") switch
         {
-            _ when root.FindField("sops") is not null || file.IsKustomization => false,
+            _ when root.FindField("sops") is not null => false,
             "HelmRelease" or "Application" => !IsUnrenderedRelease(file, root),
             "ConfigMap" or "Secret" => HoldsOnlyValues(file, root!),
             null => AlertingText.HoldsVariables(file) || !IsServerFile(root),
@@ -46,4 +52,7 @@ internal sealed class ReleaseInputs(IReadOnlyList<ReleaseChange> releases)
         ((string[])["groups", "rule_files", "scrape_configs"]).Any(key => root.FindField(key) is not null)
         || (root as YamlSequence)?.Items.Exists(job => job.FindField("job_name") is not null) == true
         || root.FindField("route").FindField("receiver") is not null;
+
+    [GeneratedRegex(@"^helm(?:Charts|Globals):.*(?:\n(?:(?:[ #]|- ).*|\r?$))*", RegexOptions.Multiline)]
+    private static partial Regex ChartsRegex();
 }

@@ -26,7 +26,12 @@ public sealed partial class RenderedReleases(
         };
 
         var ignoredPaths = checkout.GitChanges.Where(path => silenced.Exists(release => ignored.Contains(release) && release.Reads(path)));
-        var report = new CheckoutReport { HasAlertingFiles = allReleases.Count > 0, IgnoredPaths = [.. ignoredPaths] };
+        var report = new CheckoutReport
+        {
+            HasAlertingFiles = allReleases.Count > 0,
+            IgnoredPaths = [.. ignoredPaths],
+            Notes = [.. checkout.After.Assumptions.Union(checkout.Before.Assumptions)],
+        };
         foreach (var release in releases.Where(release => release.IsRendered()).OrderBy(release => release.IsOutsidePath))
         {
             (checkout, var releaseReport) = AddRelease(checkout, release);
@@ -139,7 +144,7 @@ public sealed partial class RenderedReleases(
     private Output ReadOutput(ReleaseChange release, ChartRendering rendering, ChartRendering otherRendering)
     {
         var location = release.Location;
-        var origin = new ManifestOrigin(location, new([])) { Environment = release.Environment };
+        var origin = new ManifestOrigin(location, new(release.Inputs)) { Environment = release.Environment };
         var otherObjectsByKey = otherRendering.Objects.ToLookup(item => item.Key);
         var output = new Output([], [], []);
         foreach (var item in rendering.Objects.DistinctBy(item => (item.Key, item.Root)))

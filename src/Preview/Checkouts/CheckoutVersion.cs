@@ -26,6 +26,9 @@ public sealed record CheckoutVersion(DesiredState Manifests, ImmutableSortedDict
     /// <summary>The Flux Kustomizations and Argo CD Applications that read another repository.</summary>
     public ImmutableArray<SourceLocation> ForeignSources { get; init; } = [];
 
+    /// <summary>A sentence without a period for each file that is read without its source.</summary>
+    public ImmutableArray<string> Assumptions { get; init; } = [];
+
     /// <summary>The reason why no manifest could be rendered, or null.</summary>
     public required Finding? BuildError { get; init; }
 
