@@ -41,9 +41,6 @@ internal static class Modules
         IgnoreList ignored
     ) => new RenderedReleases(AllKinds, releases, ignored).AddTo(checkout);
 
-    public static CheckoutReport ReportUnreadChanges(CheckoutComparison checkout, CheckoutReport readerReport, IgnoreList ignored) =>
-        new UnreadChanges(checkout, readerReport).CreateReport(ignored);
-
     public static ImmutableArray<ManifestKind> ListKinds(ImmutableArray<IDomainModule> modules) =>
         [.. modules.SelectMany(module => module.Kinds)];
 

@@ -18,5 +18,9 @@ public interface ICheckoutReader<TChange> : IDisposable
 public interface ICheckoutRuleReader : ICheckoutReader<RuleChange>
 {
     /// <summary>Omits the monitors and routes of environments that the server does not belong to. It must precede all reads.</summary>
-    Task<CheckoutComparison> SelectEnvironmentAsync(CheckoutComparison checkout, ParseResult parsed, CancellationToken cancellationToken);
+    Task<(CheckoutComparison Checkout, CheckoutReport Report)> SelectEnvironmentAsync(
+        CheckoutComparison checkout,
+        ParseResult parsed,
+        CancellationToken cancellationToken
+    );
 }

@@ -80,13 +80,14 @@ internal static class PreviewCommand
                 ? CompareFolders(basePath, parsed.GetRequiredValue(path), ignored)
                 : await CompareWithBaseAsync(parsed, cancellationToken);
             checkout = checkout with { RequestTimeout = limits.QueryTimeout, IsOffline = parsed.GetValue(validateOnly) };
-            checkout = await ruleReader.SelectEnvironmentAsync(checkout, parsed, cancellationToken);
+            (checkout, var environmentReport) = await ruleReader.SelectEnvironmentAsync(checkout, parsed, cancellationToken);
             var (routes, routeReport) = await routeReader.ReadAsync(checkout, parsed, cancellationToken);
             checkout = checkout with { ChangesRoutes = routeReport.ChangesRoutes };
             var (rules, ruleReport) = await ruleReader.ReadAsync(checkout, parsed, cancellationToken);
-            var readerReport = releaseReport.Combine(ruleReport).Combine(routeReport);
-            var report = readerReport.Combine(Modules.ReportUnreadChanges(checkout, readerReport, ignored));
-            report.NotPreviewed.RemoveWhere(entry => ignored.Contains(entry.Path));
+            var report = new UnreadChanges(
+                checkout,
+                CheckoutReport.Sum(releaseReport, environmentReport, ruleReport, routeReport)
+            ).Complete(ignored);
             var preview = report.HasErrors ? AlertPreview.Empty : await ReplayAsync(report, rules, routes, limits, cancellationToken);
             var summary = new PreviewSummarizer(checkout, report, preview).Summarize(rules, readPolicy(parsed));
             var result = new PreviewResult(checkout, report, preview, summary, parsed.GetValue(fileUrl));
@@ -101,7 +102,9 @@ internal static class PreviewCommand
     {
         var (release, errors) = RenderedFolders.Read(baseFolder, folder);
         var emptyCheckout = new CheckoutComparison(CheckoutVersion.Empty, CheckoutVersion.Empty, ImmutableHashSet<string>.Empty);
-        return release is not null ? Modules.AddReleases(emptyCheckout, [release], ignored) : (emptyCheckout, new() { Findings = errors });
+        return release is not null
+            ? Modules.AddReleases(emptyCheckout, [release], ignored)
+            : (emptyCheckout, new() { Findings = [.. errors] });
     }
 
     private static Func<ParseResult, IgnoreList> AddIgnoreOptions(Command command)

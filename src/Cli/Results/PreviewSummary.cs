@@ -29,7 +29,7 @@ internal sealed class PreviewSummarizer(CheckoutComparison checkout, CheckoutRep
 
         if (checkout.IsOffline && report.MissingTools.Count > 0)
         {
-            return new(Verdict.Unknown, $"The validation is incomplete: {report.MissingTools.First()}.");
+            return new(Verdict.Unknown, $"The validation is incomplete: {report.MissingTools[0]}.");
         }
 
         // An outage of a server does not concern a change that needs no query.
@@ -61,7 +61,7 @@ internal sealed class PreviewSummarizer(CheckoutComparison checkout, CheckoutRep
             changes.Insert(0, failure.Text);
         }
 
-        var isImplausible = changes is [NotPreviewedText] && report.NotPreviewed.IsSubsetOf(report.Implausible);
+        var isImplausible = changes is [NotPreviewedText] && report.Implausible.IsSupersetOf(report.NotPreviewed);
         return new(verdict, string.Join(' ', changes.Concat(violations))) { IsQuiet = verdict == Verdict.Changes && isImplausible };
     }
 

@@ -31,9 +31,8 @@ public static class EnvironmentVariants
     /// </summary>
     /// <param name="serverLabels">The values of the server's external labels, which often include the name of its environment.</param>
     /// <param name="otherEnvironments">The environments that are known to have another server.</param>
-    public static CheckoutComparison Separate(
+    public static (CheckoutComparison Checkout, CheckoutReport Report) Separate(
         CheckoutComparison checkout,
-        CheckoutReport report,
         HashSet<string> serverLabels,
         IEnumerable<string> otherEnvironments
     )
@@ -43,16 +42,23 @@ public static class EnvironmentVariants
         bool IsNamedByServer(ClusterManifest resource) => serverLabels.Overlaps(GetName(resource).Split('/', ',', ' '));
         var rivals = before.Concat(after).Where(copies => copies.Any(IsNamedByServer)).SelectMany(copies => copies);
         var foreignNames = rivals.Where(resource => !IsNamedByServer(resource)).Select(GetName).Concat(otherEnvironments).ToHashSet();
-        var variants = new List<Variant>();
+        var (variants, reports) = (new List<Variant>(), new List<CheckoutReport>());
         foreach (var key in before.Concat(after).Select(resources => resources.Key).Distinct())
         {
             var changes = EnvironmentChange.List([.. before[key]], [.. after[key]], GetName, JoinFields, checkout.After.LacksEnvironment);
             var group = changes.ConvertAll(change => new Variant(change));
-            variants.AddRange(
-                key.Domain == "prometheusrule"
-                    ? group.Select(variant => group.Count > 1 ? variant.AddEnvironmentToName() : variant)
-                    : SelectForServer(key, group, foreignNames, report)
-            );
+            if (key.Domain == "prometheusrule")
+            {
+                variants.AddRange(group.Select(variant => group.Count > 1 ? variant.AddEnvironmentToName() : variant));
+                continue;
+            }
+
+            var candidates = group
+                .Where(variant => !foreignNames.IsSupersetOf(variant.Names))
+                .OrderBy(variant => !variant.IsChanged)
+                .ToList();
+            variants.AddRange(candidates.Take(1));
+            reports.Add(ReportOtherVariants(key, group, candidates));
         }
 
         CheckoutVersion Replace(CheckoutVersion version, Func<Variant, ClusterManifest?> select) =>
@@ -60,43 +66,34 @@ public static class EnvironmentVariants
             {
                 Manifests = version.Manifests with { Resources = [.. variants.Select(select).OfType<ClusterManifest>()] },
             };
-        return checkout with
+        checkout = checkout with
         {
             Before = Replace(checkout.Before, item => item.Before),
             After = Replace(checkout.After, item => item.After),
         };
+        return (checkout, CheckoutReport.Sum(reports));
     }
 
     private static string GetName(ManifestOrigin? origin, string path) => origin?.Environment ?? Path.GetDirectoryName(path)!;
 
-    /// <returns>At most one variant. A changed variant is preferred.</returns>
-    private static List<Variant> SelectForServer(
-        ClusterKey key,
-        List<Variant> variants,
-        HashSet<string> foreignNames,
-        CheckoutReport report
-    )
-    {
-        var candidates = variants
-            .Where(variant => !foreignNames.IsSupersetOf(variant.Names))
-            .OrderBy(variant => !variant.IsChanged)
-            .ToList();
-        if (candidates is [{ IsChanged: true } assumed, _, ..])
+    /// <param name="candidates">The variants that may belong to the server. Only the first one is compared.</param>
+    private static CheckoutReport ReportOtherVariants(ClusterKey key, List<Variant> variants, List<Variant> candidates) =>
+        new()
         {
-            report.AssumedEnvironments.Add(assumed.Environment);
-        }
-
-        foreach (var skipped in variants.Except(candidates.Take(1)).Where(variant => variant.IsChanged))
-        {
-            var cause = candidates.Contains(skipped)
-                ? $"differently in {skipped.Environment}"
-                : $"in {skipped.Environment}, which is not the environment of the server";
-            var reason = $"{key} changes {cause}. Preview that folder with its own server";
-            report.NotPreviewed.Add(((skipped.After ?? skipped.Before)!.Location.Path, reason));
-        }
-
-        return [.. candidates.Take(1)];
-    }
+            AssumedEnvironments = candidates is [{ IsChanged: true } assumed, _, ..] ? [assumed.Environment] : [],
+            NotPreviewed =
+            [
+                .. from skipped in variants.Except(candidates.Take(1))
+                where skipped.IsChanged
+                let cause = candidates.Contains(skipped)
+                    ? $"differently in {skipped.Environment}"
+                    : $"in {skipped.Environment}, which is not the environment of the server"
+                select (
+                    (skipped.After ?? skipped.Before)!.Location.Path,
+                    $"{key} changes {cause}. Preview that folder with its own server"
+                ),
+            ],
+        };
 
     private static string JoinFields(ClusterManifest? manifest) =>
         manifest is null ? "" : string.Join('\n', manifest.DesiredFields.Concat(ManifestChanges.ListSelectableLabels(manifest)));

@@ -5,34 +5,29 @@ using GitOpsOperator.Specs.Findings;
 namespace GitOpsOperator.Monitoring.Preview;
 
 /// <summary>Accounts for the rendered manifests of a kind whose specs a reader compares.</summary>
-public sealed class ManifestChanges(CheckoutComparison checkout, CheckoutReport report, ManifestKind kind)
+public sealed class ManifestChanges(CheckoutComparison checkout, ManifestKind kind)
 {
     /// <summary>These labels change with each release, so no selector can rely on them.</summary>
     private static readonly string[] VersionLabels = ["app.kubernetes.io/version", "helm.sh/chart", "chart"];
 
     /// <param name="knowsSelectors">True if the reader applies the server's selectors to the labels of the manifests.</param>
-    public void AddToReport(bool knowsSelectors)
-    {
-        foreach (var version in checkout.Versions)
+    public CheckoutReport CreateReport(bool knowsSelectors) =>
+        new()
         {
-            RecordComparedAlertingFiles(version);
-        }
-
-        var causedFindings = checkout.After.Manifests.Findings.Where(IsRelevantFinding).Where(IsCausedByChange);
-        report.Findings.AddRange(causedFindings.Distinct());
-        report.HasAlertingFiles |= checkout.After.BuildError is not null;
-        ReportSelectionChanges(knowsSelectors);
-    }
+            HasAlertingFiles = checkout.Versions.SelectMany(ListManifests).Any() || checkout.After.BuildError is not null,
+            Findings = [.. checkout.After.Manifests.Findings.Where(IsRelevantFinding).Where(IsCausedByChange)],
+            NotPreviewed = [.. ListSelectionChanges(knowsSelectors)],
+            ComparedKinds =
+            [
+                .. from version in checkout.Versions
+                from path in ListManifests(version).SelectMany(ListFiles)
+                where version.Files.ContainsKey(path)
+                select (version.Files[path], kind.Name),
+            ],
+        };
 
     public static IEnumerable<string> ListFiles(ClusterManifest manifest) =>
         (manifest.Origin?.Inputs.Paths ?? []).Add(manifest.Location.Path);
-
-    private void RecordComparedAlertingFiles(CheckoutVersion version)
-    {
-        var paths = ListManifests(version).SelectMany(ListFiles);
-        report.HasAlertingFiles |= ListManifests(version).Any();
-        report.ComparedKinds.UnionWith(paths.Where(version.Files.ContainsKey).Select(path => (version.Files[path], kind.Name)));
-    }
 
     private bool IsRelevantFinding(Finding finding)
     {
@@ -54,38 +49,25 @@ public sealed class ManifestChanges(CheckoutComparison checkout, CheckoutReport 
     }
 
     /// <summary>An old error matters if the manifest has changed, which a patch or a variable can also cause.</summary>
-    private bool IsCausedByChange(Finding finding)
-    {
-        var existedBefore = checkout.Before.Manifests.Findings.Any(oldFinding => IsSameProblem(oldFinding, finding));
-        if (!existedBefore)
-        {
-            return true;
-        }
-
-        return !ListRelatedFileTexts(checkout.Before, finding).SequenceEqual(ListRelatedFileTexts(checkout.After, finding));
-    }
+    private bool IsCausedByChange(Finding finding) =>
+        !checkout.Before.Manifests.Findings.Any(oldFinding => IsSameProblem(oldFinding, finding))
+        || !ListRelatedFileTexts(checkout.Before, finding).SequenceEqual(ListRelatedFileTexts(checkout.After, finding));
 
     private static bool IsSameProblem(Finding first, Finding second) =>
         first.Location.Path == second.Location.Path && first.Rule == second.Rule && first.Subject == second.Subject;
 
-    private IEnumerable<string> ListRelatedFileTexts(CheckoutVersion version, Finding finding)
-    {
-        foreach (var file in version.Rendered)
-        {
-            var fileText = Encoding.UTF8.GetString(file.Content.Span);
-            if (file.Path == finding.Location.Path || MayDefineSubject(fileText, finding.Subject))
-            {
-                yield return fileText;
-            }
-        }
-    }
+    private IEnumerable<string> ListRelatedFileTexts(CheckoutVersion version, Finding finding) =>
+        from file in version.Rendered
+        let text = Encoding.UTF8.GetString(file.Content.Span)
+        where file.Path == finding.Location.Path || MayDefineSubject(text, finding.Subject)
+        select text;
 
     private bool MayDefineSubject(string text, ClusterKey? subject) =>
         subject is { } key
         && text.Contains(kind.Name, StringComparison.Ordinal)
         && text.Contains($"name: {key.Name}\n", StringComparison.Ordinal);
 
-    private void ReportSelectionChanges(bool knowsSelectors)
+    private IEnumerable<(string Path, string Reason)> ListSelectionChanges(bool knowsSelectors)
     {
         var oldManifests = ListManifests(checkout.Before).ToLookup(manifest => manifest.Key);
         var newManifests = ListManifests(checkout.After).ToList();
@@ -97,8 +79,10 @@ public sealed class ManifestChanges(CheckoutComparison checkout, CheckoutReport 
             var isChecked = knowsSelectors && predecessor?.Key == manifest.Key;
             if (predecessor is not null && !isChecked && !HaveSameNamespaceAndLabels(predecessor, manifest))
             {
-                var reason = $"the labels or the namespace of {manifest.Key} change. Check that the server selects it";
-                report.NotPreviewed.Add((manifest.Location.Path, reason));
+                yield return (
+                    manifest.Location.Path,
+                    $"the labels or the namespace of {manifest.Key} change. Check that the server selects it"
+                );
             }
         }
     }

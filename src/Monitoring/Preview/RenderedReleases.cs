@@ -35,10 +35,10 @@ public sealed partial class RenderedReleases(
         foreach (var release in releases.Where(release => release.IsRendered()).OrderBy(release => release.IsOutsidePath))
         {
             (checkout, var releaseReport) = AddRelease(checkout, release);
-            report = report.Combine(releaseReport);
+            report = CheckoutReport.Sum(report, releaseReport);
         }
 
-        return (checkout, ReportRenderFailures(checkout).Aggregate(report, (all, failure) => all.Combine(failure)));
+        return (checkout, CheckoutReport.Sum(ReportRenderFailures(checkout).Prepend(report)));
     }
 
     /// <summary>Returns true if a reviewer gains nothing from learning that the release was not rendered.</summary>
@@ -78,7 +78,14 @@ public sealed partial class RenderedReleases(
             .Select(error => $"cannot compare {error.Field}: {error.Message}");
         var gaps = ListGaps(checkout, release).Select(gap => $"{release.Source} {gap}");
         var report = ReportNotPreviewed(checkout, reported, [.. errors.Take(1), .. gaps]);
-        return (extended, report.Combine(new() { HasUnreadRules = release.HasGuessedValues, Findings = [.. newOutput.Errors] }));
+        return (
+            extended,
+            report with
+            {
+                HasUnreadRules = report.HasUnreadRules || release.HasGuessedValues,
+                Findings = [.. newOutput.Errors],
+            }
+        );
     }
 
     /// <summary>Lists the changes of a rendered release that its output does not show.</summary>
@@ -114,7 +121,10 @@ public sealed partial class RenderedReleases(
         let urls = string.Join(", ", alike.Select(release => UrlRegex().Match(DescribeFailure(release)).Value).Distinct())
         let failure = UrlRegex().Replace(DescribeFailure(alike.First()), _ => urls, count: 1)
         let report = ReportNotPreviewed(checkout, alike, [$"cannot render {names}{failure}"])
-        select report.Combine(new() { Implausible = alike.Key.IsQuiet ? report.NotPreviewed : [] });
+        select report with
+        {
+            Implausible = alike.Key.IsQuiet ? [.. report.NotPreviewed] : [],
+        };
 
     private static bool IsImplausible(CheckoutComparison checkout, ReleaseChange release) =>
         release is { IsUnreadApplication: true, HidesReleases: false } and not { IsEnabled: true, IsFixable: true }

@@ -11,7 +11,14 @@ public sealed class UnreadChanges(CheckoutComparison checkout, CheckoutReport re
 
     private readonly RelevanceGuess _guess = new(checkout, readerReport);
 
-    public CheckoutReport CreateReport(IgnoreList ignored)
+    /// <summary>Returns the readers' report with the unread changes, but without those that the user ignores.</summary>
+    public CheckoutReport Complete(IgnoreList ignored)
+    {
+        var report = CheckoutReport.Sum(readerReport, CreateReport(ignored));
+        return report with { NotPreviewed = report.NotPreviewed.RemoveAll(change => ignored.Contains(change.Path)) };
+    }
+
+    private CheckoutReport CreateReport(IgnoreList ignored)
     {
         var paths = checkout.ChangedPaths.Where(path => !AlertingText.IsNeverDeployed(path) && !ignored.Contains(path));
         var changes = paths.Select(FindUnreadChange).OfType<UnreadChange>().ToList();

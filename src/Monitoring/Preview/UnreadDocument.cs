@@ -59,7 +59,7 @@ internal sealed partial record UnreadDocument(CheckoutFile File, YamlNode? Root,
         var patchedField = Has(node, "op") ? node.FindText("path")?.Trim('/').Replace('/', '.') : null;
         var kind = node.FindText("kind") ?? node.FindField("target").FindText("kind") ?? "";
         var patchesComparedKind = patchedField is not null && ComparedFieldRegex().IsMatch(patchedField) && Report.HasComparedKinds(File);
-        if (Report.ComparedNodes.Contains((File, node)) || Report.ComparedKinds.Contains((File, kind)) || patchesComparedKind)
+        if (Report.ComparedNodes.Contains(node) || Report.ComparedKinds.Contains((File, kind)) || patchesComparedKind)
         {
             return node is YamlScalar ? [] : [new(path, "", IsAlerting: false, IsCompared: true)];
         }

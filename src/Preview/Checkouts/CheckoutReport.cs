@@ -2,85 +2,100 @@ using GitOpsOperator.Specs.Yaml;
 
 namespace GitOpsOperator.Preview.Checkouts;
 
-/// <summary>What a reader has found and compared in a checkout. Only the reader that creates a report modifies it.</summary>
-public sealed class CheckoutReport
+/// <summary>What a reader has found and compared in a change. Each reader returns its own report, and its caller adds them up.</summary>
+public sealed record CheckoutReport
 {
+    public static readonly CheckoutReport Empty = new();
+
     /// <summary>True if any routing configuration differs, even if its effect is unknown.</summary>
-    public bool ChangesRoutes { get; set; }
+    public bool ChangesRoutes { get; init; }
 
     /// <summary>True if changed scrape jobs or server settings were followed to the alerts.</summary>
-    public bool ChangesJobs { get; set; }
+    public bool ChangesJobs { get; init; }
 
     /// <summary>True if a rule that cannot be replayed, or one of its variables, has changed.</summary>
-    public bool HasUnreadRules { get; set; }
+    public bool HasUnreadRules { get; init; }
 
     /// <summary>True if the change can affect alerts that the server does not list.</summary>
-    public bool HasUnlistedRules { get; set; }
+    public bool HasUnlistedRules { get; init; }
 
     /// <summary>The environments whose own changes were applied to the server, although it may belong to another one.</summary>
-    public HashSet<string> AssumedEnvironments { get; init; } = [];
+    public ImmutableList<string> AssumedEnvironments { get; init; } = [];
 
     /// <summary>False if neither version has anything to do with alerting, which suggests a wrong path.</summary>
-    public bool HasAlertingFiles { get; set; }
+    public bool HasAlertingFiles { get; init; }
 
-    public List<Finding> Findings { get; init; } = [];
+    public ImmutableList<Finding> Findings { get; init; } = [];
 
     public bool HasErrors => Findings.Exists(finding => finding.Severity == FindingSeverity.Error);
 
     /// <inheritdoc cref="AlertPreview.Notes"/>
-    public List<string> Notes { get; init; } = [];
+    public ImmutableList<string> Notes { get; init; } = [];
 
     /// <summary>The reasons why a server cannot be queried.</summary>
-    public List<string> ServerErrors { get; init; } = [];
+    public ImmutableList<string> ServerErrors { get; init; } = [];
 
     /// <summary>The notes about programs that a changed file needs for its validation, but that are not installed.</summary>
-    public HashSet<string> MissingTools { get; init; } = [];
+    public ImmutableList<string> MissingTools { get; init; } = [];
 
     /// <summary>Each reason is a sentence without a period. It must not quote a value, which could be a credential.</summary>
-    public HashSet<(string Path, string Reason)> NotPreviewed { get; init; } = [];
+    public ImmutableList<(string Path, string Reason)> NotPreviewed { get; init; } = [];
 
     /// <summary>The items of <see cref="NotPreviewed"/> that do not mention monitoring, and so cause no comment.</summary>
-    public HashSet<(string Path, string Reason)> Implausible { get; init; } = [];
+    public ImmutableHashSet<(string Path, string Reason)> Implausible { get; init; } = [];
 
     /// <summary>The changed files that the user does not want reported.</summary>
-    public HashSet<string> IgnoredPaths { get; init; } = [];
+    public ImmutableHashSet<string> IgnoredPaths { get; init; } = [];
 
-    /// <summary>The compared values, so that no other change goes unnoticed. Those of an embedded file belong to the outer file.</summary>
-    public HashSet<(CheckoutFile File, YamlNode Node)> ComparedNodes { get; init; } = [];
+    /// <summary>The compared values, so that no other change goes unnoticed.</summary>
+    public ImmutableHashSet<YamlNode> ComparedNodes { get; private init; } = [];
 
     /// <summary>The compared files that are not YAML.</summary>
-    public HashSet<CheckoutFile> ComparedFiles { get; init; } = [];
+    public ImmutableHashSet<CheckoutFile> ComparedFiles { get; init; } = [];
 
     /// <summary>The kinds of the compared manifests that each file defines or patches.</summary>
-    public HashSet<(CheckoutFile File, string Kind)> ComparedKinds { get; init; } = [];
+    public ImmutableHashSet<(CheckoutFile File, string Kind)> ComparedKinds { get; init; } = [];
 
     /// <summary>Why rules or routes in a file were skipped, as a clause.</summary>
-    public Dictionary<CheckoutFile, string> SkipReasons { get; init; } = [];
+    public ImmutableDictionary<CheckoutFile, string> SkipReasons { get; init; } = [];
 
-    public bool HasComparedNodes(CheckoutFile file) => ComparedFiles.Contains(file) || ComparedNodes.Any(compared => compared.File == file);
+    private ImmutableHashSet<CheckoutFile> PartlyComparedFiles { get; init; } = [];
+
+    public bool HasComparedNodes(CheckoutFile file) => ComparedFiles.Contains(file) || PartlyComparedFiles.Contains(file);
 
     public bool HasComparedKinds(CheckoutFile file) => ComparedKinds.Any(compared => compared.File == file);
 
-    /// <summary>Returns a new report. A finding of both reports, such as a build error, is not repeated.</summary>
-    public CheckoutReport Combine(CheckoutReport other) =>
-        new()
+    public static CheckoutReport Skip(string path, string reason) => new() { NotPreviewed = [(path, reason)] };
+
+    /// <param name="file">The outer file, if the nodes are in an embedded one.</param>
+    public static CheckoutReport Compare(CheckoutFile file, params IEnumerable<YamlNode?> nodes) =>
+        nodes.OfType<YamlNode>().ToList() is [_, ..] values ? new() { ComparedNodes = [.. values], PartlyComparedFiles = [file] } : Empty;
+
+    /// <summary>An item of several reports, such as a build error, is not repeated.</summary>
+    public static CheckoutReport Sum(params IEnumerable<CheckoutReport> reports)
+    {
+        var all = reports.ToList();
+        IEnumerable<T> Join<T>(Func<CheckoutReport, IEnumerable<T>> select) => all.SelectMany(select).Distinct();
+        return new()
         {
-            ChangesRoutes = ChangesRoutes || other.ChangesRoutes,
-            ChangesJobs = ChangesJobs || other.ChangesJobs,
-            HasUnreadRules = HasUnreadRules || other.HasUnreadRules,
-            HasUnlistedRules = HasUnlistedRules || other.HasUnlistedRules,
-            AssumedEnvironments = [.. AssumedEnvironments, .. other.AssumedEnvironments],
-            HasAlertingFiles = HasAlertingFiles || other.HasAlertingFiles,
-            Findings = [.. Findings, .. other.Findings.Where(finding => !Findings.Contains(finding))],
-            Notes = [.. Notes, .. other.Notes],
-            ServerErrors = [.. ServerErrors, .. other.ServerErrors],
-            MissingTools = [.. MissingTools, .. other.MissingTools],
-            NotPreviewed = [.. NotPreviewed, .. other.NotPreviewed],
-            Implausible = [.. Implausible, .. other.Implausible],
-            IgnoredPaths = [.. IgnoredPaths, .. other.IgnoredPaths],
-            ComparedNodes = [.. ComparedNodes, .. other.ComparedNodes],
-            ComparedFiles = [.. ComparedFiles, .. other.ComparedFiles],
-            ComparedKinds = [.. ComparedKinds, .. other.ComparedKinds],
-            SkipReasons = SkipReasons.UnionBy(other.SkipReasons, skipped => skipped.Key).ToDictionary(),
+            ChangesRoutes = all.Exists(report => report.ChangesRoutes),
+            ChangesJobs = all.Exists(report => report.ChangesJobs),
+            HasUnreadRules = all.Exists(report => report.HasUnreadRules),
+            HasUnlistedRules = all.Exists(report => report.HasUnlistedRules),
+            HasAlertingFiles = all.Exists(report => report.HasAlertingFiles),
+            AssumedEnvironments = [.. Join(report => report.AssumedEnvironments)],
+            Findings = [.. Join(report => report.Findings)],
+            Notes = [.. Join(report => report.Notes)],
+            ServerErrors = [.. Join(report => report.ServerErrors)],
+            MissingTools = [.. Join(report => report.MissingTools)],
+            NotPreviewed = [.. Join(report => report.NotPreviewed)],
+            Implausible = [.. Join(report => report.Implausible)],
+            IgnoredPaths = [.. Join(report => report.IgnoredPaths)],
+            ComparedNodes = [.. Join(report => report.ComparedNodes)],
+            ComparedFiles = [.. Join(report => report.ComparedFiles)],
+            PartlyComparedFiles = [.. Join(report => report.PartlyComparedFiles)],
+            ComparedKinds = [.. Join(report => report.ComparedKinds)],
+            SkipReasons = Join(report => report.SkipReasons).DistinctBy(skipped => skipped.Key).ToImmutableDictionary(),
         };
+    }
 }

@@ -29,24 +29,29 @@ internal sealed class CheckoutRoutes(string imageFolder) : ICheckoutReader<Route
         CancellationToken cancellationToken
     )
     {
-        var report = new CheckoutReport();
-        new ManifestChanges(checkout, report, AlertmanagerConfigKind.All[0]).AddToReport(
-            RouteMerger.FindServer(checkout.After) is not null
-        );
         var amtoolPath = ConfigurationTool.FindProgram("amtool", parsed.GetValue(_amtoolOption), imageFolder);
-        var comparison = new RoutingComparison(checkout, report);
-        var validation = new RoutingValidation(checkout, report, amtoolPath);
-        await comparison.ReportAndValidateChangesAsync(validation, cancellationToken);
-        var templates = new CheckoutTemplates(checkout, report, amtoolPath);
-        templates.ReportAsNotPreviewed(comparison.TemplatePatterns);
+        var comparison = new RoutingComparison(checkout);
+        var validation = new RoutingValidation(checkout, amtoolPath);
+        var templates = new CheckoutTemplates(checkout, amtoolPath);
+        List<CheckoutReport> reports =
+        [
+            new ManifestChanges(checkout, AlertmanagerConfigKind.All[0]).CreateReport(RouteMerger.FindServer(checkout.After) is not null),
+            await comparison.ValidateAsync(validation, cancellationToken),
+        ];
         foreach (var file in templates.ListChangedFiles(comparison.TemplatePatterns))
         {
-            await validation.ValidateTemplateAsync(file, cancellationToken);
+            reports.Add(await validation.ValidateTemplateAsync(file, cancellationToken));
+        }
+
+        (RouteChange, CheckoutReport) ReportUnknownRoutes(string cause, ImmutableList<string> errors)
+        {
+            var report = CheckoutReport.Sum([.. reports, templates.CreateReport(comparison.TemplatePatterns, renderedFiles: [])]);
+            return (new(null, null, $"receivers are unknown, because {cause}"), report with { ServerErrors = errors });
         }
 
         if (checkout.IsOffline)
         {
-            return (CreateUnknownRoutes("receivers are unknown, because --validate-only is set"), report);
+            return ReportUnknownRoutes("--validate-only is set", errors: []);
         }
 
         _server = _serverOptions.CreateServerIfConfigured(parsed);
@@ -57,17 +62,17 @@ internal sealed class CheckoutRoutes(string imageFolder) : ICheckoutReader<Route
         }
         catch (QueryException error)
         {
-            report.ServerErrors.Add(error.Message);
-            return (CreateUnknownRoutes($"receivers are unknown, because {error.Message}"), report);
+            return ReportUnknownRoutes(error.Message, [error.Message]);
         }
 
-        var (baseRootBefore, baseRootAfter) = comparison.SelectBaseRoutesAndAddNotes(liveRoot);
-        var merger = new RouteMerger(checkout, report, liveRoot);
-        var (rendererBefore, rendererAfter) = templates.CreateRenderersAndMarkCompared(baseRootBefore, baseRootAfter);
-        var routesBefore = RoutingTree.Create(merger.Merge(baseRootBefore, isAfterChange: false), rendererBefore);
-        var routesAfter = RoutingTree.Create(merger.Merge(baseRootAfter, isAfterChange: true), rendererAfter);
-        report.ChangesRoutes |= routesBefore?.Digest != routesAfter?.Digest;
-        return (new(routesBefore, routesAfter, "receivers are unknown without the routes. Set --alertmanager-url"), report);
+        var roots = comparison.SelectBaseRoutes(liveRoot);
+        var merger = new RouteMerger(checkout, liveRoot);
+        var renderers = templates.CreateRenderers(roots.Before, roots.After);
+        var before = RoutingTree.Create(merger.Merge(roots.Before, isAfterChange: false), renderers.Before);
+        var after = RoutingTree.Create(merger.Merge(roots.After, isAfterChange: true), renderers.After);
+        reports.AddRange(templates.CreateReport(comparison.TemplatePatterns, renderers.Files), roots.Report);
+        reports.Add(new() { Notes = merger.Notes, ChangesRoutes = before?.Digest != after?.Digest });
+        return (new(before, after, "receivers are unknown without the routes. Set --alertmanager-url"), CheckoutReport.Sum(reports));
     }
 
     private static async Task<RouteNode> QueryRootRouteAsync(RemoteServer server, TimeSpan timeout, CancellationToken cancellationToken)
@@ -75,8 +80,6 @@ internal sealed class CheckoutRoutes(string imageFolder) : ICheckoutReader<Route
         var roots = await server.QueryAsync("api/v2/status", ParseRootRouteFromStatus, timeout, cancellationToken);
         return roots[0];
     }
-
-    private static RouteChange CreateUnknownRoutes(string reason) => new(null, null, reason);
 
     public void Dispose() => _server?.Dispose();
 

@@ -6,33 +6,35 @@ namespace GitOpsOperator.Domains.Alertmanager.Preview;
 
 /// <summary>Finds the template files of a checkout. Their folders differ from those on the server, so only their names count.</summary>
 /// <param name="amtoolPath">Null if the program is not installed.</param>
-internal sealed class CheckoutTemplates(CheckoutComparison checkout, CheckoutReport report, string? amtoolPath)
+internal sealed class CheckoutTemplates(CheckoutComparison checkout, string? amtoolPath)
 {
     private const string Reason = "a notification template changes. Test it with amtool template render";
 
-    /// <summary>Reports each changed template file, until a renderer takes it over.</summary>
-    public void ReportAsNotPreviewed(IEnumerable<string> patterns)
+    /// <summary>Reports each changed template file that no renderer uses.</summary>
+    public CheckoutReport CreateReport(IEnumerable<string> patterns, List<CheckoutFile> renderedFiles)
     {
-        var files = checkout.Versions.SelectMany(version => ListFiles(version, patterns));
-        report.NotPreviewed.UnionWith(files.Where(file => checkout.IsChanged(file.Path)).Select(file => (file.Path, Reason)));
+        var paths = checkout
+            .Versions.SelectMany(version => ListFiles(version, patterns))
+            .Select(file => file.Path)
+            .Where(checkout.IsChanged);
+        var unusedPaths = paths.Except(renderedFiles.Select(file => file.Path));
+        return new() { ComparedFiles = [.. renderedFiles], NotPreviewed = [.. unusedPaths.Select(path => (path, Reason))] };
     }
 
     public IEnumerable<CheckoutFile> ListChangedFiles(IEnumerable<string> patterns) =>
         ListFiles(checkout.After, patterns).Where(file => checkout.IsChanged(file.Path));
 
     /// <param name="rootBefore">The root of the base configuration, or null if it is unknown.</param>
-    public (TemplateRenderer Before, TemplateRenderer After) CreateRenderersAndMarkCompared(RouteNode? rootBefore, RouteNode? rootAfter)
+    public (TemplateRenderer Before, TemplateRenderer After, List<CheckoutFile> Files) CreateRenderers(
+        RouteNode? rootBefore,
+        RouteNode? rootAfter
+    )
     {
         var oldFiles = ListFiles(checkout.Before, rootBefore?.TemplatePatterns ?? []);
         var newFiles = ListFiles(checkout.After, rootAfter?.TemplatePatterns ?? []);
-        if (!CanRender(oldFiles) || !CanRender(newFiles))
-        {
-            return (CreateRenderer([], root: null), CreateRenderer([], root: null));
-        }
-
-        report.ComparedFiles.UnionWith([.. oldFiles, .. newFiles]);
-        report.NotPreviewed.ExceptWith(report.ComparedFiles.Select(file => (file.Path, Reason)));
-        return (CreateRenderer(oldFiles, rootBefore), CreateRenderer(newFiles, rootAfter));
+        return CanRender(oldFiles) && CanRender(newFiles)
+            ? (CreateRenderer(oldFiles, rootBefore), CreateRenderer(newFiles, rootAfter), [.. oldFiles, .. newFiles])
+            : (CreateRenderer([], root: null), CreateRenderer([], root: null), []);
     }
 
     /// <summary>Files with the same name belong to different environments, and Helm or Jinja must expand some files first.</summary>

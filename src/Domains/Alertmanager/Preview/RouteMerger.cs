@@ -7,10 +7,13 @@ namespace GitOpsOperator.Domains.Alertmanager.Preview;
 /// Merges the AlertmanagerConfigs of a checkout into routes, without an Alertmanager manifest. The server's routes show which resources it
 /// has merged, because their receivers are named <c>NAMESPACE/NAME/RECEIVER</c>.
 /// </summary>
-internal sealed class RouteMerger(CheckoutComparison checkout, CheckoutReport report, RouteNode? liveRoot)
+internal sealed class RouteMerger(CheckoutComparison checkout, RouteNode? liveRoot)
 {
     private readonly Dictionary<string, RenderedConfig> _oldConfigs = RenderSelectedConfigs(checkout.Before);
     private readonly Dictionary<string, RenderedConfig> _newConfigs = RenderSelectedConfigs(checkout.After);
+
+    /// <summary>The assumptions of the merges so far.</summary>
+    public ImmutableList<string> Notes { get; private set; } = [];
 
     /// <summary>Returns the only Alertmanager of a version, or null.</summary>
     public static AlertmanagerManifest? FindServer(CheckoutVersion version) =>
@@ -71,7 +74,7 @@ internal sealed class RouteMerger(CheckoutComparison checkout, CheckoutReport re
         if (liveRoute is null)
         {
             var scope = isRestricted ? "the alerts of its namespace" : "all alerts";
-            report.Notes.Add($"the preview assumes that Alertmanager selects the AlertmanagerConfig {name} for {scope}");
+            Notes = Notes.Add($"the preview assumes that Alertmanager selects the AlertmanagerConfig {name} for {scope}");
         }
 
         LabelMatcher[] conditions = isRestricted ? [namespaceMatcher.Condition] : [];
@@ -92,7 +95,7 @@ internal sealed class RouteMerger(CheckoutComparison checkout, CheckoutReport re
 
     private RouteNode CreatePlaceholderRootAndAddNote()
     {
-        report.Notes.Add("the routes of the base configuration are unknown. Set --alertmanager-url");
+        Notes = Notes.Add("the routes of the base configuration are unknown. Set --alertmanager-url");
         return RouteNode.ReadRoot(ConfigParser.Parse(RouteExplainer.UnknownBase))!;
     }
 

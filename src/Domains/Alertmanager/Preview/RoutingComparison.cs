@@ -5,90 +5,74 @@ namespace GitOpsOperator.Domains.Alertmanager.Preview;
 /// <summary>Pairs each routing configuration of a checkout with its version at the base commit.</summary>
 internal sealed class RoutingComparison
 {
-    private readonly CheckoutComparison _checkout;
-    private readonly CheckoutReport _report;
+    private readonly bool _isOffline;
+    private readonly CheckoutReport _filesReport;
     private readonly List<SourcePair> _sourcePairs;
 
-    public RoutingComparison(CheckoutComparison checkout, CheckoutReport report)
+    public RoutingComparison(CheckoutComparison checkout)
     {
-        _checkout = checkout;
-        _report = report;
-        var oldSourcesById = RoutingFiles.ReadAll(checkout, checkout.Before, report);
-        var newSourcesById = RoutingFiles.ReadAll(checkout, checkout.After, report);
-        var allIds = oldSourcesById.Keys.Union(newSourcesById.Keys);
-        _sourcePairs = [.. allIds.Select(id => new SourcePair(oldSourcesById.GetValueOrDefault(id), newSourcesById.GetValueOrDefault(id)))];
+        var (before, after) = (RoutingFiles.ReadAll(checkout, checkout.Before), RoutingFiles.ReadAll(checkout, checkout.After));
+        var allIds = before.Sources.Keys.Union(after.Sources.Keys);
+        _sourcePairs = [.. allIds.Select(id => new SourcePair(before.Sources.GetValueOrDefault(id), after.Sources.GetValueOrDefault(id)))];
+        _filesReport = CheckoutReport.Sum(before.Report, after.Report);
+        _isOffline = checkout.IsOffline;
     }
 
     /// <summary>The entries of <c>templates</c> in all configurations of the checkout.</summary>
     public IEnumerable<string> TemplatePatterns =>
         _sourcePairs.SelectMany(pair => RouteTargets.ListTexts(pair.Latest.Settings, "templates"));
 
-    public async Task ReportAndValidateChangesAsync(RoutingValidation validation, CancellationToken cancellationToken)
-    {
-        ReportSettingChanges();
-        await ValidateEditedSourcesAsync(validation, cancellationToken);
-    }
-
-    private void ReportSettingChanges()
-    {
-        foreach (var pair in _sourcePairs.Where(pair => pair.IsChanged))
-        {
-            _report.ChangesRoutes = true;
-            var oldSettings = new NotificationSettings(pair.Before?.Settings ?? []);
-            var newSettings = new NotificationSettings(pair.After?.Settings ?? []);
-            var changes = new NotificationChanges(oldSettings, newSettings);
-
-            // With a server, the analysis shows which alerts lose a notification.
-            _report.Notes.AddRange(_checkout.IsOffline ? [] : changes.DescribeNotifications());
-            var unknownChanges = changes.DescribeOtherSections().Concat(_checkout.IsOffline ? changes.DescribeNotifications() : []);
-            _report.NotPreviewed.UnionWith(unknownChanges.Select(change => (pair.Latest.Location.Path, change)));
-        }
-    }
-
     /// <summary>Quotes alone can make a value invalid, so any edit is validated.</summary>
-    private async Task ValidateEditedSourcesAsync(RoutingValidation validation, CancellationToken cancellationToken)
+    public async Task<CheckoutReport> ValidateAsync(RoutingValidation validation, CancellationToken cancellationToken)
     {
-        foreach (var (oldSource, newSource) in _sourcePairs)
+        List<CheckoutReport> reports = [_filesReport, .. _sourcePairs.Where(pair => pair.IsChanged).Select(ReportSettingChanges)];
+        foreach (var pair in _sourcePairs.Where(pair => pair.After is not null && pair.After.Text != pair.Before?.Text))
         {
-            if (newSource is not null && newSource.Text != oldSource?.Text)
-            {
-                await validation.ValidateAsync(newSource, oldSource, cancellationToken);
-            }
+            reports.Add(await validation.ValidateAsync(pair.Latest, pair.Before, cancellationToken));
         }
+
+        return CheckoutReport.Sum(reports);
+    }
+
+    /// <summary>With a server, the analysis shows which alerts lose a notification.</summary>
+    private CheckoutReport ReportSettingChanges(SourcePair pair)
+    {
+        var changes = new NotificationChanges(new(pair.Before?.Settings ?? []), new(pair.After?.Settings ?? []));
+        var unknownChanges = changes.DescribeOtherSections().Concat(_isOffline ? changes.DescribeNotifications() : []);
+        return new()
+        {
+            ChangesRoutes = true,
+            Notes = _isOffline ? [] : [.. changes.DescribeNotifications()],
+            NotPreviewed = [.. unknownChanges.Select(change => (pair.Latest.Location.Path, change))],
+        };
     }
 
     /// <summary>Prefers a changed file to the server's routes, and the server's routes to an unchanged file.</summary>
-    public BaseRoutes SelectBaseRoutesAndAddNotes(RouteNode? liveRoot)
+    public BaseRoutes SelectBaseRoutes(RouteNode? liveRoot)
     {
         var basePairs = _sourcePairs.FindAll(pair => pair.Latest.IsBase);
         var changedPairs = basePairs.FindAll(pair => pair.IsChanged);
-        var editedPairs = changedPairs.FindAll(pair => pair.After is not null);
-        if (editedPairs is [var editedPair])
+        if (changedPairs.FindAll(pair => pair.After is not null) is [var edited])
         {
-            ReportAsNotPreviewed(changedPairs.Where(pair => pair != editedPair));
-            var sourceName = editedPair.Latest.Origin?.Name ?? $"file {editedPair.Latest.Location.Path}";
-            _report.Notes.Add($"the receivers follow from the changed {sourceName}");
-            var oldRoot = RouteNode.ReadRoot(editedPair.Before?.Settings) ?? liveRoot;
-            return new(oldRoot, RouteNode.ReadRoot(editedPair.Latest.Settings));
+            var note = $"the receivers follow from the changed {edited.Latest.Origin?.Name ?? $"file {edited.Latest.Location.Path}"}";
+            var report = ReportSkipped(changedPairs.Where(pair => pair != edited)) with { Notes = [note] };
+            return new(RouteNode.ReadRoot(edited.Before?.Settings) ?? liveRoot, RouteNode.ReadRoot(edited.Latest.Settings), report);
         }
 
-        ReportAsNotPreviewed(changedPairs);
         var unchangedRoot = liveRoot is null && basePairs is [var onlyPair] ? RouteNode.ReadRoot(onlyPair.After?.Settings) : liveRoot;
-        return new(Before: unchangedRoot, After: unchangedRoot);
+        return new(Before: unchangedRoot, After: unchangedRoot, ReportSkipped(changedPairs));
     }
 
-    private void ReportAsNotPreviewed(IEnumerable<SourcePair> skippedPairs)
-    {
-        foreach (var pair in skippedPairs)
-        {
-            var reason = pair.After is null
+    private static CheckoutReport ReportSkipped(IEnumerable<SourcePair> pairs) =>
+        CheckoutReport.Sum(
+            from pair in pairs
+            let reason = pair.After is null
                 ? "the routing configuration is removed"
-                : "several routing configurations change. Preview each environment's folder separately";
-            _report.NotPreviewed.Add((pair.Latest.Location.Path, reason));
-        }
-    }
+                : "several routing configurations change. Preview each environment's folder separately"
+            select CheckoutReport.Skip(pair.Latest.Location.Path, reason)
+        );
 
-    internal sealed record BaseRoutes(RouteNode? Before, RouteNode? After);
+    internal sealed record BaseRoutes(RouteNode? Before, RouteNode? After, CheckoutReport Report);
 
     private sealed record SourcePair(RoutingSource? Before, RoutingSource? After)
     {

@@ -26,10 +26,13 @@ internal sealed record RoutingSource(string Id, SourceLocation Location, ConfigM
 /// <summary>Finds the routing configurations of a checkout: plain files, Secrets, ConfigMaps, values and AlertmanagerConfigs.</summary>
 internal static partial class RoutingFiles
 {
-    /// <param name="report">Receives the compared nodes, and the syntax errors of the changed files in the working copy.</param>
-    public static Dictionary<string, RoutingSource> ReadAll(CheckoutComparison checkout, CheckoutVersion version, CheckoutReport report)
+    /// <returns>The report has the compared nodes, and the syntax errors of the changed files in the working copy.</returns>
+    public static (Dictionary<string, RoutingSource> Sources, CheckoutReport Report) ReadAll(
+        CheckoutComparison checkout,
+        CheckoutVersion version
+    )
     {
-        var sources = new List<RoutingSource>();
+        var (sources, reports) = (new List<RoutingSource>(), new List<CheckoutReport>());
         var candidateFiles = AlertingText
             .ListYamlFiles(version)
             .Where(file => AlertingText.HasRoutes(file.Text) || ConfigurationKeyRegex().IsMatch(file.Origin?.Name ?? file.Text));
@@ -40,14 +43,15 @@ internal static partial class RoutingFiles
             {
                 var id = $"{file.Origin?.Name ?? file.Path} {index}";
                 sources.Add(source with { Id = id, Location = file.Origin?.Location ?? source.Location, Origin = file.Origin });
-                report.ComparedNodes.UnionWith(source.Root is { } root ? [(file, root)] : []);
+                reports.Add(CheckoutReport.Compare(file, source.Root));
             }
 
-            report.Findings.AddRange(ReferenceEquals(version, checkout.After) ? checkout.SelectFindingsIfChanged(file, fileErrors) : []);
+            var errors = ReferenceEquals(version, checkout.After) ? checkout.SelectFindingsIfChanged(file, fileErrors) : [];
+            reports.Add(new() { Findings = [.. errors] });
         }
 
         sources.AddRange(version.Manifests.Resources.OfType<AlertmanagerConfigManifest>().Select(ReadManifest));
-        return sources.ToDictionary(source => source.Id);
+        return (sources.ToDictionary(source => source.Id), CheckoutReport.Sum(reports));
     }
 
     public static ConfigRendering RenderWithoutSecrets(AlertmanagerConfigManifest config) =>

@@ -9,22 +9,28 @@ namespace GitOpsOperator.Domains.Alertmanager.Preview;
 
 /// <summary>Validates a changed routing configuration of a checkout.</summary>
 /// <param name="amtoolPath">The path of the program, or null if it is not installed.</param>
-internal sealed partial class RoutingValidation(CheckoutComparison checkout, CheckoutReport report, string? amtoolPath)
+internal sealed partial class RoutingValidation(CheckoutComparison checkout, string? amtoolPath)
 {
     private const string InstallAdvice = "Install it from an Alertmanager release, and add it to PATH or set --amtool";
 
-    public async Task ValidateAsync(RoutingSource source, RoutingSource? previousSource, CancellationToken cancellationToken)
+    public async Task<CheckoutReport> ValidateAsync(
+        RoutingSource source,
+        RoutingSource? previousSource,
+        CancellationToken cancellationToken
+    )
     {
         if (amtoolPath is null)
         {
-            report.MissingTools.Add($"the routing configuration was not validated, because amtool is not installed. {InstallAdvice}");
-            return;
+            return new()
+            {
+                MissingTools = [$"the routing configuration was not validated, because amtool is not installed. {InstallAdvice}"],
+            };
         }
 
         var (hasFinished, error) = await RunCheckConfigAsync(source.Text, cancellationToken);
         if (error is null)
         {
-            return;
+            return CheckoutReport.Empty;
         }
 
         // The previous version is deployed, so its error comes from a placeholder, chart defaults, or a field unknown to this amtool.
@@ -33,30 +39,25 @@ internal sealed partial class RoutingValidation(CheckoutComparison checkout, Che
         var wasValidBefore = previousSource is not null && previousError is null;
         var mayLackChartDefaults = !wasValidBefore || AlertingText.IsTemplate(source.Text);
         var hadSameErrorBefore = EditedText.RemovePositions(previousError) == EditedText.RemovePositions(error);
-        if (source.IsPartial && mayLackChartDefaults)
+        var (location, message) = (source.Location, FormatSafely(error, source));
+        CheckoutReport Skip(string cause) =>
+            CheckoutReport.Skip(location.Path, $"the change was not validated, because {cause}: {message}");
+        var offset = source is { IsBase: true, Origin: null } ? EditedText.FindErrorLineIndex(error, source.Text, previousSource?.Text) : 0;
+        return source switch
         {
-            report.NotPreviewed.Add((source.Location.Path, "amtool cannot validate these values without their chart or role"));
-        }
-        else if (!hasFinished)
-        {
-            ReportNotValidated(source, "amtool cannot decide", error);
-        }
-        else if (hadSameErrorBefore)
-        {
-            ReportNotValidated(source, "amtool also rejects the base", error);
-        }
-        else if (CountUnknownValues(source) > CountUnknownValues(previousSource))
-        {
-            ReportNotValidated(source, "some values are not in Git", error);
-        }
-        else
-        {
-            ReportInvalid(source, previousSource, error);
-        }
+            { IsPartial: true } when mayLackChartDefaults => CheckoutReport.Skip(
+                location.Path,
+                "amtool cannot validate these values without their chart or role"
+            ),
+            _ when !hasFinished => Skip("amtool cannot decide"),
+            _ when hadSameErrorBefore => Skip("amtool also rejects the base"),
+            _ when CountUnknownValues(source) > CountUnknownValues(previousSource) => Skip("some values are not in Git"),
+            _ => ReportError(location with { Line = location.Line + offset }, message),
+        };
     }
 
     /// <summary>amtool parses the template files that a configuration lists, and resolves their paths from its folder.</summary>
-    public async Task ValidateTemplateAsync(CheckoutFile file, CancellationToken cancellationToken)
+    public async Task<CheckoutReport> ValidateTemplateAsync(CheckoutFile file, CancellationToken cancellationToken)
     {
         const string Configuration = "{route: {receiver: a}, receivers: [{name: a}], templates: [1.yaml]}";
         Task<ToolRun> RunAsync(string text) =>
@@ -71,42 +72,22 @@ internal sealed partial class RoutingValidation(CheckoutComparison checkout, Che
         var run = amtoolPath is null || AlertingText.IsTemplate(file.Text) ? null : await RunAsync(file.Text);
         if (run is not { IsDone: true, Error: { } error })
         {
-            return;
+            return CheckoutReport.Empty;
         }
 
         var previousError = checkout.Before.Files.TryGetValue(file.Path, out var previous) ? (await RunAsync(previous.Text)).Error : null;
-        if (EditedText.RemovePositions(previousError) != EditedText.RemovePositions(error))
-        {
-            AddError(
-                new(file.Path, EditedText.FindErrorLineIndex(error, file.Text, previous?.Text) + 1, 1),
-                EditedText.RemovePositions(error)
-            );
-        }
+        var message = EditedText.RemovePositions(error);
+        var location = new SourceLocation(file.Path, EditedText.FindErrorLineIndex(error, file.Text, previous?.Text) + 1, Column: 1);
+        return EditedText.RemovePositions(previousError) == message ? CheckoutReport.Empty : ReportError(location, message);
     }
 
     private static int CountUnknownValues(RoutingSource? source) => (source?.Text).AsSpan().Count(ChartRendering.UnknownValue);
 
-    private void ReportNotValidated(RoutingSource source, string cause, string error) =>
-        report.NotPreviewed.Add((source.Location.Path, $"the change was not validated, because {cause}: {FormatSafely(error, source)}"));
-
-    private void ReportInvalid(RoutingSource source, RoutingSource? previousSource, string error)
+    private static CheckoutReport ReportError(SourceLocation location, string error)
     {
-        var lineOffset = source is { IsBase: true, Origin: null }
-            ? EditedText.FindErrorLineIndex(error, source.Text, previousSource?.Text)
-            : 0;
-        AddError(source.Location with { Line = source.Location.Line + lineOffset }, FormatSafely(error, source));
+        var rule = AlertmanagerValidationRules.RefusedByAlertmanager.Id;
+        return new() { Findings = [new(FindingSeverity.Error, location, "", $"amtool validation failed: {error}", rule)] };
     }
-
-    private void AddError(SourceLocation location, string error) =>
-        report.Findings.Add(
-            new(
-                FindingSeverity.Error,
-                location,
-                "",
-                $"amtool validation failed: {error}",
-                AlertmanagerValidationRules.RefusedByAlertmanager.Id
-            )
-        );
 
     private string FormatSafely(string error, RoutingSource source)
     {

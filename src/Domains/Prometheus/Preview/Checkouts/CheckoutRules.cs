@@ -19,7 +19,7 @@ internal sealed class CheckoutRules(string imageFolder) : ICheckoutRuleReader
         "prometheus",
         "URL of Prometheus, Thanos Query or Mimir, with any path prefix. Required without --validate-only"
     );
-    private readonly CheckoutReport _report = new();
+    private readonly RemoteSettings _settings = new();
     private readonly Option<string?> _promtoolOption = new("--promtool")
     {
         Description = "promtool, or a directory with promtool or VERSION/promtool. Defaults to a search of PATH",
@@ -28,11 +28,9 @@ internal sealed class CheckoutRules(string imageFolder) : ICheckoutRuleReader
     private RemoteServer? _server;
     private (LoadedState State, LoadedConfiguration? Configuration, ServerSettings Settings) _loaded;
 
-    private RemoteSettings Settings => field ??= new(_report);
+    public IEnumerable<Option> Options => [.. _serverOptions.All, .. _settings.Options, _promtoolOption];
 
-    public IEnumerable<Option> Options => [.. _serverOptions.All, .. Settings.Options, _promtoolOption];
-
-    public async Task<CheckoutComparison> SelectEnvironmentAsync(
+    public async Task<(CheckoutComparison, CheckoutReport)> SelectEnvironmentAsync(
         CheckoutComparison checkout,
         ParseResult parsed,
         CancellationToken cancellationToken
@@ -44,12 +42,13 @@ internal sealed class CheckoutRules(string imageFolder) : ICheckoutRuleReader
                 ?? throw new CommandException("missing --prometheus-url. Set it, or use --validate-only");
         }
 
-        var server = new LoadedState(_server, checkout.RequestTimeout, _report);
+        var server = new LoadedState(_server, checkout.RequestTimeout);
         var loaded = await server.ReadConfigurationAsync(cancellationToken);
-        var settings = Settings.Read(loaded, checkout.IsOffline, parsed);
+        var (settings, note) = _settings.Read(loaded, checkout.IsOffline, hasFailed: !server.Errors.IsEmpty, parsed);
         _loaded = (server, loaded, settings);
         var otherEnvironments = CheckoutServer.ListOtherEnvironments(checkout.Before, loaded);
-        return EnvironmentVariants.Separate(checkout, _report, [.. settings.ExternalLabels.Values], otherEnvironments);
+        (checkout, var report) = EnvironmentVariants.Separate(checkout, [.. settings.ExternalLabels.Values], otherEnvironments);
+        return (checkout, report with { Notes = note is null ? [] : [note] });
     }
 
     public async Task<(RuleChange, CheckoutReport)> ReadAsync(
@@ -59,30 +58,22 @@ internal sealed class CheckoutRules(string imageFolder) : ICheckoutRuleReader
     )
     {
         var (server, loaded, settings) = _loaded;
-        var scraping = new ScrapeComparison(checkout, _report, loaded);
-        foreach (var kind in MonitoringKind.InCluster)
-        {
-            new ManifestChanges(checkout, _report, kind).AddToReport(knowsSelectors: scraping.NewServer.Manifest is not null);
-        }
-
+        var scraping = new ScrapeComparison(checkout, loaded);
+        var knowsSelectors = scraping.NewServer.Manifest is not null;
+        var reports = MonitoringKind.InCluster.Select(kind => new ManifestChanges(checkout, kind).CreateReport(knowsSelectors)).ToList();
         await scraping.RunAsync(server, cancellationToken);
-        var lists = (Before: RuleFileList.ReadAll(checkout.Before), After: RuleFileList.ReadAll(checkout.After));
-        var baseFindings = checkout.Before.Manifests.Findings.ToList();
-        List<RuleFileText> baseFiles =
-        [
-            .. RenderPrometheusRules(checkout, scraping.OldServer, scraping.NewServer),
-            .. ReadBaseFilesAndNoteErrors(checkout, baseFindings),
-        ];
-        List<RuleFileText> proposedFiles =
-        [
-            .. RenderPrometheusRules(checkout, scraping.NewServer, scraping.OldServer),
-            .. ReadProposedFilesAndReportFindings(checkout, lists, baseFindings),
-        ];
 
-        LokiRules.RemoveAndReport(baseFiles, proposedFiles, _report);
+        var lists = (Before: RuleFileList.ReadAll(checkout.Before), After: RuleFileList.ReadAll(checkout.After));
+        var plain = ReadPlainFiles(checkout, lists);
+        List<RuleFileText> baseFiles = [.. RenderPrometheusRules(checkout, scraping.OldServer, scraping.NewServer), .. plain.Before];
+        List<RuleFileText> proposedFiles = [.. RenderPrometheusRules(checkout, scraping.NewServer, scraping.OldServer), .. plain.After];
+        var loki = LokiRules.Find(baseFiles, proposedFiles);
+        baseFiles.RemoveAll(file => loki.Manifests.Contains(file.Resource));
+        proposedFiles.RemoveAll(file => loki.Manifests.Contains(file.Resource));
+        reports.AddRange(plain.Report, loki.Report);
 
         // Rules that can no longer be read are not removed.
-        baseFiles.RemoveAll(file => IsEntirelySkipped(checkout.After, RuleValidation.LocateStart(file).Path));
+        baseFiles.RemoveAll(file => IsEntirelySkipped(checkout.After, RuleValidation.LocateStart(file).Path, plain.Report));
         var needsServerRules =
             !baseFiles.Select(file => file.Text).SequenceEqual(proposedFiles.Select(file => file.Text))
             || checkout.ChangesRoutes
@@ -95,15 +86,15 @@ internal sealed class CheckoutRules(string imageFolder) : ICheckoutRuleReader
 
         // A file that a server starts to load is validated too.
         var promtool = ConfigurationTool.FindProgram("promtool", parsed.GetValue(_promtoolOption), imageFolder);
-        var validation = new RuleValidation(checkout, _report, server, promtool, imageFolder);
+        var validation = new RuleValidation(checkout, server, promtool, imageFolder);
         foreach (var file in ListNewTexts(baseFiles, proposedFiles).Union(ListNewTexts(rules.Before, rules.After)))
         {
             var previous = rules.Before.Find(item => RuleLoading.GetName(item) == RuleLoading.GetName(file));
-            await validation.ReportErrorsAsync(file, previous, cancellationToken);
+            reports.Add(await validation.ValidateAsync(file, previous, cancellationToken));
         }
 
         var (oldSettings, newSettings) = scraping.Settings is var (before, after)
-            ? Settings.ReadChange(before, after, parsed)
+            ? _settings.ReadChange(before, after, parsed)
             : (settings, settings);
         var (oldRules, newRules) = (
             new RuleFileParser(oldSettings).Parse(rules.Before),
@@ -113,7 +104,7 @@ internal sealed class CheckoutRules(string imageFolder) : ICheckoutRuleReader
         var keptRules = ParseForeignRules(serverFilesByIsDelisted[false], settings, [oldRules, newRules]);
         var foreignRules = keptRules.Add(ParseForeignRules(serverFilesByIsDelisted[true], settings, [oldRules, newRules]));
         var unselectedNames = rules.Unselected.Concat(serverFilesByIsDelisted[true].Select(file => file.Name));
-        scraping.ReportUnknownAlerts(serverFiles is null ? null : foreignRules);
+        reports.Add(scraping.CreateReport(serverFiles is null ? null : foreignRules));
 
         IQueryTransport transport = _server is null ? new UnavailableServer("--validate-only is set") : _server;
         var tracer = new AlertTracer(transport, (_, expression) => expression, () => scraping.Jobs);
@@ -130,16 +121,17 @@ internal sealed class CheckoutRules(string imageFolder) : ICheckoutRuleReader
             new RuleReplayer(transport, (_, expression) => expression),
             tracer
         );
-        new MovedRules(checkout, _report).Report(change);
+        reports.AddRange(new MovedRules(checkout).Report(change));
+        reports.AddRange(await new ConfigurationValidation(checkout, promtool).RunAsync(cancellationToken), matching.CreateReport());
         var mayAffectOtherRules = checkout.ChangesRoutes || scraping.Jobs is not null || change.ChangedMetrics.Count > 0;
-        _report.HasUnlistedRules = serverFiles is null && mayAffectOtherRules && !checkout.IsOffline;
-        if (change.ChangedMetrics.Count > 0)
+        var metrics = PreviewMessages.JoinNames(change.ChangedMetrics, MaxListedMetrics);
+        var report = new CheckoutReport
         {
-            _report.Notes.Add($"affected recorded metrics: {PreviewMessages.JoinNames(change.ChangedMetrics, MaxListedMetrics)}");
-        }
-
-        var configurationReport = await new ConfigurationValidation(checkout, promtool).RunAsync(cancellationToken);
-        return (change, _report.Combine(configurationReport).Combine(matching.CreateReport()).Combine(rules.Report));
+            HasUnlistedRules = serverFiles is null && mayAffectOtherRules && !checkout.IsOffline,
+            Notes = metrics is "" ? [] : [$"affected recorded metrics: {metrics}"],
+            ServerErrors = server.Errors,
+        };
+        return (change, CheckoutReport.Sum([.. reports, report, rules.Report]));
     }
 
     public void Dispose() => _server?.Dispose();
@@ -192,59 +184,42 @@ internal sealed class CheckoutRules(string imageFolder) : ICheckoutRuleReader
         };
     }
 
-    private bool IsEntirelySkipped(CheckoutVersion version, string path) =>
-        version.Files.TryGetValue(path, out var file) && _report.SkipReasons.ContainsKey(file) && !_report.HasComparedNodes(file);
+    private static bool IsEntirelySkipped(CheckoutVersion version, string path, CheckoutReport report) =>
+        version.Files.TryGetValue(path, out var file) && report.SkipReasons.ContainsKey(file) && !report.HasComparedNodes(file);
 
-    private List<RuleFileText> ReadBaseFilesAndNoteErrors(CheckoutComparison checkout, List<Finding> findings)
-    {
-        var files = AlertingText
-            .ListYamlFiles(checkout.Before)
-            .SelectMany(file => new RuleFileFinder(file, baseFile: null, _report, file.Origin is null ? findings : []).FindRuleFiles())
-            .ToList();
-        if (findings.Find(finding => finding.Severity == FindingSeverity.Error && checkout.IsChanged(finding.Location.Path)) is { } error)
-        {
-            _report.Notes.Add($"existing rules can appear as new, because {error.Location.Path} is invalid at the base commit");
-        }
-
-        return files;
-    }
-
-    private List<RuleFileText> ReadProposedFilesAndReportFindings(
+    private (IEnumerable<RuleFileText> Before, IEnumerable<RuleFileText> After, CheckoutReport Report) ReadPlainFiles(
         CheckoutComparison checkout,
-        (List<RuleFileList> Before, List<RuleFileList> After) lists,
-        List<Finding> baseFindings
+        (List<RuleFileList> Before, List<RuleFileList> After) lists
     )
     {
         static bool IsListed(List<RuleFileList> owners, CheckoutFile file) =>
             file.Origin is null && owners.SelectMany(list => list.RelativeEntries).Any(entry => entry.MatchesExactly(file.Path));
 
-        var plainFiles = new List<RuleFileText>();
-        foreach (var file in AlertingText.ListYamlFiles(checkout.After))
-        {
-            var findings = new List<Finding>();
-            var baseFile = file.Origin is null ? checkout.Before.Files.GetValueOrDefault(file.Path) : null;
-            plainFiles.AddRange(
-                new RuleFileFinder(file, baseFile, _report, findings) { IsListed = IsListed(lists.After, file) }.FindRuleFiles()
-            );
-            var relevantFindings = findings.Where(finding => IsErrorOrRelevantWarning(finding, baseFindings));
-            var isNewlyListed = findings.Count > 0 && IsListed(lists.After, file) && !IsListed(lists.Before, file);
-            _report.Findings.AddRange(isNewlyListed ? relevantFindings : checkout.SelectFindingsIfChanged(file, relevantFindings));
-        }
-
-        return plainFiles;
-    }
-
-    private bool IsErrorOrRelevantWarning(Finding finding, List<Finding> baseFindings)
-    {
-        if (finding.Severity == FindingSeverity.Error)
-        {
-            return true;
-        }
+        var before = AlertingText.ListYamlFiles(checkout.Before).Select(file => new RuleFileFinder(file, previous: null).Find()).ToList();
+        var previousByPath = before.Where(found => found.File.Origin is null).ToDictionary(found => found.File.Path);
+        List<FoundRules> after =
+        [
+            .. from file in AlertingText.ListYamlFiles(checkout.After)
+            let previous = file.Origin is null ? previousByPath.GetValueOrDefault(file.Path) : null
+            select new RuleFileFinder(file, previous) { IsListed = IsListed(lists.After, file) }.Find(),
+        ];
 
         // A repository that already uses a feature of Thanos or Mimir is not meant for Prometheus.
-        bool IsNewWarning() => !baseFindings.Exists(baseFinding => baseFinding.Message == finding.Message);
-        var appliesToServer = Settings.IsPrometheus ?? IsNewWarning();
-        return appliesToServer;
+        List<Finding> oldFindings = [.. checkout.Before.Manifests.Findings, .. previousByPath.Values.SelectMany(found => found.Findings)];
+        bool AppliesToServer(Finding warning) => _settings.IsPrometheus ?? !oldFindings.Exists(old => old.Message == warning.Message);
+        var findings =
+            from found in after.Where(found => found.Findings.Count > 0)
+            let relevant = found.Findings.Where(finding => finding.Severity == FindingSeverity.Error || AppliesToServer(finding))
+            let isNewlyListed = IsListed(lists.After, found.File) && !IsListed(lists.Before, found.File)
+            from finding in isNewlyListed ? relevant : checkout.SelectFindingsIfChanged(found.File, relevant)
+            select finding;
+        var notes =
+            from error in oldFindings
+            where error.Severity == FindingSeverity.Error && checkout.IsChanged(error.Location.Path)
+            select $"existing rules can appear as new, because {error.Location.Path} is invalid at the base commit";
+        var report = CheckoutReport.Sum(before.Concat(after).Select(found => found.Report));
+        report = report with { Findings = [.. findings], Notes = [.. notes.Take(1)] };
+        return (before.SelectMany(found => found.Rules), after.SelectMany(found => found.Rules), report);
     }
 
     private static IEnumerable<RuleFileText> RenderPrometheusRules(CheckoutComparison checkout, CheckoutServer server, CheckoutServer other)

@@ -59,14 +59,12 @@ internal sealed partial class CheckoutServer(CheckoutVersion version, LoadedConf
         Selection[GetName(resource)] || !other.Selection.GetValueOrDefault(GetName(resource));
 
     /// <summary>Renders each monitor separately, so that an error in one hides no other.</summary>
-    /// <param name="report">Receives the server's compared fields.</param>
-    public IEnumerable<ScrapeSource> Render(CheckoutServer other, CheckoutReport report)
+    public IEnumerable<ScrapeSource> Render(CheckoutServer other)
     {
         var server = Manifest ?? CreateDefaultServer();
         if (Manifest is not null && Render(server, monitors: []).Configuration is { } settings)
         {
-            RecordComparedFields(report);
-            yield return new(GetName(server), server.Location.Path, settings);
+            yield return new(GetName(server), server.Location.Path, settings) { Report = ReportComparedFields() };
         }
 
         foreach (var monitor in Monitors.Where(monitor => MayLoad(monitor, other)))
@@ -145,8 +143,8 @@ internal sealed partial class CheckoutServer(CheckoutVersion version, LoadedConf
         return new(new(MonitoringKind.Prometheus.Domain, "", ""), default, "", none, none, MonitoringKind.Prometheus.Name, spec);
     }
 
-    private void RecordComparedFields(CheckoutReport report) =>
-        report.ComparedNodes.UnionWith(
+    private CheckoutReport ReportComparedFields() =>
+        CheckoutReport.Sum(
             from path in ManifestChanges.ListFiles(Manifest!)
             where version.Files.ContainsKey(path)
             let file = version.Files[path]
@@ -154,7 +152,7 @@ internal sealed partial class CheckoutServer(CheckoutVersion version, LoadedConf
             where root.FindText("kind") == Manifest!.Kind && root.FindField("metadata").FindText("name") == Manifest.Key.Name
             from entry in (root.FindField("spec") as YamlMapping)?.Entries ?? []
             where SharedFieldRegex().IsMatch(entry.Key.Text) || SettingRegex().IsMatch(entry.Key.Text)
-            select (file, entry.Value)
+            select CheckoutReport.Compare(file, entry.Value)
         );
 
     [GeneratedRegex(@"\A(?:(?!node)\w+Selector|scrapeClasses|override\w+|ignoreNamespaceSelectors|enforced\w+|excludedFromEnforcement)\z")]

@@ -19,7 +19,7 @@ internal sealed partial class ConfigurationValidation(CheckoutComparison checkou
 
     public async Task<CheckoutReport> RunAsync(CancellationToken cancellationToken)
     {
-        var report = new CheckoutReport();
+        var reports = new List<CheckoutReport>();
         var previousTexts = ListChangedTexts(checkout.Before).ToLookup(text => text.Name);
         foreach (var text in ListChangedTexts(checkout.After))
         {
@@ -28,27 +28,29 @@ internal sealed partial class ConfigurationValidation(CheckoutComparison checkou
             var isEdited = text.Content.Text != previous?.Text && !IsForAnotherProgram(text.Content.Text);
             if (isEdited && (isConfiguration || IsTargetList(previous ?? text.Content)))
             {
-                await ValidateAsync(text, previous, report, cancellationToken);
+                reports.Add(await ValidateAsync(text, previous, cancellationToken));
             }
         }
 
-        return report;
+        return CheckoutReport.Sum(reports);
     }
 
-    private async Task ValidateAsync(NamedText text, CheckoutFile? previous, CheckoutReport report, CancellationToken cancellationToken)
+    private async Task<CheckoutReport> ValidateAsync(NamedText text, CheckoutFile? previous, CancellationToken cancellationToken)
     {
         if (promtool is null)
         {
-            report.MissingTools.Add($"the Prometheus configuration was not validated, because {RuleValidation.NotInstalled}");
-            report.NotPreviewed.Add((text.File.Path, "the change was not validated, because promtool is not installed"));
-            return;
+            var report = CheckoutReport.Skip(text.File.Path, "the change was not validated, because promtool is not installed");
+            return report with
+            {
+                MissingTools = [$"the Prometheus configuration was not validated, because {RuleValidation.NotInstalled}"],
+            };
         }
 
         var isTargetList = IsTargetList(previous ?? text.Content);
         var (isDone, error) = await RunPromtoolAsync(text.Content, isTargetList, cancellationToken);
         if (error is null)
         {
-            return;
+            return CheckoutReport.Empty;
         }
 
         // A file that already has unknown fields is meant for another product, or for a newer release than this promtool.
@@ -59,15 +61,14 @@ internal sealed partial class ConfigurationValidation(CheckoutComparison checkou
         if (isOldProblem || ToolResult.Interpret("promtool", versionOrder: 0, isDone, error) is ToolResult.NotChecked)
         {
             var cause = isOldProblem ? "promtool also rejects the base" : "promtool cannot decide";
-            report.NotPreviewed.Add((text.File.Path, $"the change was not validated, because {cause}: {message}"));
-            return;
+            return CheckoutReport.Skip(text.File.Path, $"the change was not validated, because {cause}: {message}");
         }
 
         var lineIndex = EditedText.FindErrorLineIndex(error, text.Content.Text, previous?.Text, IsJobList(text.Content) ? 1 : 0);
         var location = text.File.Origin?.Location ?? text.Scalar?.LocateLine(lineIndex) ?? new(text.File.Path, lineIndex + 1, 1);
         var fix = NamesUnknownField(error) ? ". Correct the field, or set --promtool to a newer release" : "";
         var (field, rule) = (text.File.Origin?.Name ?? "", PrometheusValidationRules.RefusedByPrometheus.Id);
-        report.Findings.Add(new(FindingSeverity.Error, location, field, $"promtool validation failed: {message}{fix}", rule));
+        return new() { Findings = [new(FindingSeverity.Error, location, field, $"promtool validation failed: {message}{fix}", rule)] };
     }
 
     private static bool NamesUnknownField(string? error) => error?.Contains("not found in type", StringComparison.Ordinal) == true;

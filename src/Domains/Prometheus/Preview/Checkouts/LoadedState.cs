@@ -1,16 +1,17 @@
 using System.Net;
 using System.Text.Json;
 using GitOpsOperator.Domains.Prometheus.Preview.Impact;
-using GitOpsOperator.Preview.Checkouts;
 using static GitOpsOperator.Domains.Prometheus.Spec.ConfigReader;
 
 namespace GitOpsOperator.Domains.Prometheus.Preview.Checkouts;
 
 /// <summary>Reads what a server has loaded. Each method returns null if the server does not show it.</summary>
 /// <param name="server">Null if no request may be sent.</param>
-/// <param name="report">Receives the errors.</param>
-internal sealed class LoadedState(RemoteServer? server, TimeSpan timeout, CheckoutReport report)
+internal sealed class LoadedState(RemoteServer? server, TimeSpan timeout)
 {
+    /// <summary>The reasons why the queries so far have failed.</summary>
+    public ImmutableList<string> Errors { get; private set; } = [];
+
     public Task<LoadedConfiguration?> ReadConfigurationAsync(CancellationToken cancellationToken) =>
         QueryAsync(
             "status/config",
@@ -85,7 +86,7 @@ internal sealed class LoadedState(RemoteServer? server, TimeSpan timeout, Checko
                     or HttpStatusCode.Forbidden
                     or HttpStatusCode.BadRequest
                     or HttpStatusCode.NotImplemented;
-            report.ServerErrors.AddRange(isHidden ? [] : [error.Message]);
+            Errors = isHidden ? Errors : Errors.Add(error.Message);
             return null;
         }
     }

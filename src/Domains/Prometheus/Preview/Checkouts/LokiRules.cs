@@ -10,22 +10,20 @@ internal static partial class LokiRules
 
     public static bool IsLogQuery(string expression) => FindLogSelectors(expression).Count > 0;
 
-    /// <summary>A manifest that had only PromQL stays, because a log query would make Prometheus reject it.</summary>
-    public static void RemoveAndReport(List<RuleFileText> before, List<RuleFileText> after, CheckoutReport report)
+    /// <summary>A manifest that had only PromQL is not listed, because a log query would make Prometheus reject it.</summary>
+    public static (HashSet<ClusterKey?> Manifests, CheckoutReport Report) Find(List<RuleFileText> before, List<RuleFileText> after)
     {
         var firstVersions = before.Concat(after).Where(file => file.Resource is not null).DistinctBy(file => file.Resource);
-        foreach (var file in firstVersions.Where(HasLogPipeline).ToList())
-        {
-            bool IsVersion(RuleFileText other) => other.Resource == file.Resource;
-            if (before.Find(IsVersion)?.Text != after.Find(IsVersion)?.Text)
+        var files = firstVersions.Where(HasLogPipeline).ToList();
+        var reports =
+            from file in files
+            where before.Find(item => item.Resource == file.Resource)?.Text != after.Find(item => item.Resource == file.Resource)?.Text
+            let report = CheckoutReport.Skip(RuleValidation.LocateStart(file).Path, $"{file.Resource} changes, but {SkipReason}")
+            select report with
             {
-                report.NotPreviewed.Add((RuleValidation.LocateStart(file).Path, $"{file.Resource} changes, but {SkipReason}"));
-                report.HasUnreadRules = true;
-            }
-
-            before.RemoveAll(IsVersion);
-            after.RemoveAll(IsVersion);
-        }
+                HasUnreadRules = true,
+            };
+        return ([.. files.Select(file => file.Resource)], CheckoutReport.Sum(reports));
     }
 
     /// <summary>A range without a pipeline is also valid PromQL.</summary>

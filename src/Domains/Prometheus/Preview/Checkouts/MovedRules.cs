@@ -6,22 +6,15 @@ using GitOpsOperator.Specs.Yaml;
 namespace GitOpsOperator.Domains.Prometheus.Preview.Checkouts;
 
 /// <summary>Reports a rule that has moved to a place where another server may load it, or none.</summary>
-internal sealed class MovedRules(CheckoutComparison checkout, CheckoutReport report)
+internal sealed class MovedRules(CheckoutComparison checkout)
 {
     private readonly List<string> _ruleFilePatterns = [.. ListRuleFilePatterns(checkout.After)];
 
-    public void Report(RuleChange change)
-    {
-        var moves =
-            from removedRule in ListRulesOnlyIn(change.Before, change.After)
-            join addedRule in ListRulesOnlyIn(change.After, change.Before) on GetName(removedRule) equals GetName(addedRule)
-            where MayChangeServer(removedRule, addedRule)
-            select (From: GetPath(removedRule), To: GetPath(addedRule));
-        foreach (var move in moves)
-        {
-            report.NotPreviewed.Add((move.To, $"rules have moved here from {move.From}. Check that the same server loads them"));
-        }
-    }
+    public IEnumerable<CheckoutReport> Report(RuleChange change) =>
+        from removed in ListRulesOnlyIn(change.Before, change.After)
+        join added in ListRulesOnlyIn(change.After, change.Before) on GetName(removed) equals GetName(added)
+        where MayChangeServer(removed, added)
+        select CheckoutReport.Skip(GetPath(added), $"rules have moved here from {GetPath(removed)}. Check that the same server loads them");
 
     private bool MayChangeServer(AlertRule removedRule, AlertRule addedRule)
     {

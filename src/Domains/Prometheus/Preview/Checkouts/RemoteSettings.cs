@@ -1,5 +1,4 @@
 using System.CommandLine;
-using GitOpsOperator.Preview.Checkouts;
 using GitOpsOperator.Reconcile.Commands;
 using GitOpsOperator.Specs.Text;
 using GitOpsOperator.Specs.Values;
@@ -8,7 +7,7 @@ using static GitOpsOperator.Domains.Prometheus.Spec.ConfigReader;
 namespace GitOpsOperator.Domains.Prometheus.Preview.Checkouts;
 
 /// <summary>Reads the settings for <c>preview</c> from the flags and the server. Thanos and Mimir report no configuration.</summary>
-internal sealed class RemoteSettings(CheckoutReport report)
+internal sealed class RemoteSettings
 {
     private const string RelabelKey = "alert_relabel_configs";
 
@@ -34,35 +33,23 @@ internal sealed class RemoteSettings(CheckoutReport report)
     public bool? IsPrometheus { get; private set; }
 
     /// <param name="loaded">Null if the server was not asked, or did not report its configuration.</param>
-    public ServerSettings Read(LoadedConfiguration? loaded, bool isOffline, ParseResult parsed)
+    public (ServerSettings Settings, string? Note) Read(LoadedConfiguration? loaded, bool isOffline, bool hasFailed, ParseResult parsed)
     {
+        const string Caveat = "the receivers may differ, because the external labels and the alert relabeling are unknown";
         var fileText = RemoteServerOptions.ReadFile(parsed, _fileOption);
         var isFromServer = fileText is null;
         var configuration = fileText is null ? loaded?.Settings : ParseConfigurationFile(fileText);
-        var wasServerQueried = isFromServer && !isOffline;
-        var hasConfiguration = configuration is not null;
-        IsPrometheus = wasServerQueried ? hasConfiguration : null;
+        IsPrometheus = isFromServer && !isOffline ? configuration is not null : null;
 
         var settings = CreateSettings(configuration, parsed, isFromServer);
-        if (hasConfiguration && isFromServer)
+        var note = ListAlertmanagers(configuration).Count switch
         {
-            AddNoteUnlessSingleAlertmanager(ListAlertmanagers(configuration).Count);
-        }
-
-        if (report.ServerErrors.Count > 0)
-        {
-            return settings with
-            {
-                Caveats = ["the receivers may differ, because the external labels and the alert relabeling are unknown"],
-            };
-        }
-
-        if (!hasConfiguration)
-        {
-            report.Notes.Add(DescribeAssumedSettings(settings));
-        }
-
-        return settings;
+            _ when configuration is null => DescribeAssumedSettings(settings),
+            0 when isFromServer => "this Prometheus sends no alerts, because its configuration lists no Alertmanager",
+            > 1 when isFromServer => "the preview assumes that all Alertmanagers of this Prometheus have the same routes",
+            _ => null,
+        };
+        return hasFailed ? (settings with { Caveats = [Caveat] }, null) : (settings, note);
     }
 
     /// <summary>Reads both versions of the settings in a checkout.</summary>
@@ -110,18 +97,6 @@ internal sealed class RemoteSettings(CheckoutReport report)
         return configuredLabels
             .ToImmutableDictionary(label => label.Key, label => GetText(label.Value) ?? "")
             .SetItems(labelFlags.Select(ParseLabel));
-    }
-
-    private void AddNoteUnlessSingleAlertmanager(int alertmanagerCount)
-    {
-        if (alertmanagerCount == 0)
-        {
-            report.Notes.Add("this Prometheus sends no alerts, because its configuration lists no Alertmanager");
-        }
-        else if (alertmanagerCount > 1)
-        {
-            report.Notes.Add("the preview assumes that all Alertmanagers of this Prometheus have the same routes");
-        }
     }
 
     private ConfigMapping ParseConfigurationFile(string fileText) =>

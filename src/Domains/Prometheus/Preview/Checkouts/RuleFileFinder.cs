@@ -5,31 +5,50 @@ using GitOpsOperator.Specs.Yaml;
 
 namespace GitOpsOperator.Domains.Prometheus.Preview.Checkouts;
 
+/// <param name="Findings">The errors, and the warnings that apply only to a real Prometheus.</param>
+/// <param name="SkipReason">Why some or all rules of the file were not read, or null.</param>
+internal sealed record FoundRules(
+    CheckoutFile File,
+    List<RuleFileText> Rules,
+    List<Finding> Findings,
+    string? SkipReason,
+    List<YamlNode> Nodes
+)
+{
+    public CheckoutReport Report =>
+        CheckoutReport.Compare(File, Nodes) with
+        {
+            SkipReasons = SkipReason is null ? [] : CheckoutReport.Empty.SkipReasons.Add(File, SkipReason),
+        };
+}
+
 /// <summary>Finds the rule groups of one file: a rule file, a ConfigMap, Helm values or Ansible variables.</summary>
-/// <param name="baseFile">The file at the base commit, so that a damaged file is still validated as rules.</param>
-/// <param name="findings">Receives the errors, and the warnings that apply only to a real Prometheus.</param>
-internal sealed partial class RuleFileFinder(CheckoutFile outerFile, CheckoutFile? baseFile, CheckoutReport report, List<Finding> findings)
+/// <param name="previous">The result at the base commit, so that a damaged file is still validated as rules.</param>
+internal sealed partial class RuleFileFinder(CheckoutFile outerFile, FoundRules? previous)
 {
     private static readonly string[] VmalertFields = ["type", "concurrency", "params", "headers", "tenant", "eval_offset", "eval_delay"];
+
+    private readonly List<Finding> _findings = [];
+    private readonly List<YamlNode> _comparedNodes = [];
+    private string? _skipReason;
 
     /// <summary>True if <c>rule_files</c> matches the file, so that it must have the format of a rule file.</summary>
     public bool IsListed { get; init; }
 
-    private bool WasValidAtBase => baseFile is not null && !report.SkipReasons.ContainsKey(baseFile) && report.HasComparedNodes(baseFile);
+    private bool WasValidAtBase => previous is { SkipReason: null, Nodes.Count: > 0 };
 
     private static bool IsRuleFile(CheckoutFile file) => !AlertingText.HoldsVariables(file) && HasTopLevelRuleGroups(file);
 
-    public List<RuleFileText> FindRuleFiles() =>
-        outerFile.Origin switch
-        {
-            null => ReadRuleFiles(),
-            { IsSecret: true } => [],
-            var origin => ReadRuleFiles().ConvertAll(file => file.Relocate(origin.Location, origin.Name)),
-        };
+    public FoundRules Find()
+    {
+        var files = outerFile.Origin is { IsSecret: true } ? [] : ReadRuleFiles();
+        files = outerFile.Origin is { } origin ? files.ConvertAll(file => file.Relocate(origin.Location, origin.Name)) : files;
+        return new(outerFile, files, _findings, _skipReason, _comparedNodes);
+    }
 
     private List<RuleFileText> ReadRuleFiles()
     {
-        var mustBeRuleFile = (baseFile is not null && IsRuleFile(baseFile)) || (IsListed && AlertingText.HasRules(outerFile.Text));
+        var mustBeRuleFile = (previous is not null && IsRuleFile(previous.File)) || (IsListed && AlertingText.HasRules(outerFile.Text));
         bool IsDamagedRuleFile() => mustBeRuleFile && outerFile.Roots.All(root => root.FindField("kind") is null);
         if (IsRuleFile(outerFile) || IsDamagedRuleFile())
         {
@@ -88,10 +107,9 @@ internal sealed partial class RuleFileFinder(CheckoutFile outerFile, CheckoutFil
         {
             if (WasValidAtBase)
             {
-                findings.AddRange(groupFindings);
+                _findings.AddRange(groupFindings);
             }
-            report.SkipReasons[outerFile] =
-                $"line {firstError.Location.Line} does not have the format of a rule file: {firstError.Message}";
+            _skipReason = $"line {firstError.Location.Line} does not have the format of a rule file: {firstError.Message}";
         }
 
         return files;
@@ -101,25 +119,25 @@ internal sealed partial class RuleFileFinder(CheckoutFile outerFile, CheckoutFil
     {
         if (AlertingText.IsTemplate(file.Text) || TemplatedFieldRegex().IsMatch(file.Text))
         {
-            report.SkipReasons[outerFile] = AlertingText.TemplateReason;
+            _skipReason = AlertingText.TemplateReason;
             return [];
         }
 
         if (file.SyntaxErrors.Any())
         {
-            findings.AddRange(file.SyntaxErrors);
+            _findings.AddRange(file.SyntaxErrors);
             return [];
         }
 
-        findings.AddRange(file.Roots.Skip(1).Take(1).Select(PlainRuleFile.WarnAboutLaterDocument));
-        return [.. file.Roots.SelectMany(root => ReadRuleDocument(root, findings))];
+        _findings.AddRange(file.Roots.Skip(1).Take(1).Select(PlainRuleFile.WarnAboutLaterDocument));
+        return [.. file.Roots.SelectMany(root => ReadRuleDocument(root, _findings))];
     }
 
     private List<RuleFileText> ReadRuleDocument(YamlNode root, List<Finding> documentFindings)
     {
         if (FindSkipReason(root) is { } reason)
         {
-            report.SkipReasons[outerFile] = reason;
+            _skipReason = reason;
             return [];
         }
 
@@ -128,7 +146,7 @@ internal sealed partial class RuleFileFinder(CheckoutFile outerFile, CheckoutFil
             return [];
         }
 
-        report.ComparedNodes.UnionWith(PlainRuleFile.ListReplayedNodes(root).Select(node => (outerFile, node)));
+        _comparedNodes.AddRange(PlainRuleFile.ListReplayedNodes(root));
         return [file];
     }
 

@@ -85,24 +85,25 @@ internal sealed class RuleFileMatching
     /// <summary>Accounts for the changed entries.</summary>
     public CheckoutReport CreateReport()
     {
-        var report = new CheckoutReport();
+        List<CheckoutReport> reports = [new() { Findings = [.. _after.Lists.SelectMany(FindMissingFiles)] }];
         foreach (var (own, other) in new[] { (_before, _after), (_after, _before) })
         {
             bool IsEdited(RuleFileList list) => other.Lists.Exists(peer => peer.Path == list.Path && peer.File.Text != list.File.Text);
             foreach (var list in own.Lists.Where(IsEdited))
             {
-                report.ComparedNodes.UnionWith(list.Node is { } node ? [(list.File, node)] : []);
+                reports.Add(CheckoutReport.Compare(list.File, list.Node));
                 var otherPatterns = other.Entries.Where(entry => entry.Owner == list.Path).Select(entry => entry.Pattern);
                 var changedEntries = own.Entries.Where(entry => entry.Owner == list.Path).ExceptBy(otherPatterns, entry => entry.Pattern);
                 if (!changedEntries.All(entry => HasKnownEffect(entry, other)))
                 {
-                    report.NotPreviewed.Add((list.File.Path, "rule_files changes, but the checkout does not show all affected files"));
+                    reports.Add(
+                        CheckoutReport.Skip(list.File.Path, "rule_files changes, but the checkout does not show all affected files")
+                    );
                 }
             }
         }
 
-        report.Findings.AddRange(_after.Lists.SelectMany(FindMissingFiles));
-        return report;
+        return CheckoutReport.Sum(reports);
     }
 
     /// <summary>Only the mounts show whether another folder has the same files, and another server can keep a file.</summary>

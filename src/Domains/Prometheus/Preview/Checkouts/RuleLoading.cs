@@ -39,8 +39,8 @@ internal sealed class RuleLoading(Func<RuleFileText, bool, Loading> decide, List
         var (before, after) = (baseFiles.ToLookup(GetName), proposedFiles.ToLookup(GetName));
         var oldLoadings = before.ToDictionary(files => files.Key, files => decide(files.First(), false));
         var misjudgedFiles = ListMisjudgedFiles(baseFiles.ToLookup(file => oldLoadings[GetName(file)].IsLoaded == false));
-        var result = new LoadedRules([], [], [], new());
-        var assumedNames = new List<string>();
+        var result = new LoadedRules([], [], [], CheckoutReport.Empty);
+        var (warnings, assumedNames) = (new List<Finding>(), new List<string>());
         foreach (var file in proposedFiles.Concat(baseFiles).DistinctBy(GetName))
         {
             // If the server has rules that seem unloaded, the checkout does not show how this kind of file reaches the server.
@@ -62,7 +62,7 @@ internal sealed class RuleLoading(Func<RuleFileText, bool, Loading> decide, List
             else if (will?.IsLoaded == false && isEdited)
             {
                 var (location, message) = (RuleValidation.LocateStart(file), $"no server loads these rules, because {will.Cause}");
-                result.Report.Findings.Add(new(FindingSeverity.Warning, location, file.RenderedName ?? "", message, "rules-not-loaded"));
+                warnings.Add(new(FindingSeverity.Warning, location, file.RenderedName ?? "", message, "rules-not-loaded"));
             }
             else if (will == Loading.Unknown && isEdited && !before[name].SelectMany(ListRuleNames).Any(rule => ServerRules.Contains(rule)))
             {
@@ -70,12 +70,11 @@ internal sealed class RuleLoading(Func<RuleFileText, bool, Loading> decide, List
             }
         }
 
-        if (assumedNames.Count > 0)
+        var note = $"the preview assumes that a server loads {AlertingText.FormatList(assumedNames)}";
+        return result with
         {
-            result.Report.Notes.Add($"the preview assumes that a server loads {AlertingText.FormatList(assumedNames)}");
-        }
-
-        return result;
+            Report = new() { Findings = [.. warnings], Notes = assumedNames is [] ? [] : [note] },
+        };
     }
 
     /// <summary>Lists the files that seem unloaded, although the server has a rule that only they define.</summary>

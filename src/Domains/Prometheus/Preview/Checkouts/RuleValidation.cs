@@ -9,13 +9,7 @@ namespace GitOpsOperator.Domains.Prometheus.Preview.Checkouts;
 /// <summary>Validates the changed rule files of a checkout with promtool.</summary>
 /// <param name="promtool">Null if the program is not installed.</param>
 /// <param name="imageFolder">The folder of promtool in the container image.</param>
-internal sealed class RuleValidation(
-    CheckoutComparison checkout,
-    CheckoutReport report,
-    LoadedState server,
-    string? promtool,
-    string imageFolder
-)
+internal sealed class RuleValidation(CheckoutComparison checkout, LoadedState server, string? promtool, string imageFolder)
 {
     public const string NotInstalled =
         "promtool is not installed. Install it from a Prometheus release, and add it to PATH or set --promtool";
@@ -31,12 +25,11 @@ internal sealed class RuleValidation(
         file.Locations!.Groups.SelectMany(group => group).FirstOrDefault(new SourceLocation($"{file.Resource}", 1, 1));
 
     /// <param name="previous">The file's version at the base commit, or null.</param>
-    public async Task ReportErrorsAsync(RuleFileText file, RuleFileText? previous, CancellationToken cancellationToken)
+    public async Task<CheckoutReport> ValidateAsync(RuleFileText file, RuleFileText? previous, CancellationToken cancellationToken)
     {
         if (promtool is null)
         {
-            report.MissingTools.Add($"templates and recording rules were not validated, because {NotInstalled}");
-            return;
+            return new() { MissingTools = [$"templates and recording rules were not validated, because {NotInstalled}"] };
         }
 
         // A plain file with an old error is meant for another product.
@@ -45,19 +38,17 @@ internal sealed class RuleValidation(
             && await RunPromtoolAsync(previous.Text, cancellationToken) is ToolResult.Invalid old
             && EditedText.RemovePositions(old.Error) == EditedText.RemovePositions(error);
 
-        switch (await RunPromtoolAsync(file.Text, cancellationToken))
+        var path = LocateStart(file).Path;
+        return await RunPromtoolAsync(file.Text, cancellationToken) switch
         {
-            case ToolResult.Invalid old when await HadErrorAsync(old.Error):
-                var reason = $"some rules were not validated, because promtool also rejects the base: {old.Error}";
-                report.NotPreviewed.Add((LocateStart(file).Path, reason));
-                break;
-            case ToolResult.Invalid invalid:
-                report.Findings.Add(CreateError(file, invalid.Error));
-                break;
-            case ToolResult.NotChecked skipped:
-                report.NotPreviewed.Add((LocateStart(file).Path, $"some rules were not validated: {skipped.Reason}"));
-                break;
-        }
+            ToolResult.Invalid old when await HadErrorAsync(old.Error) => CheckoutReport.Skip(
+                path,
+                $"some rules were not validated, because promtool also rejects the base: {old.Error}"
+            ),
+            ToolResult.Invalid invalid => new() { Findings = [CreateError(file, invalid.Error)] },
+            ToolResult.NotChecked skipped => CheckoutReport.Skip(path, $"some rules were not validated: {skipped.Reason}"),
+            _ => CheckoutReport.Empty,
+        };
     }
 
     private async Task<ToolResult> RunPromtoolAsync(string ruleText, CancellationToken cancellationToken)

@@ -6,10 +6,11 @@ using static GitOpsOperator.Domains.Prometheus.Spec.ConfigReader;
 namespace GitOpsOperator.Domains.Prometheus.Preview.Checkouts;
 
 /// <summary>Applies the changed jobs and settings of a checkout to the configuration that the queried server has loaded.</summary>
-internal sealed class ScrapeComparison(CheckoutComparison checkout, CheckoutReport report, LoadedConfiguration? loaded)
+internal sealed class ScrapeComparison(CheckoutComparison checkout, LoadedConfiguration? loaded)
 {
     private List<ScrapeSource> _before = [];
     private List<ScrapeSource> _after = [];
+    private readonly List<CheckoutReport> _reports = [];
     private bool _hasForeignJobs;
 
     public CheckoutServer OldServer { get; } = new(checkout.Before, loaded, predecessor: null);
@@ -34,11 +35,11 @@ internal sealed class ScrapeComparison(CheckoutComparison checkout, CheckoutRepo
             return;
         }
 
-        List<ScrapeSource> oldSources = [.. OldServer.Render(NewServer, report), .. ScrapeSource.ReadFiles(checkout.Before, report)];
-        List<ScrapeSource> newSources = [.. NewServer.Render(OldServer, report), .. ScrapeSource.ReadFiles(checkout.After, report)];
+        List<ScrapeSource> oldSources = [.. OldServer.Render(NewServer), .. ScrapeSource.ReadFiles(checkout.Before)];
+        List<ScrapeSource> newSources = [.. NewServer.Render(OldServer), .. ScrapeSource.ReadFiles(checkout.After)];
         _before = [.. oldSources.ExceptBy(newSources.Select(source => (source.Name, source.Text)), source => (source.Name, source.Text))];
         _after = [.. newSources.ExceptBy(oldSources.Select(source => (source.Name, source.Text)), source => (source.Name, source.Text))];
-        report.HasAlertingFiles |= oldSources.Count + newSources.Count > 0;
+        _reports.AddRange(oldSources.Concat(newSources).Select(source => source.Report with { HasAlertingFiles = true }));
         if (loaded is null)
         {
             var reason = checkout.IsOffline ? "--validate-only is set" : "the server reports no configuration. Set the URL of a Prometheus";
@@ -63,16 +64,15 @@ internal sealed class ScrapeComparison(CheckoutComparison checkout, CheckoutRepo
     }
 
     /// <param name="foreignRules">The server's rules that the checkout lacks, or null if they are unknown.</param>
-    public void ReportUnknownAlerts(AlertRuleSet? foreignRules)
+    public CheckoutReport CreateReport(AlertRuleSet? foreignRules)
     {
         var hasForeignResources = loaded is null || _hasForeignJobs || foreignRules is not { Rules.IsEmpty: true };
-        foreach (
-            var fields in OldServer.ListUncomparedFields(NewServer, hasForeignResources).GroupBy(item => item.Path, item => item.Field)
-        )
-        {
-            var reason = $"the change to {AlertingText.FormatList([.. fields])} also applies to monitors or rules that were not compared";
-            report.NotPreviewed.Add((fields.Key, reason));
-        }
+        var uncomparedFields =
+            from item in OldServer.ListUncomparedFields(NewServer, hasForeignResources)
+            group item.Field by item.Path into fields
+            let names = AlertingText.FormatList([.. fields])
+            select CheckoutReport.Skip(fields.Key, $"the change to {names} also applies to monitors or rules that were not compared");
+        return CheckoutReport.Sum(_reports.Concat(uncomparedFields)) with { ChangesJobs = Jobs is { RemovesTargets: false } };
     }
 
     private void SkipSourcesOfOtherServers(HashSet<string> loadedNames)
@@ -108,7 +108,7 @@ internal sealed class ScrapeComparison(CheckoutComparison checkout, CheckoutRepo
     {
         foreach (var source in sources.ToList())
         {
-            report.NotPreviewed.Add((source.Path, describe(source)));
+            _reports.Add(CheckoutReport.Skip(source.Path, describe(source)));
             _before.RemoveAll(item => item.Name == source.Name);
             _after.RemoveAll(item => item.Name == source.Name);
         }
@@ -134,6 +134,5 @@ internal sealed class ScrapeComparison(CheckoutComparison checkout, CheckoutRepo
         Jobs = new(ListTexts(_before, Settings?.Before), ListTexts(_after, Settings?.After));
 
         // An alert that keeps other targets does not count as harmed, but it does not keep its data either.
-        report.ChangesJobs = !Jobs.RemovesTargets;
     }
 }

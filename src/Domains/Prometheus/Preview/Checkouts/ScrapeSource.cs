@@ -18,6 +18,9 @@ internal sealed partial record ScrapeSource(string Name, string Path, ConfigMapp
     /// <summary>The reason why a monitor cannot be rendered, or null. Its spec then takes the place of its jobs.</summary>
     public string? Error { get; init; }
 
+    /// <summary>Lists the values that a comparison of this source accounts for.</summary>
+    public CheckoutReport Report { get; init; } = CheckoutReport.Empty;
+
     /// <summary>True if the source has settings that apply to all jobs or alerts.</summary>
     public bool HasSettings => Configuration["global"] is not null || Configuration["alerting"] is not null;
 
@@ -28,21 +31,17 @@ internal sealed partial record ScrapeSource(string Name, string Path, ConfigMapp
         (AlertingText.HasScrapeSettings(file.Text) || file.Roots.Any(root => root.FindText("kind") is "Secret"))
         && !LogCollectorRegex().IsMatch(file.Text);
 
-    /// <summary>Finds the configurations and job lists in plain files, ConfigMaps and Secrets, and records them as compared.</summary>
-    public static IEnumerable<ScrapeSource> ReadFiles(CheckoutVersion version, CheckoutReport report)
-    {
-        foreach (var file in AlertingText.ListYamlFiles(version).Where(file => !AlertingText.HoldsVariables(file) && MayBeIn(file)))
+    /// <summary>Finds the configurations and job lists in plain files, ConfigMaps and Secrets.</summary>
+    public static IEnumerable<ScrapeSource> ReadFiles(CheckoutVersion version) =>
+        from file in AlertingText.ListYamlFiles(version)
+        where !AlertingText.HoldsVariables(file) && MayBeIn(file)
+        from root in ListRoots(file).Where(IsSource).Index()
+        let content = ConfigParser.Convert(root.Item)
+        let configuration = content as ConfigMapping ?? new() { { JobsKey, content } }
+        select new ScrapeSource($"{file.Origin?.Name ?? file.Path} {root.Index}", file.Path, configuration)
         {
-            foreach (var (index, root) in ListRoots(file).Where(IsSource).Index())
-            {
-                var configuration = ConfigParser.Convert(root);
-                var nodes = root is YamlSequence ? [root] : ComparedSections.Select(root.FindField).OfType<YamlNode>();
-                report.ComparedNodes.UnionWith(nodes.Select(node => (file, node)));
-                var name = $"{file.Origin?.Name ?? file.Path} {index}";
-                yield return new(name, file.Path, configuration as ConfigMapping ?? new() { { JobsKey, configuration } });
-            }
-        }
-    }
+            Report = CheckoutReport.Compare(file, root.Item is YamlSequence ? [root.Item] : ComparedSections.Select(root.Item.FindField)),
+        };
 
     public static IEnumerable<YamlNode> ListRoots(CheckoutFile file)
     {
