@@ -7,9 +7,9 @@ using GitOpsOperator.Domains.Valkey;
 using GitOpsOperator.Monitoring.Migration;
 using GitOpsOperator.Monitoring.Preview;
 using GitOpsOperator.Preview;
-using GitOpsOperator.Preview.Checkouts;
 using GitOpsOperator.Reconcile.Commands;
 using GitOpsOperator.Specs.Charts;
+using GitOpsOperator.Specs.Checkouts;
 
 namespace GitOpsOperator.Operator;
 
@@ -35,8 +35,8 @@ internal static class Modules
     public static (ICheckoutRuleReader Rules, ICheckoutReader<RouteChange> Routes) CreateCheckoutReaders() =>
         (PrometheusModule.CreateCheckoutReader(), AlertmanagerModule.CreateCheckoutReader());
 
-    public static (CheckoutComparison, CheckoutReport) AddReleases(
-        CheckoutComparison checkout,
+    public static (RenderedChange, CheckoutReport) AddReleases(
+        RenderedChange checkout,
         IReadOnlyList<ReleaseChange> releases,
         IgnoreList ignored
     ) => new RenderedReleases(AllKinds, releases, ignored).AddTo(checkout);

@@ -1,5 +1,5 @@
 using System.CommandLine;
-using GitOpsOperator.Preview.Checkouts;
+using GitOpsOperator.Specs.Checkouts;
 
 namespace GitOpsOperator.Preview;
 
@@ -9,7 +9,7 @@ public interface ICheckoutReader<TChange> : IDisposable
     IEnumerable<Option> Options { get; }
 
     Task<(TChange Change, CheckoutReport Report)> ReadAsync(
-        CheckoutComparison checkout,
+        RenderedChange checkout,
         ParseResult parsed,
         CancellationToken cancellationToken
     );
@@ -18,8 +18,8 @@ public interface ICheckoutReader<TChange> : IDisposable
 public interface ICheckoutRuleReader : ICheckoutReader<RuleChange>
 {
     /// <summary>Omits the monitors and routes of environments that the server does not belong to. It must precede all reads.</summary>
-    Task<(CheckoutComparison Checkout, CheckoutReport Report)> SelectEnvironmentAsync(
-        CheckoutComparison checkout,
+    Task<(RenderedChange Checkout, CheckoutReport Report)> SelectEnvironmentAsync(
+        RenderedChange checkout,
         ParseResult parsed,
         CancellationToken cancellationToken
     );

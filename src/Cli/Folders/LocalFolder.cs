@@ -1,6 +1,6 @@
 using System.Text;
 using GitOpsOperator.Monitoring.Preview;
-using GitOpsOperator.Preview.Checkouts;
+using GitOpsOperator.Specs.Checkouts;
 using GitOpsOperator.Specs.Reading;
 using GitOpsOperator.Sync.Files;
 using GitOpsOperator.Sync.Git;
@@ -85,21 +85,21 @@ internal sealed class LocalFolder(string path, ImmutableArray<IDomainModule> mod
 
     /// <summary>Reads the path at the base commit and on disk. Paths in the result start at the root of the checkout.</summary>
     /// <exception cref="IOException">The path is not in a checkout, or the base is missing.</exception>
-    public CheckoutComparison CompareWithBase(string baseRef) => Compare((versions, scratch) => versions.Read(baseRef, scratch));
+    public RenderedChange CompareWithBase(string baseRef) => Compare((versions, scratch) => versions.Read(baseRef, scratch));
 
     /// <summary>Returns the changed files if their texts show that they cannot affect alerts. Otherwise, returns null.</summary>
     /// <exception cref="IOException">The path is not in a checkout, or the base is missing.</exception>
-    public CheckoutComparison? FindUnrelatedChange(string baseRef) =>
+    public RenderedChange? FindUnrelatedChange(string baseRef) =>
         QuickCheck.FindUnrelatedChange(
             Compare((versions, scratch) => versions.ReadTexts(baseRef, scratch)),
             _checkout!.GetRelativePath(path)
         );
 
-    private CheckoutComparison Compare(Func<CheckoutVersions, string, FolderVersions> read)
+    private RenderedChange Compare(Func<ChangeRenderer, string, FolderVersions> read)
     {
         var checkout = _checkout ?? throw new IOException($"{path} is not in a Git checkout. Specify a folder of your clone");
         using var scratch = new ScratchFolder();
-        var reader = new CheckoutVersions(
+        var reader = new ChangeRenderer(
             checkout.Root,
             checkout.GetRelativePath(path),
             new(_kinds, TimeProvider.System),

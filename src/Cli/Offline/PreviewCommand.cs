@@ -1,7 +1,7 @@
 using GitOpsOperator.Monitoring.Preview;
 using GitOpsOperator.Preview;
-using GitOpsOperator.Preview.Checkouts;
 using GitOpsOperator.Specs.Charts;
+using GitOpsOperator.Specs.Checkouts;
 
 namespace GitOpsOperator.Cli.Offline;
 
@@ -48,7 +48,7 @@ internal static class PreviewCommand
         LocalFolder OpenFolder(ParseResult parsed) =>
             new(parsed.GetRequiredValue(path), moduleFactory(), render.Read(parsed)) { CommandLineIdentity = identity.Read(parsed) };
 
-        async Task<(CheckoutComparison, CheckoutReport)> CompareWithBaseAsync(ParseResult parsed, CancellationToken cancellationToken)
+        async Task<(RenderedChange, CheckoutReport)> CompareWithBaseAsync(ParseResult parsed, CancellationToken cancellationToken)
         {
             var folder = OpenFolder(parsed);
             var baseName = parsed.GetRequiredValue(baseRef);
@@ -98,10 +98,10 @@ internal static class PreviewCommand
         return command.WithAction(RunAsync);
     }
 
-    private static (CheckoutComparison, CheckoutReport) CompareFolders(string baseFolder, string folder, IgnoreList ignored)
+    private static (RenderedChange, CheckoutReport) CompareFolders(string baseFolder, string folder, IgnoreList ignored)
     {
         var (release, errors) = RenderedFolders.Read(baseFolder, folder);
-        var emptyCheckout = new CheckoutComparison(CheckoutVersion.Empty, CheckoutVersion.Empty, ImmutableHashSet<string>.Empty);
+        var emptyCheckout = new RenderedChange(CheckoutVersion.Empty, CheckoutVersion.Empty, ImmutableHashSet<string>.Empty);
         return release is not null
             ? Modules.AddReleases(emptyCheckout, [release], ignored)
             : (emptyCheckout, new() { Findings = [.. errors] });

@@ -1,14 +1,14 @@
 using GitOpsOperator.Monitoring.Preview;
 using GitOpsOperator.Preview;
-using GitOpsOperator.Preview.Checkouts;
 using GitOpsOperator.Specs.Charts;
+using GitOpsOperator.Specs.Checkouts;
 
 namespace GitOpsOperator.Cli.Results;
 
 /// <summary>Prints the result of <c>preview</c>.</summary>
 /// <param name="fileUrl">The URL that precedes a path in a link, or null for no links.</param>
 internal sealed class PreviewResult(
-    CheckoutComparison checkout,
+    RenderedChange checkout,
     CheckoutReport report,
     AlertPreview preview,
     PreviewSummary summary,

@@ -1,6 +1,6 @@
 using GitOpsOperator.Monitoring.Preview;
 using GitOpsOperator.Preview;
-using GitOpsOperator.Preview.Checkouts;
+using GitOpsOperator.Specs.Checkouts;
 
 namespace GitOpsOperator.Cli.Results;
 
@@ -16,7 +16,7 @@ internal sealed record PreviewSummary(Verdict Verdict, string Text)
     public bool IsQuiet { get; init; }
 }
 
-internal sealed class PreviewSummarizer(CheckoutComparison checkout, CheckoutReport report, AlertPreview preview)
+internal sealed class PreviewSummarizer(RenderedChange checkout, CheckoutReport report, AlertPreview preview)
 {
     private const string NotPreviewedText = "Some changes were not previewed.";
 

@@ -1,4 +1,4 @@
-using GitOpsOperator.Preview.Checkouts;
+using GitOpsOperator.Specs.Checkouts;
 
 namespace GitOpsOperator.Monitoring.Preview;
 
@@ -8,7 +8,7 @@ namespace GitOpsOperator.Monitoring.Preview;
 /// </summary>
 internal static partial class ChartOrigins
 {
-    public static bool MayBePrivate(string url, CheckoutComparison checkout)
+    public static bool MayBePrivate(string url, RenderedChange checkout)
     {
         var ownerNames = checkout.RemoteIdentities.SelectMany(remote => remote.Split('/')[..^1]).SelectMany(part => part.Split('.', '-'));
         return !PublicUrlRegex().IsMatch(url)

@@ -1,5 +1,5 @@
 using GitOpsOperator.Preview;
-using GitOpsOperator.Preview.Checkouts;
+using GitOpsOperator.Specs.Checkouts;
 using GitOpsOperator.Specs.Findings;
 
 namespace GitOpsOperator.Monitoring.Preview;
@@ -31,8 +31,8 @@ public static class EnvironmentVariants
     /// </summary>
     /// <param name="serverLabels">The values of the server's external labels, which often include the name of its environment.</param>
     /// <param name="otherEnvironments">The environments that are known to have another server.</param>
-    public static (CheckoutComparison Checkout, CheckoutReport Report) Separate(
-        CheckoutComparison checkout,
+    public static (RenderedChange Checkout, CheckoutReport Report) Separate(
+        RenderedChange checkout,
         HashSet<string> serverLabels,
         IEnumerable<string> otherEnvironments
     )

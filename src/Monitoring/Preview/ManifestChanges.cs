@@ -1,11 +1,11 @@
 using System.Text;
-using GitOpsOperator.Preview.Checkouts;
+using GitOpsOperator.Specs.Checkouts;
 using GitOpsOperator.Specs.Findings;
 
 namespace GitOpsOperator.Monitoring.Preview;
 
 /// <summary>Accounts for the rendered manifests of a kind whose specs a reader compares.</summary>
-public sealed class ManifestChanges(CheckoutComparison checkout, ManifestKind kind)
+public sealed class ManifestChanges(RenderedChange checkout, ManifestKind kind)
 {
     /// <summary>These labels change with each release, so no selector can rely on them.</summary>
     private static readonly string[] VersionLabels = ["app.kubernetes.io/version", "helm.sh/chart", "chart"];

@@ -1,10 +1,10 @@
-using GitOpsOperator.Preview.Checkouts;
 using GitOpsOperator.Specs.Charts;
+using GitOpsOperator.Specs.Checkouts;
 
 namespace GitOpsOperator.Monitoring.Preview;
 
 /// <summary>Finds the Flux and Argo CD objects in a chart's output that change, but whose own output was not compared.</summary>
-internal sealed class NestedReleases(CheckoutComparison checkout, IReadOnlyList<ReleaseChange> allReleases)
+internal sealed class NestedReleases(RenderedChange checkout, IReadOnlyList<ReleaseChange> allReleases)
 {
     private static readonly string[] Fields =
         "source sources generators template chart chartRef values valuesFrom url ref path patches postBuild".Split(' ');

@@ -1,4 +1,4 @@
-using GitOpsOperator.Preview.Checkouts;
+using GitOpsOperator.Specs.Checkouts;
 
 namespace GitOpsOperator.Monitoring.Preview;
 
@@ -13,7 +13,7 @@ public static class QuickCheck
     /// <param name="texts">The whole working copy, and the changed files at the base commit.</param>
     /// <param name="path">The previewed path. The full comparison reports a path that has nothing to do with alerting.</param>
     /// <returns>The changed files, or null if the checkout has to be rendered.</returns>
-    public static CheckoutComparison? FindUnrelatedChange(CheckoutComparison texts, string path)
+    public static RenderedChange? FindUnrelatedChange(RenderedChange texts, string path)
     {
         var unchangedFiles = texts.After.Files.RemoveRange(texts.GitChanges);
         var before = texts.Before with { Files = unchangedFiles.SetItems(texts.Before.Files) };
@@ -24,7 +24,7 @@ public static class QuickCheck
         return isUnrelated && texts.GitChanges.Count > 0 ? texts with { After = after } : null;
     }
 
-    private static bool IsUnrelated(CheckoutComparison texts, RelevanceGuess guess, string path)
+    private static bool IsUnrelated(RenderedChange texts, RelevanceGuess guess, string path)
     {
         var (versions, files) = (texts.ListVersions(path).ToList(), texts.After.Files.Values);
         return versions switch

@@ -1,10 +1,10 @@
-using GitOpsOperator.Preview.Checkouts;
+using GitOpsOperator.Specs.Checkouts;
 using static GitOpsOperator.Monitoring.Preview.AlertingText;
 
 namespace GitOpsOperator.Monitoring.Preview;
 
 /// <summary>Guesses which of the values that no reader has compared can affect alerts.</summary>
-internal sealed partial class RelevanceGuess(CheckoutComparison checkout, CheckoutReport report)
+internal sealed partial class RelevanceGuess(RenderedChange checkout, CheckoutReport report)
 {
     /// <summary>These keys identify rule files and the configuration of Prometheus, Compose, OpenAPI, MkDocs and pnpm.</summary>
     private static readonly string[] FormatKeys = "groups scrape_configs services openapi swagger site_name lockfileVersion".Split(' ');

@@ -1,5 +1,5 @@
-using GitOpsOperator.Preview.Checkouts;
 using GitOpsOperator.Specs.Charts;
+using GitOpsOperator.Specs.Checkouts;
 using GitOpsOperator.Specs.Findings;
 
 namespace GitOpsOperator.Monitoring.Preview;
@@ -11,7 +11,7 @@ public sealed partial class RenderedReleases(
     IgnoreList ignored
 )
 {
-    public (CheckoutComparison Checkout, CheckoutReport Report) AddTo(CheckoutComparison checkout)
+    public (RenderedChange Checkout, CheckoutReport Report) AddTo(RenderedChange checkout)
     {
         // A release that is not reported counts as rendered without output, so its inputs are removed too.
         var silenced = allReleases.Where(item => !item.IsRendered() && (ignored.Contains(item) || IsUnrelated(checkout, item))).ToList();
@@ -42,7 +42,7 @@ public sealed partial class RenderedReleases(
     }
 
     /// <summary>Returns true if a reviewer gains nothing from learning that the release was not rendered.</summary>
-    private static bool IsUnrelated(CheckoutComparison checkout, ReleaseChange release)
+    private static bool IsUnrelated(RenderedChange checkout, ReleaseChange release)
     {
         var breaksRelease = release is { Before: not null, After: null, IsEnabled: true, IsFixable: true };
         if (breaksRelease || release.MayInstallServers || release.HidesReleases)
@@ -60,7 +60,7 @@ public sealed partial class RenderedReleases(
     }
 
     /// <summary>Adds both renders of a release, unless one of their objects is already defined.</summary>
-    private (CheckoutComparison, CheckoutReport) AddRelease(CheckoutComparison checkout, ReleaseChange release)
+    private (RenderedChange, CheckoutReport) AddRelease(RenderedChange checkout, ReleaseChange release)
     {
         var oldOutput = ReadOutput(release, release.Before!, otherRendering: release.After!);
         var newOutput = ReadOutput(release, release.After!, otherRendering: release.Before!);
@@ -89,7 +89,7 @@ public sealed partial class RenderedReleases(
     }
 
     /// <summary>Lists the changes of a rendered release that its output does not show.</summary>
-    private IEnumerable<string> ListGaps(CheckoutComparison checkout, ReleaseChange release)
+    private IEnumerable<string> ListGaps(RenderedChange checkout, ReleaseChange release)
     {
         if (release.MayRenderAlerts && release.NotChecked.Contains(ReleaseChange.UnreadValuesChange))
         {
@@ -112,7 +112,7 @@ public sealed partial class RenderedReleases(
     }
 
     /// <summary>Failures that differ only in a URL share a line, which lists all of their URLs.</summary>
-    private static IEnumerable<CheckoutReport> ReportRenderFailures(CheckoutComparison checkout) =>
+    private static IEnumerable<CheckoutReport> ReportRenderFailures(RenderedChange checkout) =>
         from release in checkout.Releases
         where !release.IsRendered()
         orderby release.MayInstallServers descending
@@ -126,7 +126,7 @@ public sealed partial class RenderedReleases(
             Implausible = alike.Key.IsQuiet ? [.. report.NotPreviewed] : [],
         };
 
-    private static bool IsImplausible(CheckoutComparison checkout, ReleaseChange release) =>
+    private static bool IsImplausible(RenderedChange checkout, ReleaseChange release) =>
         release is { IsUnreadApplication: true, HidesReleases: false } and not { IsEnabled: true, IsFixable: true }
         && !ChartOrigins.MayBePrivate(release.ChartUrl, checkout)
         && !AlertingText.MentionsMonitoring($"{release.Chart} {release.Source} {release.Location.Path}");
@@ -134,7 +134,7 @@ public sealed partial class RenderedReleases(
     private static string DescribeFailure(ReleaseChange release) =>
         release.After is null ? $": {release.AfterFailure}" : $" at the base commit: {release.BeforeFailure}";
 
-    private static CheckoutReport ReportNotPreviewed(CheckoutComparison checkout, IEnumerable<ReleaseChange> releases, string[] reasons)
+    private static CheckoutReport ReportNotPreviewed(RenderedChange checkout, IEnumerable<ReleaseChange> releases, string[] reasons)
     {
         var paths = releases.SelectMany(release => checkout.GitChanges.Where(release.Reads).Prepend(release.Location.Path));
         var changes = reasons.SelectMany(_ => paths, (reason, path) => (path, reason)).ToList();

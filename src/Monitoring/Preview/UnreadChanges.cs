@@ -1,10 +1,10 @@
-using GitOpsOperator.Preview.Checkouts;
 using GitOpsOperator.Specs.Charts;
+using GitOpsOperator.Specs.Checkouts;
 
 namespace GitOpsOperator.Monitoring.Preview;
 
 /// <summary>The last stage of a preview. It reports the changes that nothing has consumed, unless they appear to be unrelated.</summary>
-public sealed class UnreadChanges(CheckoutComparison checkout, CheckoutReport readerReport)
+public sealed class UnreadChanges(RenderedChange checkout, CheckoutReport readerReport)
 {
     private const string Fix = "Compare rendered manifests with --base-folder, or add --ignore-path if the file is unrelated";
     private const int MaxFieldLength = 120;

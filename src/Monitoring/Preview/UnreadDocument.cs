@@ -1,4 +1,4 @@
-using GitOpsOperator.Preview.Checkouts;
+using GitOpsOperator.Specs.Checkouts;
 
 namespace GitOpsOperator.Monitoring.Preview;
 

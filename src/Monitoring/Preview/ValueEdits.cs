@@ -1,4 +1,4 @@
-using GitOpsOperator.Preview.Checkouts;
+using GitOpsOperator.Specs.Checkouts;
 using static GitOpsOperator.Monitoring.Preview.UnreadDocument;
 
 namespace GitOpsOperator.Monitoring.Preview;

@@ -2,8 +2,8 @@ using System.Text;
 using System.Text.Json.Nodes;
 using GitOpsOperator.Monitoring.Preview;
 using GitOpsOperator.OperatorKit.Previews;
-using GitOpsOperator.Preview.Checkouts;
 using GitOpsOperator.Specs.Charts;
+using GitOpsOperator.Specs.Checkouts;
 
 namespace GitOpsOperator.Monitoring.Tests.Preview;
 

@@ -2,7 +2,7 @@ using System.CommandLine;
 using System.Text.Json;
 using GitOpsOperator.Monitoring.Checking;
 using GitOpsOperator.Monitoring.Preview;
-using GitOpsOperator.Preview.Checkouts;
+using GitOpsOperator.Specs.Checkouts;
 
 namespace GitOpsOperator.Domains.Alertmanager.Preview;
 
@@ -24,7 +24,7 @@ internal sealed class CheckoutRoutes(string imageFolder) : ICheckoutReader<Route
     public IEnumerable<Option> Options => [.. _serverOptions.All, _amtoolOption];
 
     public async Task<(RouteChange, CheckoutReport)> ReadAsync(
-        CheckoutComparison checkout,
+        RenderedChange checkout,
         ParseResult parsed,
         CancellationToken cancellationToken
     )

@@ -1,12 +1,12 @@
 using System.IO.Enumeration;
 using GitOpsOperator.Monitoring.Preview;
-using GitOpsOperator.Preview.Checkouts;
+using GitOpsOperator.Specs.Checkouts;
 
 namespace GitOpsOperator.Domains.Alertmanager.Preview;
 
 /// <summary>Finds the template files of a checkout. Their folders differ from those on the server, so only their names count.</summary>
 /// <param name="amtoolPath">Null if the program is not installed.</param>
-internal sealed class CheckoutTemplates(CheckoutComparison checkout, string? amtoolPath)
+internal sealed class CheckoutTemplates(RenderedChange checkout, string? amtoolPath)
 {
     private const string Reason = "a notification template changes. Test it with amtool template render";
 

@@ -1,5 +1,5 @@
-using GitOpsOperator.Preview.Checkouts;
 using GitOpsOperator.Preview.Impact;
+using GitOpsOperator.Specs.Checkouts;
 
 namespace GitOpsOperator.Domains.Alertmanager.Preview;
 
@@ -7,7 +7,7 @@ namespace GitOpsOperator.Domains.Alertmanager.Preview;
 /// Merges the AlertmanagerConfigs of a checkout into routes, without an Alertmanager manifest. The server's routes show which resources it
 /// has merged, because their receivers are named <c>NAMESPACE/NAME/RECEIVER</c>.
 /// </summary>
-internal sealed class RouteMerger(CheckoutComparison checkout, RouteNode? liveRoot)
+internal sealed class RouteMerger(RenderedChange checkout, RouteNode? liveRoot)
 {
     private readonly Dictionary<string, RenderedConfig> _oldConfigs = RenderSelectedConfigs(checkout.Before);
     private readonly Dictionary<string, RenderedConfig> _newConfigs = RenderSelectedConfigs(checkout.After);

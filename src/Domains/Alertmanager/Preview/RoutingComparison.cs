@@ -1,4 +1,4 @@
-using GitOpsOperator.Preview.Checkouts;
+using GitOpsOperator.Specs.Checkouts;
 
 namespace GitOpsOperator.Domains.Alertmanager.Preview;
 
@@ -9,7 +9,7 @@ internal sealed class RoutingComparison
     private readonly CheckoutReport _filesReport;
     private readonly List<SourcePair> _sourcePairs;
 
-    public RoutingComparison(CheckoutComparison checkout)
+    public RoutingComparison(RenderedChange checkout)
     {
         var (before, after) = (RoutingFiles.ReadAll(checkout, checkout.Before), RoutingFiles.ReadAll(checkout, checkout.After));
         var allIds = before.Sources.Keys.Union(after.Sources.Keys);

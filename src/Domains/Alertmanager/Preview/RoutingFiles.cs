@@ -1,5 +1,5 @@
 using GitOpsOperator.Monitoring.Preview;
-using GitOpsOperator.Preview.Checkouts;
+using GitOpsOperator.Specs.Checkouts;
 using GitOpsOperator.Specs.Findings;
 
 namespace GitOpsOperator.Domains.Alertmanager.Preview;
@@ -28,7 +28,7 @@ internal static partial class RoutingFiles
 {
     /// <returns>The report has the compared nodes, and the syntax errors of the changed files in the working copy.</returns>
     public static (Dictionary<string, RoutingSource> Sources, CheckoutReport Report) ReadAll(
-        CheckoutComparison checkout,
+        RenderedChange checkout,
         CheckoutVersion version
     )
     {

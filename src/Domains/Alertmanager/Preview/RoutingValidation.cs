@@ -1,15 +1,15 @@
 using GitOpsOperator.Domains.Alertmanager.Checking;
 using GitOpsOperator.Monitoring.Checking;
 using GitOpsOperator.Monitoring.Preview;
-using GitOpsOperator.Preview.Checkouts;
 using GitOpsOperator.Specs.Charts;
+using GitOpsOperator.Specs.Checkouts;
 using GitOpsOperator.Specs.Findings;
 
 namespace GitOpsOperator.Domains.Alertmanager.Preview;
 
 /// <summary>Validates a changed routing configuration of a checkout.</summary>
 /// <param name="amtoolPath">The path of the program, or null if it is not installed.</param>
-internal sealed partial class RoutingValidation(CheckoutComparison checkout, string? amtoolPath)
+internal sealed partial class RoutingValidation(RenderedChange checkout, string? amtoolPath)
 {
     private const string InstallAdvice = "Install it from an Alertmanager release, and add it to PATH or set --amtool";
 

@@ -3,8 +3,8 @@ using GitOpsOperator.Domains.Prometheus.Configuration.Rules;
 using GitOpsOperator.Domains.Prometheus.Preview.Impact;
 using GitOpsOperator.Monitoring.Checking;
 using GitOpsOperator.Monitoring.Preview;
-using GitOpsOperator.Preview.Checkouts;
 using GitOpsOperator.Reconcile.Commands;
+using GitOpsOperator.Specs.Checkouts;
 using GitOpsOperator.Specs.Findings;
 
 namespace GitOpsOperator.Domains.Prometheus.Preview.Checkouts;
@@ -30,8 +30,8 @@ internal sealed class CheckoutRules(string imageFolder) : ICheckoutRuleReader
 
     public IEnumerable<Option> Options => [.. _serverOptions.All, .. _settings.Options, _promtoolOption];
 
-    public async Task<(CheckoutComparison, CheckoutReport)> SelectEnvironmentAsync(
-        CheckoutComparison checkout,
+    public async Task<(RenderedChange, CheckoutReport)> SelectEnvironmentAsync(
+        RenderedChange checkout,
         ParseResult parsed,
         CancellationToken cancellationToken
     )
@@ -52,7 +52,7 @@ internal sealed class CheckoutRules(string imageFolder) : ICheckoutRuleReader
     }
 
     public async Task<(RuleChange, CheckoutReport)> ReadAsync(
-        CheckoutComparison checkout,
+        RenderedChange checkout,
         ParseResult parsed,
         CancellationToken cancellationToken
     )
@@ -148,7 +148,7 @@ internal sealed class CheckoutRules(string imageFolder) : ICheckoutRuleReader
             .Any(pair => RuleLoading.ListRuleNames(pair.outer).Intersect(RuleLoading.ListRuleNames(pair.inner)).Any());
 
     private static RuleLoading CreateRuleLoading(
-        CheckoutComparison checkout,
+        RenderedChange checkout,
         ScrapeComparison scraping,
         RuleFileMatching matching,
         List<RuleFileText> serverFiles
@@ -188,7 +188,7 @@ internal sealed class CheckoutRules(string imageFolder) : ICheckoutRuleReader
         version.Files.TryGetValue(path, out var file) && report.SkipReasons.ContainsKey(file) && !report.HasComparedNodes(file);
 
     private (IEnumerable<RuleFileText> Before, IEnumerable<RuleFileText> After, CheckoutReport Report) ReadPlainFiles(
-        CheckoutComparison checkout,
+        RenderedChange checkout,
         (List<RuleFileList> Before, List<RuleFileList> After) lists
     )
     {
@@ -222,7 +222,7 @@ internal sealed class CheckoutRules(string imageFolder) : ICheckoutRuleReader
         return (before.SelectMany(found => found.Rules), after.SelectMany(found => found.Rules), report);
     }
 
-    private static IEnumerable<RuleFileText> RenderPrometheusRules(CheckoutComparison checkout, CheckoutServer server, CheckoutServer other)
+    private static IEnumerable<RuleFileText> RenderPrometheusRules(RenderedChange checkout, CheckoutServer server, CheckoutServer other)
     {
         // The server's manifest provides enforcedNamespaceLabel.
         var input = server.Manifest is { } manifest ? SelectedObjects.CreateInput(manifest, []) : null;

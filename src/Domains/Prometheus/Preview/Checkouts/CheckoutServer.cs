@@ -1,6 +1,6 @@
 using System.Text.Json;
 using GitOpsOperator.Monitoring.Preview;
-using GitOpsOperator.Preview.Checkouts;
+using GitOpsOperator.Specs.Checkouts;
 using GitOpsOperator.Specs.Yaml;
 
 namespace GitOpsOperator.Domains.Prometheus.Preview.Checkouts;

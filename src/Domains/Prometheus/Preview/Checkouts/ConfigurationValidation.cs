@@ -2,9 +2,9 @@ using GitOpsOperator.Domains.Prometheus.Checking;
 using GitOpsOperator.Domains.Prometheus.Spec.Validation;
 using GitOpsOperator.Monitoring.Checking;
 using GitOpsOperator.Monitoring.Preview;
-using GitOpsOperator.Preview.Checkouts;
 using GitOpsOperator.Reconcile.Objects.Pods;
 using GitOpsOperator.Specs.Charts;
+using GitOpsOperator.Specs.Checkouts;
 using GitOpsOperator.Specs.Findings;
 using GitOpsOperator.Specs.Yaml;
 
@@ -12,7 +12,7 @@ namespace GitOpsOperator.Domains.Prometheus.Preview.Checkouts;
 
 /// <summary>Validates the changed configurations, job lists and target lists of a checkout with promtool.</summary>
 /// <param name="promtool">Null if the program is not installed.</param>
-internal sealed partial class ConfigurationValidation(CheckoutComparison checkout, string? promtool)
+internal sealed partial class ConfigurationValidation(RenderedChange checkout, string? promtool)
 {
     /// <summary>A job in a separate file inherits an unknown interval, which must not be shorter than its timeout.</summary>
     private const string LongInterval = "\nglobal: {scrape_interval: 1y}\n";

@@ -1,4 +1,4 @@
-using GitOpsOperator.Preview.Checkouts;
+using GitOpsOperator.Specs.Checkouts;
 using static GitOpsOperator.Domains.Prometheus.Spec.ConfigReader;
 
 namespace GitOpsOperator.Domains.Prometheus.Preview.Checkouts;

@@ -1,12 +1,12 @@
 using System.IO.Enumeration;
 using GitOpsOperator.Monitoring.Preview;
-using GitOpsOperator.Preview.Checkouts;
+using GitOpsOperator.Specs.Checkouts;
 using GitOpsOperator.Specs.Yaml;
 
 namespace GitOpsOperator.Domains.Prometheus.Preview.Checkouts;
 
 /// <summary>Reports a rule that has moved to a place where another server may load it, or none.</summary>
-internal sealed class MovedRules(CheckoutComparison checkout)
+internal sealed class MovedRules(RenderedChange checkout)
 {
     private readonly List<string> _ruleFilePatterns = [.. ListRuleFilePatterns(checkout.After)];
 

@@ -1,6 +1,6 @@
 using GitOpsOperator.Domains.Prometheus.Spec.Validation;
 using GitOpsOperator.Monitoring.Preview;
-using GitOpsOperator.Preview.Checkouts;
+using GitOpsOperator.Specs.Checkouts;
 using GitOpsOperator.Specs.Findings;
 using GitOpsOperator.Specs.Yaml;
 using static GitOpsOperator.Domains.Prometheus.Preview.Checkouts.RuleFileEntry;
@@ -10,13 +10,13 @@ namespace GitOpsOperator.Domains.Prometheus.Preview.Checkouts;
 /// <summary>Matches the plain rule files of both versions of a checkout with the entries of <c>rule_files</c>.</summary>
 internal sealed class RuleFileMatching
 {
-    private readonly CheckoutComparison _checkout;
+    private readonly RenderedChange _checkout;
     private readonly Side _before;
     private readonly Side _after;
 
     /// <param name="serverPatterns">The queried server's entries, which apply if the checkout has no configuration.</param>
     public RuleFileMatching(
-        CheckoutComparison checkout,
+        RenderedChange checkout,
         (List<RuleFileList> Before, List<RuleFileList> After) lists,
         (List<string> Before, List<string> After) paths,
         List<string> serverPatterns

@@ -1,5 +1,5 @@
 using GitOpsOperator.Monitoring.Preview;
-using GitOpsOperator.Preview.Checkouts;
+using GitOpsOperator.Specs.Checkouts;
 using GitOpsOperator.Specs.Yaml;
 
 namespace GitOpsOperator.Domains.Prometheus.Preview.Checkouts;

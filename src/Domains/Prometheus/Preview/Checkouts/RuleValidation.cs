@@ -1,7 +1,7 @@
 using GitOpsOperator.Domains.Prometheus.Checking;
 using GitOpsOperator.Domains.Prometheus.Spec.Validation;
 using GitOpsOperator.Monitoring.Checking;
-using GitOpsOperator.Preview.Checkouts;
+using GitOpsOperator.Specs.Checkouts;
 using GitOpsOperator.Specs.Findings;
 
 namespace GitOpsOperator.Domains.Prometheus.Preview.Checkouts;
@@ -9,7 +9,7 @@ namespace GitOpsOperator.Domains.Prometheus.Preview.Checkouts;
 /// <summary>Validates the changed rule files of a checkout with promtool.</summary>
 /// <param name="promtool">Null if the program is not installed.</param>
 /// <param name="imageFolder">The folder of promtool in the container image.</param>
-internal sealed class RuleValidation(CheckoutComparison checkout, LoadedState server, string? promtool, string imageFolder)
+internal sealed class RuleValidation(RenderedChange checkout, LoadedState server, string? promtool, string imageFolder)
 {
     public const string NotInstalled =
         "promtool is not installed. Install it from a Prometheus release, and add it to PATH or set --promtool";

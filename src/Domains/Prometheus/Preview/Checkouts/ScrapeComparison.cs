@@ -1,12 +1,12 @@
 using GitOpsOperator.Domains.Prometheus.Preview.Impact;
 using GitOpsOperator.Monitoring.Preview;
-using GitOpsOperator.Preview.Checkouts;
+using GitOpsOperator.Specs.Checkouts;
 using static GitOpsOperator.Domains.Prometheus.Spec.ConfigReader;
 
 namespace GitOpsOperator.Domains.Prometheus.Preview.Checkouts;
 
 /// <summary>Applies the changed jobs and settings of a checkout to the configuration that the queried server has loaded.</summary>
-internal sealed class ScrapeComparison(CheckoutComparison checkout, LoadedConfiguration? loaded)
+internal sealed class ScrapeComparison(RenderedChange checkout, LoadedConfiguration? loaded)
 {
     private List<ScrapeSource> _before = [];
     private List<ScrapeSource> _after = [];

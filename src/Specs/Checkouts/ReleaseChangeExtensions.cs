@@ -1,6 +1,6 @@
 using GitOpsOperator.Specs.Charts;
 
-namespace GitOpsOperator.Preview.Checkouts;
+namespace GitOpsOperator.Specs.Checkouts;
 
 public static class ReleaseChangeExtensions
 {

@@ -1,8 +1,6 @@
 using System.Buffers.Text;
-using System.Text;
-using GitOpsOperator.Specs.Yaml;
 
-namespace GitOpsOperator.Preview.Checkouts;
+namespace GitOpsOperator.Specs.Checkouts;
 
 /// <summary>One version of a file. Reports identify it by reference, because both versions have the same path.</summary>
 /// <param name="text">Null if the content cannot be read.</param>

@@ -1,4 +1,4 @@
-namespace GitOpsOperator.Preview.Checkouts;
+namespace GitOpsOperator.Specs.Checkouts;
 
 /// <summary>The previewed path at the base commit or in the working copy.</summary>
 /// <param name="Manifests">The result of rendering the path with Kustomize, Flux and Argo CD.</param>

@@ -22,7 +22,7 @@ public sealed record FolderVersions(FolderVersion Before, FolderVersion After, I
 
 /// <summary>Reads a path of a checkout on disk and at an earlier commit. This class never modifies the checkout.</summary>
 /// <param name="path">The folder or file, relative to the root.</param>
-public sealed partial class CheckoutVersions(
+public sealed partial class ChangeRenderer(
     string root,
     string path,
     ManifestRenderer renderer,

@@ -1,10 +1,10 @@
 using GitOpsOperator.Specs.Charts;
 
-namespace GitOpsOperator.Preview.Checkouts;
+namespace GitOpsOperator.Specs.Checkouts;
 
 /// <summary>A path at the base commit and in the working copy. Each reader returns a <see cref="CheckoutReport"/> about it.</summary>
 /// <param name="GitChanges">The paths that Git reports as changed, in the whole repository.</param>
-public sealed record CheckoutComparison(CheckoutVersion Before, CheckoutVersion After, IReadOnlySet<string> GitChanges)
+public sealed record RenderedChange(CheckoutVersion Before, CheckoutVersion After, IReadOnlySet<string> GitChanges)
 {
     public IEnumerable<CheckoutVersion> Versions => [Before, After];
 

@@ -1,6 +1,4 @@
-using GitOpsOperator.Specs.Yaml;
-
-namespace GitOpsOperator.Preview.Checkouts;
+namespace GitOpsOperator.Specs.Checkouts;
 
 /// <summary>What a reader has found and compared in a change. Each reader returns its own report, and its caller adds them up.</summary>
 public sealed record CheckoutReport
@@ -29,7 +27,7 @@ public sealed record CheckoutReport
 
     public bool HasErrors => Findings.Exists(finding => finding.Severity == FindingSeverity.Error);
 
-    /// <inheritdoc cref="AlertPreview.Notes"/>
+    /// <summary>The remarks that apply to the whole preview, as sentences without periods.</summary>
     public ImmutableList<string> Notes { get; init; } = [];
 
     /// <summary>The reasons why a server cannot be queried.</summary>
