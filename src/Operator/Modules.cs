@@ -5,11 +5,8 @@ using GitOpsOperator.Domains.Etcd.Cli;
 using GitOpsOperator.Domains.Prometheus;
 using GitOpsOperator.Domains.Valkey;
 using GitOpsOperator.Monitoring.Migration;
-using GitOpsOperator.Monitoring.Preview;
 using GitOpsOperator.Preview;
 using GitOpsOperator.Reconcile.Commands;
-using GitOpsOperator.Specs.Charts;
-using GitOpsOperator.Specs.Checkouts;
 
 namespace GitOpsOperator.Operator;
 
@@ -34,12 +31,6 @@ internal static class Modules
 
     public static (ICheckoutRuleReader Rules, ICheckoutReader<RouteChange> Routes) CreateCheckoutReaders() =>
         (PrometheusModule.CreateCheckoutReader(), AlertmanagerModule.CreateCheckoutReader());
-
-    public static (RenderedChange, CheckoutReport) AddReleases(
-        RenderedChange checkout,
-        IReadOnlyList<ReleaseChange> releases,
-        IgnoreList ignored
-    ) => new RenderedReleases(AllKinds, releases, ignored).AddTo(checkout);
 
     public static ImmutableArray<ManifestKind> ListKinds(ImmutableArray<IDomainModule> modules) =>
         [.. modules.SelectMany(module => module.Kinds)];

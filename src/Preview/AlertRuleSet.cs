@@ -55,9 +55,6 @@ public sealed record AlertRuleSet(
 /// <param name="Labels">The labels that follow from the rule alone.</param>
 public sealed record AlertRule(string Name, ClusterKey? Resource, string Expression, string Definition, AlertLabels Labels)
 {
-    /// <summary>Joins a manifest's name and its environment. No name in Kubernetes contains this character.</summary>
-    public const char EnvironmentSeparator = '@';
-
     /// <summary>The location of the expression in Git, or null if the rule does not come from Git.</summary>
     public SourceLocation? Location { get; init; }
 
@@ -70,7 +67,7 @@ public sealed record AlertRule(string Name, ClusterKey? Resource, string Express
     public int Folder { get; init; }
 
     /// <summary>Null unless several environments have different versions of the manifest.</summary>
-    public string? Environment => Resource?.Name.Split(EnvironmentSeparator, count: 2).ElementAtOrDefault(1);
+    public DeploymentEnvironment? Environment => DeploymentEnvironment.Of(Resource);
 
     /// <summary>True if the server restricts the rule to the series of its own namespace.</summary>
     public bool IsRestricted { get; init; }

@@ -19,8 +19,7 @@ internal static class RuleComparison
     public static IReadOnlyList<RulePair> PairRules(AlertRuleSet before, AlertRuleSet after)
     {
         var ambiguousNames = ListRepeatedNames(before).Union(ListRepeatedNames(after)).ToHashSet();
-        string GetTitle(AlertRule rule) =>
-            FormatTitle(rule, ambiguousNames.Contains(rule.Name)) + (rule.Environment is { } name ? $" in {name}" : "");
+        string GetTitle(AlertRule rule) => FormatTitle(rule, ambiguousNames.Contains(rule.Name)) + rule.Environment?.Suffix;
 
         var (previousVersions, removedRules) = MatchPreviousVersions(before, after);
         var currentPairs = after.Rules.Zip(previousVersions, (newRule, oldRule) => new RulePair(GetTitle(newRule), newRule, oldRule));

@@ -71,10 +71,11 @@ public sealed class UnreadChangeTests : IAsyncLifetime
         Assert.Equal((0, "No rule has changed.\n", 0), (code, output, _prometheus.Requests.Count));
     }
 
-    [Fact]
-    public async Task Rule_in_the_file_of_a_dashboard_is_replayed()
+    [Theory, InlineData(true), InlineData(false)]
+    public async Task Rule_is_replayed_if_its_file_has_or_resembles_a_dashboard(bool hasDashboard)
     {
-        var text = $"{ConfigMap}{Dashboard}\n---\n{Rule("shop")}";
+        const string Json = """{"groups": [{"name": "panels", "rules": [{"alert": "A", "expr": "up == 0"}]}]}""";
+        var text = hasDashboard ? $"{ConfigMap}{Dashboard}\n---\n{Rule("shop")}" : Json;
 
         Assert.Contains("The change affects 1 alerting rule.", (await PreviewAsync("all.yaml", text, text.Replace("== 0", "== 1"))).Output);
     }

@@ -61,10 +61,11 @@ internal sealed class FolderCharts(LocalFolder localFolder, SourceFile? chartOut
         var baseRef = status?.Repositories?.FirstOrDefault(report => report.Name == repository.Name)?.Revision
             ?? repository.Ref.Replace("refs/heads/", "");
         using var scratch = new ScratchFolder();
+        using var revisions = new CheckoutPair(root, baseRef, scratch.Path);
         using var charts = repository.OpenCharts(RepositoryCharts.UserCacheFolder, session.Capabilities, TimeProvider.System);
         try
         {
-            return new(await charts.ReadAsync(new CheckoutPair(root, baseRef, scratch.Path), offlineReason: null, cancellationToken), []);
+            return new(await charts.ReadAsync(revisions, offlineReason: null, cancellationToken), []);
         }
         catch (IOException error)
         {

@@ -44,26 +44,26 @@ internal sealed class HelmFlags(Command command)
     /// <exception cref="IOException">The checkout cannot be read.</exception>
     public async Task<IReadOnlyList<ReleaseChange>> ReadReleasesAsync(
         ParseResult parsed,
-        LocalFolder folder,
-        string baseRef,
+        ChangeRenderer change,
         bool isOffline,
         CancellationToken cancellationToken
     )
     {
         var locations = ReadLocations(parsed);
-        using var scratch = new ScratchFolder();
-        var revisions = new CheckoutPair(folder.CheckoutRoot!, baseRef, scratch.Path);
-        var options = folder.CreateHelmOptions();
-        options = options with
+        var options = new HelmOptions(change.Path, change.Identity)
         {
-            Identity = options.Identity with { IsPreview = true },
+            IsPathComplete = true,
+            PathSetting = "the path",
             RootValues = parsed.GetValue(_rootValues) ?? [],
             RootValuesSetting = _rootValues.Name,
         };
         var releases = new HelmReleases(Modules.AllKinds, options, TimeProvider.System);
         if (isOffline || !(parsed.GetValue(_isEnabled) || locations.Count > 0))
         {
-            return releases.List(revisions, isOffline ? "--validate-only renders no chart" : "to render the chart, set --helm-location");
+            return releases.List(
+                change.Revisions,
+                isOffline ? "--validate-only renders no chart" : "to render the chart, set --helm-location"
+            );
         }
 
         // Without a cluster, assume that the CRDs of all supported kinds are installed.
@@ -73,7 +73,7 @@ internal sealed class HelmFlags(Command command)
         {
             LocationSetting = _locations.Name,
         };
-        return await releases.RenderAsync(revisions, store, () => Task.FromResult(capabilities), cancellationToken);
+        return await releases.RenderAsync(change.Revisions, store, () => Task.FromResult(capabilities), cancellationToken);
     }
 
     private List<ChartLocation> ReadLocations(ParseResult parsed)

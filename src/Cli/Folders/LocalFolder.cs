@@ -1,11 +1,7 @@
 using System.Text;
-using GitOpsOperator.Monitoring.Preview;
-using GitOpsOperator.Specs.Checkouts;
 using GitOpsOperator.Specs.Reading;
 using GitOpsOperator.Sync.Files;
-using GitOpsOperator.Sync.Git;
 using GitOpsOperator.Sync.Rendering;
-using GitOpsOperator.Sync.Rendering.Helm;
 using GitOpsOperator.Sync.Rendering.Inputs;
 
 namespace GitOpsOperator.Cli.Folders;
@@ -26,12 +22,6 @@ internal sealed class LocalFolder(string path, ImmutableArray<IDomainModule> mod
 
     /// <summary>The URLs and destinations from the command line, which extend the configured values.</summary>
     public RepositoryIdentity CommandLineIdentity { get; init; } = RepositoryIdentity.Unknown;
-
-    private RepositoryIdentity CheckoutIdentity =>
-        CommandLineIdentity with
-        {
-            Urls = CommandLineIdentity.Urls.AddRange(_checkout!.ReadRemoteUrls()),
-        };
 
     private WorkingFolder Folder => field ??= new(path, _checkout?.Root, new(_kinds, TimeProvider.System));
 
@@ -83,71 +73,20 @@ internal sealed class LocalFolder(string path, ImmutableArray<IDomainModule> mod
         };
     }
 
-    /// <summary>Reads the path at the base commit and on disk. Paths in the result start at the root of the checkout.</summary>
-    /// <exception cref="IOException">The path is not in a checkout, or the base is missing.</exception>
-    public RenderedChange CompareWithBase(string baseRef) => Compare((versions, scratch) => versions.Read(baseRef, scratch));
-
-    /// <summary>Returns the changed files if their texts show that they cannot affect alerts. Otherwise, returns null.</summary>
-    /// <exception cref="IOException">The path is not in a checkout, or the base is missing.</exception>
-    public RenderedChange? FindUnrelatedChange(string baseRef) =>
-        QuickCheck.FindUnrelatedChange(
-            Compare((versions, scratch) => versions.ReadTexts(baseRef, scratch)),
-            _checkout!.GetRelativePath(path)
-        );
-
-    private RenderedChange Compare(Func<ChangeRenderer, string, FolderVersions> read)
-    {
-        var checkout = _checkout ?? throw new IOException($"{path} is not in a Git checkout. Specify a folder of your clone");
-        using var scratch = new ScratchFolder();
-        var reader = new ChangeRenderer(
-            checkout.Root,
-            checkout.GetRelativePath(path),
+    /// <param name="revisions">Two revisions of the checkout that contains the path.</param>
+    public ChangeRenderer CreateChangeRenderer(RevisionPair revisions) =>
+        new(
+            revisions,
+            _checkout!.GetRelativePath(path),
             new(_kinds, TimeProvider.System),
+            new(Modules.ListKinds(modules)),
             renderModeOverride ?? RenderMode.Kustomize,
-            CheckoutIdentity with
+            CommandLineIdentity with
             {
+                Urls = CommandLineIdentity.Urls.AddRange(_checkout.ReadRemoteUrls()),
                 IsPreview = true,
             }
         );
-        var versions = read(reader, scratch.Path);
-        return new(ParseVersion(versions.Before), ParseVersion(versions.After), versions.ChangedPaths)
-        {
-            RemoteIdentities = [.. CheckoutIdentity.Urls.Select(RepositoryUrl.GetIdentity)],
-        };
-    }
-
-    /// <summary>Limits the search for Helm releases to the path, which must be in a checkout.</summary>
-    public HelmOptions CreateHelmOptions() =>
-        new(_checkout!.GetRelativePath(path), CheckoutIdentity) { IsPathComplete = true, PathSetting = "the path" };
-
-    private CheckoutVersion ParseVersion(FolderVersion version)
-    {
-        var filter = new ManifestFilter(_kinds);
-        var renderedFolder = version.Rendered is RevisionFiles.PathMissing ? new(Files: [], Findings: []) : ToManifests(version.Rendered);
-        var manifestFiles = renderedFolder.Files.RemoveAll(file => !filter.MentionsOwnKind(Encoding.UTF8.GetString(file.Content.Span)));
-        var desiredState = manifestFiles.IsEmpty ? new([], []) : EnvironmentVariants.Read(manifestFiles, new(Modules.ListKinds(modules)));
-        return new(desiredState with { Findings = renderedFolder.Findings.AddRange(desiredState.Findings) }, IndexFilesByPath(version))
-        {
-            Rendered = manifestFiles,
-            BuildInputs = (version.Rendered as RevisionFiles.Read)?.Inputs ?? [],
-            SkippedSources = version.SkippedSources,
-            ForeignSources = version.ForeignSources,
-            Assumptions = version.Assumptions,
-            BuildError = (version.Rendered as RevisionFiles.BuildFailed)?.Error,
-        };
-    }
-
-    private ImmutableSortedDictionary<string, CheckoutFile> IndexFilesByPath(FolderVersion version)
-    {
-        var specifiedPath = _checkout!.GetRelativePath(path);
-        var files = new List<CheckoutFile>();
-        foreach (var (filePath, content) in version.Texts.UnionBy(version.OtherChanges, file => file.Key))
-        {
-            files.Add(new(filePath, content) { IsInScope = version.Texts.ContainsKey(filePath), IsExplicit = filePath == specifiedPath });
-        }
-
-        return files.ToImmutableSortedDictionary(file => file.Path, file => file, StringComparer.Ordinal);
-    }
 
     private LocalManifests ReadStandalone(RenderMode defaultMode, RepositoryConfiguration? repository = null)
     {

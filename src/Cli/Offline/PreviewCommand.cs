@@ -2,6 +2,7 @@ using GitOpsOperator.Monitoring.Preview;
 using GitOpsOperator.Preview;
 using GitOpsOperator.Specs.Charts;
 using GitOpsOperator.Specs.Checkouts;
+using GitOpsOperator.Sync.Rendering;
 
 namespace GitOpsOperator.Cli.Offline;
 
@@ -45,65 +46,75 @@ internal static class PreviewCommand
         var helm = new HelmFlags(command);
         var readers = Modules.CreateCheckoutReaders();
         readers.Rules.Options.Concat(readers.Routes.Options).ToList().ForEach(command.Options.Add);
-        LocalFolder OpenFolder(ParseResult parsed) =>
-            new(parsed.GetRequiredValue(path), moduleFactory(), render.Read(parsed)) { CommandLineIdentity = identity.Read(parsed) };
 
-        async Task<(RenderedChange, CheckoutReport)> CompareWithBaseAsync(ParseResult parsed, CancellationToken cancellationToken)
+        // A change that cannot affect alerts is not rendered, and has no report.
+        async Task<(RenderedChange Change, CheckoutReport? Report)> RenderCheckoutAsync(
+            ParseResult parsed,
+            CancellationToken cancellationToken
+        )
         {
-            var folder = OpenFolder(parsed);
-            var baseName = parsed.GetRequiredValue(baseRef);
-            var checkout = folder.CompareWithBase(baseName);
-            return Modules.AddReleases(
-                checkout,
-                releases ?? await helm.ReadReleasesAsync(parsed, folder, baseName, parsed.GetValue(validateOnly), cancellationToken),
-                readIgnoreList(parsed)
-            );
+            var folder = new LocalFolder(parsed.GetRequiredValue(path), moduleFactory(), render.Read(parsed))
+            {
+                CommandLineIdentity = identity.Read(parsed),
+            };
+            var root = folder.CheckoutRoot
+                ?? throw new IOException($"{folder.Path} is not in a Git checkout. Specify a folder of your clone");
+            using var scratch = new ScratchFolder();
+            using var revisions = new CheckoutPair(root, parsed.GetRequiredValue(baseRef), scratch.Path);
+            var renderer = folder.CreateChangeRenderer(revisions);
+            if (releases is null && QuickCheck.FindUnrelatedChange(renderer.ReadTexts(), renderer.Path) is { } unrelated)
+            {
+                return (unrelated, Report: null);
+            }
+
+            var change = renderer.Render();
+            var charts = releases ?? await helm.ReadReleasesAsync(parsed, renderer, parsed.GetValue(validateOnly), cancellationToken);
+            return new RenderedReleases(Modules.AllKinds, charts, readIgnoreList(parsed)).AddTo(change);
         }
 
-        async Task<Verdict> RunAsync(ParseResult parsed, Terminal terminal, CancellationToken cancellationToken)
+        async Task<PreviewResult> PreviewAsync(ParseResult parsed, CancellationToken cancellationToken)
         {
             using var ruleReader = readers.Rules;
             using var routeReader = readers.Routes;
-            var limits = readLimits(parsed);
-            var ignored = readIgnoreList(parsed);
-            var readsGit = releases is null && parsed.GetValue(baseFolder) is null;
-            if (readsGit && OpenFolder(parsed).FindUnrelatedChange(parsed.GetRequiredValue(baseRef)) is { } unrelated)
+            var (limits, ignored) = (readLimits(parsed), readIgnoreList(parsed));
+            var run = new PreviewRun(parsed, parsed.GetValue(validateOnly), limits.QueryTimeout);
+            var (change, renderReport) = parsed.GetValue(baseFolder) is { } basePath
+                ? CompareFolders(basePath, parsed.GetRequiredValue(path), ignored)
+                : await RenderCheckoutAsync(parsed, cancellationToken);
+            if (renderReport is null)
             {
-                new PreviewResult(unrelated, new(), AlertPreview.Empty, PreviewSummary.Unchanged, fileUrl: null).Print(
-                    terminal,
-                    parsed.GetRequiredValue(output)
-                );
-                return Verdict.Done;
+                return new(change, CheckoutReport.Empty, AlertPreview.Empty, PreviewSummary.Unchanged, run.IsOffline, fileUrl: null);
             }
 
-            var (checkout, releaseReport) = parsed.GetValue(baseFolder) is { } basePath
-                ? CompareFolders(basePath, parsed.GetRequiredValue(path), ignored)
-                : await CompareWithBaseAsync(parsed, cancellationToken);
-            checkout = checkout with { RequestTimeout = limits.QueryTimeout, IsOffline = parsed.GetValue(validateOnly) };
-            (checkout, var environmentReport) = await ruleReader.SelectEnvironmentAsync(checkout, parsed, cancellationToken);
-            var (routes, routeReport) = await routeReader.ReadAsync(checkout, parsed, cancellationToken);
-            checkout = checkout with { ChangesRoutes = routeReport.ChangesRoutes };
-            var (rules, ruleReport) = await ruleReader.ReadAsync(checkout, parsed, cancellationToken);
-            var report = new UnreadChanges(
-                checkout,
-                CheckoutReport.Sum(releaseReport, environmentReport, ruleReport, routeReport)
-            ).Complete(ignored);
+            (change, var environmentReport) = await ruleReader.SelectEnvironmentAsync(change, run, cancellationToken);
+            var (routes, routeReport) = await routeReader.ReadAsync(change, run, cancellationToken);
+            var (rules, ruleReport) = await ruleReader.ReadAsync(
+                change,
+                run with
+                {
+                    ChangesRoutes = routeReport.ChangesRoutes,
+                },
+                cancellationToken
+            );
+            var readerReport = CheckoutReport.Sum(renderReport, environmentReport, ruleReport, routeReport);
+            var report = new UnreadChanges(change, readerReport).Complete(ignored);
             var preview = report.HasErrors ? AlertPreview.Empty : await ReplayAsync(report, rules, routes, limits, cancellationToken);
-            var summary = new PreviewSummarizer(checkout, report, preview).Summarize(rules, readPolicy(parsed));
-            var result = new PreviewResult(checkout, report, preview, summary, parsed.GetValue(fileUrl));
-            result.Print(terminal, parsed.GetRequiredValue(output));
-            return summary.Verdict;
+            var summary = new PreviewSummarizer(change, report, preview, run.IsOffline).Summarize(rules, readPolicy(parsed));
+            return new(change, report, preview, summary, run.IsOffline, parsed.GetValue(fileUrl));
         }
 
-        return command.WithAction(RunAsync);
+        return command.WithAction(
+            async (parsed, terminal, cancellationToken) =>
+                (await PreviewAsync(parsed, cancellationToken)).Print(terminal, parsed.GetRequiredValue(output))
+        );
     }
 
-    private static (RenderedChange, CheckoutReport) CompareFolders(string baseFolder, string folder, IgnoreList ignored)
+    private static (RenderedChange, CheckoutReport?) CompareFolders(string baseFolder, string folder, IgnoreList ignored)
     {
         var (release, errors) = RenderedFolders.Read(baseFolder, folder);
         var emptyCheckout = new RenderedChange(CheckoutVersion.Empty, CheckoutVersion.Empty, ImmutableHashSet<string>.Empty);
         return release is not null
-            ? Modules.AddReleases(emptyCheckout, [release], ignored)
+            ? new RenderedReleases(Modules.AllKinds, [release], ignored).AddTo(emptyCheckout)
             : (emptyCheckout, new() { Findings = [.. errors] });
     }
 

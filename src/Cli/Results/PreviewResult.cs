@@ -12,6 +12,7 @@ internal sealed class PreviewResult(
     CheckoutReport report,
     AlertPreview preview,
     PreviewSummary summary,
+    bool isOffline,
     string? fileUrl
 )
 {
@@ -29,9 +30,9 @@ internal sealed class PreviewResult(
 
     private IEnumerable<ReleaseChange> RenderedReleases => checkout.Releases.Where(release => release.IsRendered());
 
-    private bool ShowsPreview => !preview.IsEmpty && summary.Verdict != Verdict.Done && !checkout.IsOffline;
+    private bool ShowsPreview => !preview.IsEmpty && summary.Verdict != Verdict.Done && !isOffline;
 
-    public void Print(Terminal terminal, string format)
+    public Verdict Print(Terminal terminal, string format)
     {
         switch (format)
         {
@@ -47,6 +48,8 @@ internal sealed class PreviewResult(
                 PrintText(terminal);
                 break;
         }
+
+        return summary.Verdict;
     }
 
     private void WarnIfIncomplete(Terminal terminal)
@@ -79,7 +82,7 @@ internal sealed class PreviewResult(
         var previewWithNotes = preview with { Notes = preview.Notes.AddRange(NotPreviewedLines.Select(line => line.TrimEnd('.'))) };
         var fields = PreviewJson.Write(previewWithNotes)!.AsObject().Select(field => (field.Key, field.Value?.DeepClone()));
         var files = checkout
-            .ListOutcomes(report)
+            .ListOutcomes(report, isOffline)
             .Select(file => new JsonObject
             {
                 ["path"] = file.Path,

@@ -16,7 +16,7 @@ internal sealed record PreviewSummary(Verdict Verdict, string Text)
     public bool IsQuiet { get; init; }
 }
 
-internal sealed class PreviewSummarizer(RenderedChange checkout, CheckoutReport report, AlertPreview preview)
+internal sealed class PreviewSummarizer(RenderedChange checkout, CheckoutReport report, AlertPreview preview, bool isOffline)
 {
     private const string NotPreviewedText = "Some changes were not previewed.";
 
@@ -27,7 +27,7 @@ internal sealed class PreviewSummarizer(RenderedChange checkout, CheckoutReport 
             return invalidInputSummary;
         }
 
-        if (checkout.IsOffline && report.MissingTools.Count > 0)
+        if (isOffline && report.MissingTools.Count > 0)
         {
             return new(Verdict.Unknown, $"The validation is incomplete: {report.MissingTools[0]}.");
         }
@@ -48,7 +48,7 @@ internal sealed class PreviewSummarizer(RenderedChange checkout, CheckoutReport 
             return new(Verdict.Unknown, $"The preview is incomplete, because {serverError}.");
         }
 
-        if (checkout.IsOffline)
+        if (isOffline)
         {
             changes.Add("Nothing was replayed.");
         }
@@ -91,7 +91,7 @@ internal sealed class PreviewSummarizer(RenderedChange checkout, CheckoutReport 
 
     private IEnumerable<string> DescribeChanges(RuleChange ruleChange)
     {
-        var losses = checkout.IsOffline ? [] : PreviewMessages.ListLosses(preview, maxNames: 3).ToList();
+        var losses = isOffline ? [] : PreviewMessages.ListLosses(preview, maxNames: 3).ToList();
         if (losses is [var worstLoss, .. var otherLosses])
         {
             yield return otherLosses is [] ? worstLoss : $"{worstLoss[..^1]} (and {Plural.Format(otherLosses.Count, "more effect")}).";
@@ -113,13 +113,13 @@ internal sealed class PreviewSummarizer(RenderedChange checkout, CheckoutReport 
             yield return $"{effect}.";
         }
 
-        var failedReplayCount = checkout.IsOffline ? 0 : preview.Rules.Count(rule => rule.After?.History.Failure is not null);
+        var failedReplayCount = isOffline ? 0 : preview.Rules.Count(rule => rule.After?.History.Failure is not null);
         if (failedReplayCount > 0)
         {
             yield return $"The firings of {Plural.Format(failedReplayCount, "rule")} are unknown.";
         }
 
-        foreach (var doubt in checkout.IsOffline || preview.ServerError is not null ? [] : preview.Judgment.ListDoubts())
+        foreach (var doubt in isOffline || preview.ServerError is not null ? [] : preview.Judgment.ListDoubts())
         {
             yield return $"Not checked: {doubt}.";
         }
@@ -179,7 +179,7 @@ internal sealed class PreviewSummarizer(RenderedChange checkout, CheckoutReport 
         var hasUnknownFiringCount = report.HasUnreadRules || hasFailedReplay;
         if (policy.FailsOnWarnings && HasWarnings(preview with { Rules = enforcedRules }, hasUnknownFiringCount))
         {
-            yield return checkout.IsOffline && hasUnknownFiringCount
+            yield return isOffline && hasUnknownFiringCount
                 ? "The preview fails, because --fail-on-warnings needs a replay. Ask a maintainer to run it with access to the server."
                 : "The preview fails because of --fail-on-warnings.";
         }

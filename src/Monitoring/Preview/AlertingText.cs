@@ -10,7 +10,7 @@ public static partial class AlertingText
 
     private const int MaxListedNames = 3;
 
-    public static string FormatList(IReadOnlyCollection<string> names) => ShortList.Join(names, MaxListedNames);
+    public static string FormatList<T>(IReadOnlyCollection<T> names) => ShortList.Join(names, MaxListedNames);
 
     public static bool HasRules(string text) => RuleNameRegex().IsMatch(text) && ExpressionRegex().IsMatch(text);
 
@@ -36,8 +36,7 @@ public static partial class AlertingText
     public static bool IsDashboard(CheckoutFile file) =>
         file.HasYamlName && file.Text.AsSpan().TrimStart() is ['{', ..] && HasDashboard(file.Text) && !file.Text.Contains("\"apiVersion\"");
 
-    public static bool HasDashboard(string text) =>
-        text.Contains("\"panels\"") || (text.Contains("\"rows\"") && text.Contains("\"title\""));
+    public static bool HasDashboard(string text) => DashboardRegex().IsMatch(text);
 
     /// <summary>Returns true for a program, its data and its tests, but not for a Pulumi program or the variables of a chart.</summary>
     public static bool IsCode(CheckoutFile file) =>
@@ -65,6 +64,9 @@ public static partial class AlertingText
 
     [GeneratedRegex("""^dependencies:|monitoring\.coreos\.com|kind: *["']?(?:Application|HelmRelease)""", RegexOptions.Multiline)]
     private static partial Regex DeploymentRegex();
+
+    [GeneratedRegex(@"""panels""\s*:\s*\[")]
+    private static partial Regex DashboardRegex();
 
     [GeneratedRegex(@"\b(?:job_name|scrape_configs|rule_files)\b")]
     private static partial Regex ScrapeSettingRegex();

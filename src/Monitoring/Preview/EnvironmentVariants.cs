@@ -1,51 +1,41 @@
-using GitOpsOperator.Preview;
 using GitOpsOperator.Specs.Checkouts;
-using GitOpsOperator.Specs.Findings;
 
 namespace GitOpsOperator.Monitoring.Preview;
 
 /// <summary>Keeps apart the manifests that several overlays or clusters define under the same name.</summary>
 public static class EnvironmentVariants
 {
-    /// <summary>A duplicate is an error only within one environment.</summary>
-    public static DesiredState Read(ImmutableArray<SourceFile> files, ManifestReader reader)
-    {
-        var state = reader.Read(files);
-        if (!state.Findings.Any(finding => finding.Rule == ManifestRules.DefinedTwice.Id))
-        {
-            return state;
-        }
-
-        var states = files.GroupBy(file => GetName(file.Rendering?.Origin, file.Path)).Select(group => reader.Read([.. group])).ToList();
-        return new([.. states.SelectMany(item => item.Manifests)], [.. states.SelectMany(item => item.Findings).Distinct()])
-        {
-            Resources = [.. states.SelectMany(item => item.Resources)],
-        };
-    }
-
-    public static string GetName(ClusterManifest manifest) => GetName(manifest.Origin, manifest.Location.Path);
-
     /// <summary>
     /// Makes the keys of the resources unique. Environments with the same change share one resource. Otherwise, each gets its own copy of a
     /// rule manifest. The names of other kinds appear in the server's configuration, so only one of their changes can be compared.
     /// </summary>
-    /// <param name="serverLabels">The values of the server's external labels, which often include the name of its environment.</param>
+    /// <param name="serverLabels">The values of the server's external labels.</param>
     /// <param name="otherEnvironments">The environments that are known to have another server.</param>
     public static (RenderedChange Checkout, CheckoutReport Report) Separate(
         RenderedChange checkout,
         HashSet<string> serverLabels,
-        IEnumerable<string> otherEnvironments
+        IEnumerable<DeploymentEnvironment> otherEnvironments
     )
     {
         var before = checkout.Before.Manifests.Resources.ToLookup(resource => resource.Key);
         var after = checkout.After.Manifests.Resources.ToLookup(resource => resource.Key);
-        bool IsNamedByServer(ClusterManifest resource) => serverLabels.Overlaps(GetName(resource).Split('/', ',', ' '));
+        bool IsNamedByServer(ClusterManifest resource) => DeploymentEnvironment.Of(resource).IsNamedBy(serverLabels);
         var rivals = before.Concat(after).Where(copies => copies.Any(IsNamedByServer)).SelectMany(copies => copies);
-        var foreignNames = rivals.Where(resource => !IsNamedByServer(resource)).Select(GetName).Concat(otherEnvironments).ToHashSet();
+        var foreignEnvironments = rivals
+            .Where(resource => !IsNamedByServer(resource))
+            .Select(DeploymentEnvironment.Of)
+            .Concat(otherEnvironments)
+            .ToHashSet();
         var (variants, reports) = (new List<Variant>(), new List<CheckoutReport>());
         foreach (var key in before.Concat(after).Select(resources => resources.Key).Distinct())
         {
-            var changes = EnvironmentChange.List([.. before[key]], [.. after[key]], GetName, JoinFields, checkout.After.LacksEnvironment);
+            var changes = EnvironmentChange.List(
+                [.. before[key]],
+                [.. after[key]],
+                DeploymentEnvironment.Of,
+                JoinFields,
+                checkout.After.LacksEnvironment
+            );
             var group = changes.ConvertAll(change => new Variant(change));
             if (key.Domain == "prometheusrule")
             {
@@ -54,7 +44,7 @@ public static class EnvironmentVariants
             }
 
             var candidates = group
-                .Where(variant => !foreignNames.IsSupersetOf(variant.Names))
+                .Where(variant => !foreignEnvironments.IsSupersetOf(variant.Environments))
                 .OrderBy(variant => !variant.IsChanged)
                 .ToList();
             variants.AddRange(candidates.Take(1));
@@ -73,8 +63,6 @@ public static class EnvironmentVariants
         };
         return (checkout, CheckoutReport.Sum(reports));
     }
-
-    private static string GetName(ManifestOrigin? origin, string path) => origin?.Environment ?? Path.GetDirectoryName(path)!;
 
     /// <param name="candidates">The variants that may belong to the server. Only the first one is compared.</param>
     private static CheckoutReport ReportOtherVariants(ClusterKey key, List<Variant> variants, List<Variant> candidates) =>
@@ -107,23 +95,17 @@ public static class EnvironmentVariants
             }
             : copies.FirstOrDefault();
 
-    private sealed record Variant(List<string> Names, ClusterManifest? Before, ClusterManifest? After)
+    private sealed record Variant(List<DeploymentEnvironment> Environments, ClusterManifest? Before, ClusterManifest? After)
     {
         public Variant(EnvironmentChange<ClusterManifest> change)
-            : this(change.Names, Merge(change.Before), Merge(change.After)) { }
+            : this(change.Environments, Merge(change.Before), Merge(change.After)) { }
 
-        public string Environment => AlertingText.FormatList(Names);
+        public DeploymentEnvironment Environment => new(AlertingText.FormatList(Environments));
 
         public bool IsChanged => JoinFields(Before) != JoinFields(After);
 
         public Variant AddEnvironmentToName() => this with { Before = Rename(Before), After = Rename(After) };
 
-        private ClusterManifest? Rename(ClusterManifest? manifest) =>
-            manifest is null
-                ? null
-                : manifest with
-                {
-                    Key = manifest.Key with { Name = $"{manifest.Key.Name}{AlertRule.EnvironmentSeparator}{Environment}" },
-                };
+        private ClusterManifest? Rename(ClusterManifest? item) => item is null ? null : item with { Key = Environment.Qualify(item.Key) };
     }
 }

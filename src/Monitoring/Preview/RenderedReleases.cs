@@ -144,11 +144,15 @@ public sealed partial class RenderedReleases(
     private static string? FindDuplicate(CheckoutVersion version)
     {
         var resourceNames = version.Manifests.Resources.Select(resource =>
-            (Name: $"{resource.Key}", Environment: EnvironmentVariants.GetName(resource))
+            (Name: $"{resource.Key}", Environment: DeploymentEnvironment.Of(resource))
         );
-        var names = resourceNames.Concat(version.RenderedFiles.Select(file => (file.Origin!.Name, Environment: "")));
+        var names = resourceNames.Concat(
+            version.RenderedFiles.Select(file => (file.Origin!.Name, Environment: DeploymentEnvironment.Unnamed))
+        );
         var environmentsByName = names.ToLookup(name => name.Name, name => name.Environment);
-        return environmentsByName.FirstOrDefault(group => group.Count() > Math.Max(1, group.Except([""]).Count()))?.Key;
+        return environmentsByName
+            .FirstOrDefault(group => group.Count() > Math.Max(1, group.Except([DeploymentEnvironment.Unnamed]).Count()))
+            ?.Key;
     }
 
     private Output ReadOutput(ReleaseChange release, ChartRendering rendering, ChartRendering otherRendering)
@@ -195,7 +199,7 @@ public sealed partial class RenderedReleases(
         {
             if (AlertingText.HasAlerting(text) || AlertingText.HasScrapeSettings(text) || ServerFileRegex().IsMatch(key))
             {
-                var name = DisplayText.EscapeInvisible($"{item} ({key})") + (release.Environment is "" ? "" : $" in {release.Environment}");
+                var name = DisplayText.EscapeInvisible($"{item} ({key})") + release.Environment.Suffix;
                 yield return new(release.Location.Path, text) { Origin = new(name, release.Location, item.Kind == "Secret", isChanged) };
             }
         }

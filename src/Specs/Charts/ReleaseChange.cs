@@ -33,8 +33,8 @@ public sealed record ReleaseChange(string Source, string Name, string Namespace,
     /// <summary>The changed templates of rules or routes that only the missing values could enable.</summary>
     public ImmutableArray<string> UnreadTemplates { get; init; } = [];
 
-    /// <summary>Tells the release from its namesakes in a preview of several clusters. Otherwise, it is empty.</summary>
-    public string Environment { get; init; } = "";
+    /// <summary>Tells the release from its namesakes in a preview of several clusters.</summary>
+    public DeploymentEnvironment Environment { get; init; } = DeploymentEnvironment.Unnamed;
 
     /// <summary>The output before the change. It is empty for a new release, and null if the release was not rendered.</summary>
     public ChartRendering? Before { get; init; }
@@ -84,6 +84,14 @@ public sealed record ReleaseChange(string Source, string Name, string Namespace,
     /// <summary>The new or edited objects that pods may need, unless they are in <see cref="After"/>.</summary>
     public ImmutableArray<Prerequisite> Prerequisites { get; init; } = [];
 
+    public bool IsRendered() => Before is not null && After is not null;
+
+    /// <summary>Returns true if the file defines the release, is one of its inputs, or is in a folder that is an input.</summary>
+    public bool Reads(string path) =>
+        Inputs
+            .Add(Location.Path)
+            .Any(input => input is "" or "." || $"{path}/".StartsWith($"{input.TrimEnd('/')}/", StringComparison.Ordinal));
+
     /// <summary>Guesses from names whether the release renders a server's object.</summary>
     public bool MaySupply(ClusterKey server) =>
         HidesReleases
@@ -99,7 +107,7 @@ public sealed record ReleaseChange(string Source, string Name, string Namespace,
             (var version, "") => $"{Chart} {version} is removed",
             (var before, var after) when before is null || before == after => $"{Chart} {after}".TrimEnd(),
             var (before, after) => $"{Chart} {before} → {after}",
-        } + (Environment is "" ? "" : $" in {Environment}");
+        } + Environment.Suffix;
 }
 
 /// <param name="Version">The resolved version of the chart, or an empty string if the release does not exist.</param>

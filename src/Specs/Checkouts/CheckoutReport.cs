@@ -18,7 +18,7 @@ public sealed record CheckoutReport
     public bool HasUnlistedRules { get; init; }
 
     /// <summary>The environments whose own changes were applied to the server, although it may belong to another one.</summary>
-    public ImmutableList<string> AssumedEnvironments { get; init; } = [];
+    public ImmutableList<DeploymentEnvironment> AssumedEnvironments { get; init; } = [];
 
     /// <summary>False if neither version has anything to do with alerting, which suggests a wrong path.</summary>
     public bool HasAlertingFiles { get; init; }

@@ -5,20 +5,15 @@ namespace GitOpsOperator.Specs.Checkouts;
 /// <param name="Files">The changed files and the configuration files, including the inputs of builds, by path.</param>
 public sealed record CheckoutVersion(DesiredState Manifests, ImmutableSortedDictionary<string, CheckoutFile> Files)
 {
-    public static readonly CheckoutVersion Empty = new(new([], []), ImmutableSortedDictionary<string, CheckoutFile>.Empty)
-    {
-        Rendered = [],
-        BuildInputs = [],
-        BuildError = null,
-    };
+    public static readonly CheckoutVersion Empty = new(new([], []), ImmutableSortedDictionary<string, CheckoutFile>.Empty);
 
     /// <summary>The rules, routes and templates that releases render into ConfigMaps, Secrets and the objects of other tools.</summary>
     public ImmutableArray<CheckoutFile> RenderedFiles { get; init; } = [];
 
     /// <summary>The rendered text of the manifests, including the invalid ones.</summary>
-    public required ImmutableArray<SourceFile> Rendered { get; init; }
+    public ImmutableArray<SourceFile> Rendered { get; init; } = [];
 
-    public required ImmutableHashSet<string> BuildInputs { get; init; }
+    public ImmutableHashSet<string> BuildInputs { get; init; } = [];
 
     /// <summary>The Flux and Argo CD sources whose inputs are unknown.</summary>
     public ImmutableArray<Finding> SkippedSources { get; init; } = [];
@@ -30,7 +25,7 @@ public sealed record CheckoutVersion(DesiredState Manifests, ImmutableSortedDict
     public ImmutableArray<string> Assumptions { get; init; } = [];
 
     /// <summary>The reason why no manifest could be rendered, or null.</summary>
-    public required Finding? BuildError { get; init; }
+    public Finding? BuildError { get; init; }
 
     /// <summary>Returns true if a build that failed or was skipped may read the file.</summary>
     public bool MayBeUnbuiltInput(string path) => BuildError is not null || SkippedSources.Any(source => IsNextTo(source, path));
@@ -43,9 +38,9 @@ public sealed record CheckoutVersion(DesiredState Manifests, ImmutableSortedDict
         ?? SkippedSources.FirstOrDefault(source => source.Severity != FindingSeverity.Error);
 
     /// <summary>An environment is named after its folder or its destination.</summary>
-    public bool LacksEnvironment(string name) =>
-        !Files.Keys.Any(path => $"{path}/".StartsWith($"{name}/", StringComparison.Ordinal))
-        && !Manifests.Resources.Concat(Manifests.Manifests).Any(manifest => manifest.Origin?.Environment == name);
+    public bool LacksEnvironment(DeploymentEnvironment environment) =>
+        !Files.Keys.Any(path => $"{path}/".StartsWith($"{environment}/", StringComparison.Ordinal))
+        && !Manifests.Resources.Concat(Manifests.Manifests).Any(manifest => manifest.Origin?.Environment == environment);
 
     public bool IsInChart(string path) =>
         Files.Values.Any(file => file.Name == "Chart.yaml" && path.StartsWith(file.Path[..^file.Name.Length], StringComparison.Ordinal));

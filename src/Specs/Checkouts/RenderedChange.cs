@@ -2,7 +2,7 @@ using GitOpsOperator.Specs.Charts;
 
 namespace GitOpsOperator.Specs.Checkouts;
 
-/// <summary>A path at the base commit and in the working copy. Each reader returns a <see cref="CheckoutReport"/> about it.</summary>
+/// <summary>The objects and files of a path before and after a change. Each reader returns a <see cref="CheckoutReport"/>.</summary>
 /// <param name="GitChanges">The paths that Git reports as changed, in the whole repository.</param>
 public sealed record RenderedChange(CheckoutVersion Before, CheckoutVersion After, IReadOnlySet<string> GitChanges)
 {
@@ -12,14 +12,6 @@ public sealed record RenderedChange(CheckoutVersion Before, CheckoutVersion Afte
 
     /// <summary>The checkout's remotes, in the form <c>HOST/OWNER/NAME</c>.</summary>
     public IReadOnlyList<string> RemoteIdentities { get; init; } = [];
-
-    public TimeSpan RequestTimeout { get; init; }
-
-    /// <summary>True if the readers must only validate, and send no request.</summary>
-    public bool IsOffline { get; init; }
-
-    /// <inheritdoc cref="CheckoutReport.ChangesRoutes"/>
-    public bool ChangesRoutes { get; init; }
 
     /// <summary>An unmodified file also counts if only one version includes it.</summary>
     public IEnumerable<string> ChangedPaths => Before.Files.Keys.Union(After.Files.Keys).Where(IsChanged);
@@ -38,17 +30,17 @@ public sealed record RenderedChange(CheckoutVersion Before, CheckoutVersion Afte
     public IEnumerable<CheckoutFile> ListVersions(string path) =>
         Versions.Select(version => version.Files.GetValueOrDefault(path)).OfType<CheckoutFile>();
 
-    public IEnumerable<FileOutcome> ListOutcomes(CheckoutReport report) =>
+    public IEnumerable<FileOutcome> ListOutcomes(CheckoutReport report, bool isOffline) =>
         ChangedPaths
             .Union(GitChanges)
             .Union(report.IgnoredPaths)
             .Union(report.NotPreviewed.Select(entry => entry.Path))
             .Order(StringComparer.Ordinal)
-            .Select(path => DecideOutcome(path, report));
+            .Select(path => DecideOutcome(path, report, isOffline));
 
     private bool IsConsumed(string path) => Releases.Any(release => release.IsRendered() && release.Reads(path));
 
-    private FileOutcome DecideOutcome(string path, CheckoutReport report)
+    private FileOutcome DecideOutcome(string path, CheckoutReport report, bool isOffline)
     {
         if (report.Findings.Find(finding => finding.Severity == FindingSeverity.Error && finding.Location.Path == path) is { } error)
         {
@@ -69,7 +61,7 @@ public sealed record RenderedChange(CheckoutVersion Before, CheckoutVersion Afte
             return new(path, report.IgnoredPaths.Contains(path) ? "ignored" : "unrelated", reason);
         }
 
-        var wasOnlyValidated = IsOffline || report.HasErrors;
+        var wasOnlyValidated = isOffline || report.HasErrors;
         return wasOnlyValidated ? new(path, "notPreviewed", "the file was only validated") : new(path, "replayed", Reason: null);
     }
 }

@@ -1,7 +1,7 @@
 namespace GitOpsOperator.Specs.Manifests;
 
 /// <summary>Both versions of one object, in the environments that change it alike.</summary>
-public sealed record EnvironmentChange<T>(List<string> Names, List<T> Before, List<T> After);
+public sealed record EnvironmentChange<T>(List<DeploymentEnvironment> Environments, List<T> Before, List<T> After);
 
 public static class EnvironmentChange
 {
@@ -10,9 +10,9 @@ public static class EnvironmentChange
     public static List<EnvironmentChange<T>> List<T>(
         List<T> before,
         List<T> after,
-        Func<T, string> getEnvironment,
+        Func<T, DeploymentEnvironment> getEnvironment,
         Func<T, string> getContent,
-        Func<string, bool> isDeleted
+        Func<DeploymentEnvironment, bool> isDeleted
     )
     {
         var (old, latest) = (before.ToLookup(getEnvironment), after.ToLookup(getEnvironment));
@@ -37,7 +37,7 @@ public static class EnvironmentChange
             .. from change in changes.Concat(unpairedNames.Select(name => new EnvironmentChange<T>([name], [.. old[name]], [])))
             group change by (Join(change.Before), Join(change.After)) into alike
             select new EnvironmentChange<T>(
-                [.. alike.SelectMany(item => item.Names)],
+                [.. alike.SelectMany(item => item.Environments)],
                 [.. alike.SelectMany(item => item.Before)],
                 [.. alike.SelectMany(item => item.After)]
             ),

@@ -8,11 +8,8 @@ namespace GitOpsOperator.Specs.Manifests;
 /// <param name="Inputs">The other files that can change the manifest, such as kustomizations and patches.</param>
 public sealed record ManifestOrigin(SourceLocation Entry, InputSet Inputs)
 {
-    /// <summary>
-    /// Null except in a preview, whose path can cover several clusters. It is the Argo CD destination, or else the file or overlay from
-    /// which the manifest is reached.
-    /// </summary>
-    public string? Environment { get; init; }
+    /// <summary>Null except in a preview, whose path can cover several clusters.</summary>
+    public DeploymentEnvironment? Environment { get; init; }
 }
 
 /// <summary>The files that determine a manifest's content.</summary>

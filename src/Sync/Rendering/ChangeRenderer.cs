@@ -1,65 +1,54 @@
+using GitOpsOperator.Specs.Checkouts;
 using GitOpsOperator.Sync.Rendering.Argo;
 using GitOpsOperator.Sync.Rendering.Kustomize;
 using LibGit2Sharp;
 
 namespace GitOpsOperator.Sync.Rendering;
 
-/// <param name="Texts">The files under the path and the inputs of its builds. See <see cref="CheckoutTexts.Read"/>.</param>
-/// <param name="OtherChanges">The changed files of the whole checkout that the path refers to, or that a skipped source may read.</param>
-public sealed record FolderVersion(
-    RevisionFiles Rendered,
-    IReadOnlyDictionary<string, string?> Texts,
-    IReadOnlyDictionary<string, string?> OtherChanges,
-    ImmutableArray<Finding> SkippedSources,
-    ImmutableArray<SourceLocation> ForeignSources
-)
-{
-    /// <summary>A sentence without a period for each file that is read without its source.</summary>
-    public ImmutableArray<string> Assumptions { get; init; } = [];
-}
-
-public sealed record FolderVersions(FolderVersion Before, FolderVersion After, IReadOnlySet<string> ChangedPaths);
-
-/// <summary>Reads a path of a checkout on disk and at an earlier commit. This class never modifies the checkout.</summary>
+/// <summary>Renders a path in both revisions of a change.</summary>
 /// <param name="path">The folder or file, relative to the root.</param>
 public sealed partial class ChangeRenderer(
-    string root,
+    RevisionPair revisions,
     string path,
     ManifestRenderer renderer,
+    ManifestReader reader,
     RenderMode mode,
     RepositoryIdentity identity
 )
 {
     private const int MaxRetries = 5;
 
-    /// <param name="scratchFolder">An empty folder for temporary files.</param>
-    /// <exception cref="IOException">The checkout cannot be read, or does not have the base.</exception>
-    public FolderVersions Read(string baseRef, string scratchFolder) =>
-        new CheckoutPair(root, baseRef, scratchFolder).Open(trees => Read(trees, oldErrors: [], MaxRetries));
+    public RevisionPair Revisions => revisions;
 
-    /// <summary>Reads the files of the whole checkout without rendering them.</summary>
-    /// <exception cref="IOException">The checkout cannot be read, or does not have the base.</exception>
-    public FolderVersions ReadTexts(string baseRef, string scratchFolder) =>
-        new CheckoutPair(root, baseRef, scratchFolder).Open(trees =>
+    public string Path => path;
+
+    public RepositoryIdentity Identity => identity;
+
+    /// <exception cref="IOException">A revision cannot be read.</exception>
+    public RenderedChange Render() => revisions.Open(trees => Read(trees, oldErrors: [], MaxRetries));
+
+    /// <summary>Reads the old version of the changed files and the new version of all files, without rendering them.</summary>
+    /// <exception cref="IOException">A revision cannot be read.</exception>
+    public RenderedChange ReadTexts() =>
+        revisions.Open(trees =>
         {
-            FolderVersion ReadPaths(SourceEntry rootEntry, IEnumerable<string> paths)
+            CheckoutVersion ReadPaths(SourceEntry rootEntry, IEnumerable<string> paths)
             {
                 var tree = CreateTree(rootEntry);
                 using var ignoreRules = new IgnoreRules(tree, trees.GitFolder, IgnoreFiles.FileName);
-                var texts = new CheckoutTexts(tree, ignoreRules, trees.ChangedPaths).Read(paths);
-                return new(new RevisionFiles.Read([], [], []), texts, ImmutableDictionary<string, string?>.Empty, [], []);
+                return CreateVersion(new CheckoutTexts(tree, ignoreRules, trees.ChangedPaths).Read(paths), otherChanges: []);
             }
 
-            return new FolderVersions(ReadPaths(trees.Before, trees.ChangedPaths), ReadPaths(trees.After, [""]), trees.ChangedPaths);
+            return new RenderedChange(ReadPaths(trees.Before, trees.ChangedPaths), ReadPaths(trees.After, [""]), trees.ChangedPaths);
         });
 
     /// <summary>
     /// Skips the sources that were already broken, often unused ones, so that they cannot stop the other builds. The files in the folder of
     /// such a kustomization are read without it.
     /// </summary>
-    private FolderVersions Read(OpenTrees trees, ImmutableArray<Finding> oldErrors, int retries)
+    private RenderedChange Read(OpenTrees trees, ImmutableArray<Finding> oldErrors, int retries)
     {
-        static ImmutableArray<Finding> ListErrors(FolderVersion version) => (version.Rendered as RevisionFiles.Read)?.Failures ?? [];
+        static ImmutableArray<Finding> ListErrors(Rendering rendering) => (rendering.Output as RevisionFiles.Read)?.Failures ?? [];
 
         var before = Read(trees.Before, "the base commit", trees, oldErrors);
         var after = Read(trees.After, "the checkout", trees, oldErrors);
@@ -77,14 +66,14 @@ public sealed partial class ChangeRenderer(
             .FirstOrDefault(error =>
                 !ListErrors(before).Any(old => (old.Location.Path, old.Message) == (error.Location.Path, error.Message))
             );
-        return new(
-            before,
-            newError is null ? after : after with { Rendered = new RevisionFiles.BuildFailed(newError) },
-            trees.ChangedPaths
-        );
+        after = newError is null ? after : after with { Output = new RevisionFiles.BuildFailed(newError) };
+        return new(Parse(before), Parse(after), trees.ChangedPaths)
+        {
+            RemoteIdentities = [.. identity.Urls.Select(RepositoryUrl.GetIdentity)],
+        };
     }
 
-    private FolderVersion Read(SourceEntry rootEntry, string name, OpenTrees trees, ImmutableArray<Finding> oldErrors)
+    private Rendering Read(SourceEntry rootEntry, string name, OpenTrees trees, ImmutableArray<Finding> oldErrors)
     {
         var changedPaths = trees.ChangedPaths;
         using var repository = new Repository(trees.GitFolder);
@@ -122,9 +111,43 @@ public sealed partial class ChangeRenderer(
             renderResult = renderedFiles with { Files = [.. renderedFiles.Files, .. plainRules.Select(rule => rule.File)] };
         }
 
-        return new(renderResult, inputTexts, otherChanges, skippedSources, [.. warnings[true].Select(warning => warning.Location)])
+        var version = CreateVersion(inputTexts, otherChanges) with
         {
+            SkippedSources = skippedSources,
+            ForeignSources = [.. warnings[true].Select(warning => warning.Location)],
             Assumptions = [.. plainRules.Select(rule => rule.Assumption)],
+        };
+        return new(renderResult, version);
+    }
+
+    /// <param name="texts">The files under the path and the inputs of its builds.</param>
+    /// <param name="otherChanges">The changed files that the path refers to, or that a skipped source may read.</param>
+    private CheckoutVersion CreateVersion(Dictionary<string, string?> texts, Dictionary<string, string?> otherChanges)
+    {
+        var files =
+            from file in texts.UnionBy(otherChanges, file => file.Key)
+            select new CheckoutFile(file.Key, file.Value) { IsInScope = texts.ContainsKey(file.Key), IsExplicit = file.Key == path };
+        return new(new([], []), files.ToImmutableSortedDictionary(file => file.Path, file => file, StringComparer.Ordinal));
+    }
+
+    private CheckoutVersion Parse(Rendering rendering)
+    {
+        var output = rendering.Output switch
+        {
+            RevisionFiles.Read read => read,
+            RevisionFiles.PathMissing => new([], [], []),
+            RevisionFiles.Empty empty => new([], empty.Findings, []),
+            RevisionFiles.BuildFailed failed => new([], [failed.Error], []),
+            RevisionFiles.Unusable unusable => throw new IOException(unusable.Message),
+        };
+        var files = output.Files.RemoveAll(file => !renderer.Filter.MentionsOwnKind(Encoding.UTF8.GetString(file.Content.Span)));
+        var state = DeploymentEnvironment.ReadAll(files, reader);
+        return rendering.Version with
+        {
+            Manifests = state with { Findings = output.Findings.AddRange(state.Findings) },
+            Rendered = files,
+            BuildInputs = output.Inputs,
+            BuildError = (rendering.Output as RevisionFiles.BuildFailed)?.Error,
         };
     }
 
@@ -170,4 +193,6 @@ public sealed partial class ChangeRenderer(
 
     private SourceTree CreateTree(SourceEntry rootEntry) =>
         new(rootEntry, new() { MaxFileBytes = RepositoryLimits.MaxInspectedFileBytes }, renderer.Filter, chargeBytes: null);
+
+    private sealed record Rendering(RevisionFiles Output, CheckoutVersion Version);
 }

@@ -4,25 +4,34 @@ namespace GitOpsOperator.Sync.Rendering;
 
 /// <summary>
 /// A checkout on disk, and the commit at which its HEAD left the base. Later commits on the base therefore do not appear as changes. This
-/// class never modifies the checkout.
+/// class opens the checkout once, and never modifies it.
 /// </summary>
 /// <param name="scratchFolder">A folder for temporary files.</param>
-public sealed class CheckoutPair(string root, string baseRef, string scratchFolder) : RevisionPair
+public sealed class CheckoutPair(string root, string baseRef, string scratchFolder) : RevisionPair, IDisposable
 {
+    private Repository? _checkout;
+    private OpenTrees? _trees;
+
+    public void Dispose() => _checkout?.Dispose();
+
     internal override T Open<T>(Func<OpenTrees, T> read)
     {
         LibGit2.IgnoreHostConfiguration();
         try
         {
-            using var checkout = new Repository(root);
-            var baseTree = FindMergeBase(checkout, baseRef).Tree;
-            var gitFolder = Repository.Init(Path.Combine(scratchFolder, "empty.git"), isBare: true);
-            return read(new(new GitRoot(checkout, baseTree), OpenWorkingCopy(checkout), ListChangedPaths(checkout, baseTree), gitFolder));
+            return read(_trees ??= ReadTrees(_checkout ??= new(root)));
         }
         catch (Exception error) when (error is LibGit2SharpException or CorruptMirrorException or ArgumentException)
         {
             throw new IOException($"cannot read '{baseRef}' in {root}. Use a complete clone that you own. Cause: {error.Message}", error);
         }
+    }
+
+    private OpenTrees ReadTrees(Repository checkout)
+    {
+        var baseTree = FindMergeBase(checkout, baseRef).Tree;
+        var gitFolder = Repository.Init(Path.Combine(scratchFolder, "empty.git"), isBare: true);
+        return new(new GitRoot(checkout, baseTree), OpenWorkingCopy(checkout), ListChangedPaths(checkout, baseTree), gitFolder);
     }
 
     private static Commit FindMergeBase(Repository checkout, string baseRef)

@@ -115,7 +115,7 @@ internal sealed class FolderRenderer(
         var hasNewClaims = _claims.Count != previousClaimCount;
         var followsSameSources = walk
             .FollowedSources.Keys.ToHashSet()
-            .SetEquals(previousWalk?.FollowedSources.Keys ?? Enumerable.Empty<(string?, string)>());
+            .SetEquals(previousWalk?.FollowedSources.Keys ?? Enumerable.Empty<(DeploymentEnvironment?, string)>());
         var hasNewVariables = hasNewVariableSources || walk.Catalog.HasOutdatedLookups;
         var isStable = !hasNewVariables && !hasChangedIncludedFiles && !hasNewClaims && followsSameSources;
         return new(walk, directSources, isStable);
@@ -192,8 +192,7 @@ internal sealed class FolderRenderer(
         );
     }
 
-    private string? NameEnvironment(string entry) =>
-        identity.IsPreview ? entry.Replace("/flux-system", "", StringComparison.Ordinal) : null;
+    private DeploymentEnvironment? NameEnvironment(string entry) => identity.IsPreview ? DeploymentEnvironment.FromEntry(entry) : null;
 
     /// <returns>True if <c>_includedFiles</c> has changed.</returns>
     private bool UpdateIncludedFilesAndDetectChange(SourceWalk walk, IEnumerable<string> entryFiles)

@@ -15,7 +15,7 @@ internal sealed record ReachedSource(RenderedSource Rendered, SourceLocation Ent
     public IReadOnlyList<string> Owners { get; init; } = [];
 
     /// <inheritdoc cref="ManifestOrigin.Environment"/>
-    public string? Environment { get; init; }
+    public DeploymentEnvironment? Environment { get; init; }
 
     /// <inheritdoc cref="ManifestSource.ArgoSource"/>
     public (int Application, int Index)? ArgoSource { get; init; }
@@ -65,7 +65,7 @@ internal sealed class SourceWalk
     public IReadOnlyList<SkippedSource> Skipped => _matcher.Skipped;
 
     /// <summary>The Flux and Argo CD sources that were rendered in this pass, by environment and <c>ManifestSource.Key</c>.</summary>
-    public OrderedDictionary<(string? Environment, string Key), ReachedSource> FollowedSources { get; } = [];
+    public OrderedDictionary<(DeploymentEnvironment? Environment, string Key), ReachedSource> FollowedSources { get; } = [];
 
     public List<Finding> Warnings { get; } = [];
 
@@ -162,7 +162,7 @@ internal sealed class SourceWalk
         let destination = _matcher.Identity.IsPreview ? FindRemoteCluster(expanded) : null
         select expanded with
         {
-            Environment = destination ?? manifest.Environment ?? parent.Environment,
+            Environment = destination is null ? manifest.Environment ?? parent.Environment : new(destination),
         };
 
     private static string? FindRemoteCluster(DeliveryManifest delivery) =>

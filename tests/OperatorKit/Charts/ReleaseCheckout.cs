@@ -105,13 +105,18 @@ internal sealed class ReleaseCheckout(ChartRepositoryServer server) : IAsyncDisp
         Git.Git(Git.Work, "checkout", "--quiet", "-b", "change");
     }
 
-    public IReadOnlyList<ReleaseChange> List(params (string, string?)[] files) => Releases.List(Change(files), "disabled");
+    public IReadOnlyList<ReleaseChange> List(params (string, string?)[] files)
+    {
+        using var change = Change(files);
+        return Releases.List(change, "disabled");
+    }
 
     public async Task<IReadOnlyList<ReleaseChange>> RenderAsync(params (string, string?)[] files)
     {
         using var store = new ChartStore([new(server.Url), new($"oci+{server.Origin}")], Git.Folder("charts"), TimeProvider.System);
         var capabilities = new KubeCapabilities("1.34.0", ["example.com/v1/Monitor"]);
-        return await Releases.RenderAsync(Change(files), store, () => Task.FromResult(capabilities), TestContext.Current.CancellationToken);
+        using var change = Change(files);
+        return await Releases.RenderAsync(change, store, () => Task.FromResult(capabilities), TestContext.Current.CancellationToken);
     }
 
     /// <summary>Requires one changed release, whose two versions both render.</summary>

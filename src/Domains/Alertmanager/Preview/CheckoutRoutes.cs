@@ -23,14 +23,10 @@ internal sealed class CheckoutRoutes(string imageFolder) : ICheckoutReader<Route
 
     public IEnumerable<Option> Options => [.. _serverOptions.All, _amtoolOption];
 
-    public async Task<(RouteChange, CheckoutReport)> ReadAsync(
-        RenderedChange checkout,
-        ParseResult parsed,
-        CancellationToken cancellationToken
-    )
+    public async Task<(RouteChange, CheckoutReport)> ReadAsync(RenderedChange checkout, PreviewRun run, CancellationToken cancellationToken)
     {
-        var amtoolPath = ConfigurationTool.FindProgram("amtool", parsed.GetValue(_amtoolOption), imageFolder);
-        var comparison = new RoutingComparison(checkout);
+        var amtoolPath = ConfigurationTool.FindProgram("amtool", run.Parsed.GetValue(_amtoolOption), imageFolder);
+        var comparison = new RoutingComparison(checkout, run.IsOffline);
         var validation = new RoutingValidation(checkout, amtoolPath);
         var templates = new CheckoutTemplates(checkout, amtoolPath);
         List<CheckoutReport> reports =
@@ -49,16 +45,16 @@ internal sealed class CheckoutRoutes(string imageFolder) : ICheckoutReader<Route
             return (new(null, null, $"receivers are unknown, because {cause}"), report with { ServerErrors = errors });
         }
 
-        if (checkout.IsOffline)
+        if (run.IsOffline)
         {
             return ReportUnknownRoutes("--validate-only is set", errors: []);
         }
 
-        _server = _serverOptions.CreateServerIfConfigured(parsed);
+        _server = _serverOptions.CreateServerIfConfigured(run.Parsed);
         RouteNode? liveRoot;
         try
         {
-            liveRoot = _server is null ? null : await QueryRootRouteAsync(_server, checkout.RequestTimeout, cancellationToken);
+            liveRoot = _server is null ? null : await QueryRootRouteAsync(_server, run.RequestTimeout, cancellationToken);
         }
         catch (QueryException error)
         {

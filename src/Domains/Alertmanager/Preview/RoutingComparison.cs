@@ -9,13 +9,13 @@ internal sealed class RoutingComparison
     private readonly CheckoutReport _filesReport;
     private readonly List<SourcePair> _sourcePairs;
 
-    public RoutingComparison(RenderedChange checkout)
+    public RoutingComparison(RenderedChange checkout, bool isOffline)
     {
         var (before, after) = (RoutingFiles.ReadAll(checkout, checkout.Before), RoutingFiles.ReadAll(checkout, checkout.After));
         var allIds = before.Sources.Keys.Union(after.Sources.Keys);
         _sourcePairs = [.. allIds.Select(id => new SourcePair(before.Sources.GetValueOrDefault(id), after.Sources.GetValueOrDefault(id)))];
         _filesReport = CheckoutReport.Sum(before.Report, after.Report);
-        _isOffline = checkout.IsOffline;
+        _isOffline = isOffline;
     }
 
     /// <summary>The entries of <c>templates</c> in all configurations of the checkout.</summary>

@@ -52,7 +52,7 @@ public sealed class HelmReleases(ImmutableArray<ManifestKind> kinds, HelmOptions
     )
     {
         var renderer = new PairRenderer(Helm, store, new(readCapabilities), options, cancellationToken);
-        var renderedById = new OrderedDictionary<(ReleaseId, string?), RenderedPair>();
+        var renderedById = new OrderedDictionary<(ReleaseId, DeploymentEnvironment?), RenderedPair>();
         var (pairs, hiddenInputs) = _finder.Find(revisions, generators: [], loadsCharts: true);
         bool IsNewGenerator(ReleasePair pair) => pair.RendersApplications && !renderedById.ContainsKey(pair.Key);
         for (var depth = 0; depth < MaxDepth && pairs.Exists(IsNewGenerator); depth++)
@@ -181,7 +181,7 @@ public sealed class HelmReleases(ImmutableArray<ManifestKind> kinds, HelmOptions
             ),
             IsOutsidePath = pair.IsOutsidePath,
             Inputs = [.. pair.Inputs],
-            Environment = DisplayText.EscapeAndShorten(pair.Environment ?? release.Id.Cluster ?? "", 200),
+            Environment = new(DisplayText.EscapeAndShorten(pair.Environment?.Name ?? release.Id.Cluster ?? "", 200)),
         };
     }
 

@@ -12,7 +12,7 @@ internal sealed partial class ManifestGroup(SourceTree tree, string key, HashSet
     public string Key => $"{key}\0{Environment}";
 
     /// <inheritdoc cref="ManifestOrigin.Environment"/>
-    public string? Environment { get; set; }
+    public DeploymentEnvironment? Environment { get; set; }
 
     public HashSet<string> Inputs => inputs;
 

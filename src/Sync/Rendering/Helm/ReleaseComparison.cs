@@ -12,9 +12,9 @@ internal sealed record ReleasePair(ReleaseDefinition? Before, ReleaseDefinition?
     public IEnumerable<string> Files => Latest.Files.Union(Before?.Files ?? []);
 
     /// <summary>The environments that have these two versions. Null unless other environments differ.</summary>
-    public string? Environment { get; init; }
+    public DeploymentEnvironment? Environment { get; init; }
 
-    public (ReleaseId, string?) Key => (Latest.Id, Environment);
+    public (ReleaseId, DeploymentEnvironment?) Key => (Latest.Id, Environment);
 
     public bool IsChanged { get; init; }
 
@@ -177,13 +177,16 @@ internal sealed class ReleaseComparison(ReleaseSearch before, ReleaseSearch afte
         var changes = EnvironmentChange.List(
             versions.Before,
             versions.After,
-            release => release.Source.Environment ?? "",
+            release => release.Source.Environment ?? DeploymentEnvironment.Unnamed,
             release => release.Digest,
-            isDeleted: name => before.Tree.Find(name) is not null && after.Tree.Find(name) is null
+            isDeleted: environment => before.Tree.Find(environment.Name) is not null && after.Tree.Find(environment.Name) is null
         );
         return changes.Count == 1
             ? [versions]
-            : changes.ConvertAll(change => new Versions(change.Before, change.After) { Environment = string.Join(", ", change.Names) });
+            : changes.ConvertAll(change => new Versions(change.Before, change.After)
+            {
+                Environment = new(string.Join(", ", change.Environments)),
+            });
     }
 
     private ReleasePair SelectPair(List<Scope> scopes, Scope scope, Versions versions)
@@ -253,7 +256,7 @@ internal sealed class ReleaseComparison(ReleaseSearch before, ReleaseSearch afte
     {
         public bool IsEmpty => Before.Count + After.Count == 0;
 
-        public string? Environment { get; init; }
+        public DeploymentEnvironment? Environment { get; init; }
     }
 
     /// <summary>The catalogs of the same part of the repository at both revisions.</summary>

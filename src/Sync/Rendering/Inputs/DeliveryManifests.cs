@@ -86,7 +86,7 @@ internal sealed record DeliveryManifest(YamlMapping Manifest, IReadOnlyList<stri
     public ManifestHold? Hold { get; init; }
 
     /// <inheritdoc cref="ManifestOrigin.Environment"/>
-    public string? Environment { get; init; }
+    public DeploymentEnvironment? Environment { get; init; }
 
     public string Kind => Manifest.GetText("kind");
 
@@ -96,5 +96,5 @@ internal sealed record DeliveryManifest(YamlMapping Manifest, IReadOnlyList<stri
 
     /// <summary>Counts the folders that both environments share. Several clusters can define an object with the same name.</summary>
     public int MeasureCloseness(DeliveryManifest other) =>
-        TreePath.Split(Environment ?? "").Zip(TreePath.Split(other.Environment ?? "")).TakeWhile(pair => pair.First == pair.Second).Count();
+        TreePath.Split($"{Environment}").Zip(TreePath.Split($"{other.Environment}")).TakeWhile(pair => pair.First == pair.Second).Count();
 }

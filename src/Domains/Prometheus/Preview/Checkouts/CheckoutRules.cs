@@ -32,36 +32,32 @@ internal sealed class CheckoutRules(string imageFolder) : ICheckoutRuleReader
 
     public async Task<(RenderedChange, CheckoutReport)> SelectEnvironmentAsync(
         RenderedChange checkout,
-        ParseResult parsed,
+        PreviewRun run,
         CancellationToken cancellationToken
     )
     {
-        if (!checkout.IsOffline)
+        if (!run.IsOffline)
         {
-            _server = _serverOptions.CreateServerIfConfigured(parsed)
+            _server = _serverOptions.CreateServerIfConfigured(run.Parsed)
                 ?? throw new CommandException("missing --prometheus-url. Set it, or use --validate-only");
         }
 
-        var server = new LoadedState(_server, checkout.RequestTimeout);
+        var server = new LoadedState(_server, run.RequestTimeout);
         var loaded = await server.ReadConfigurationAsync(cancellationToken);
-        var (settings, note) = _settings.Read(loaded, checkout.IsOffline, hasFailed: !server.Errors.IsEmpty, parsed);
+        var (settings, note) = _settings.Read(loaded, run.IsOffline, hasFailed: !server.Errors.IsEmpty, run.Parsed);
         _loaded = (server, loaded, settings);
         var otherEnvironments = CheckoutServer.ListOtherEnvironments(checkout.Before, loaded);
         (checkout, var report) = EnvironmentVariants.Separate(checkout, [.. settings.ExternalLabels.Values], otherEnvironments);
         return (checkout, report with { Notes = note is null ? [] : [note] });
     }
 
-    public async Task<(RuleChange, CheckoutReport)> ReadAsync(
-        RenderedChange checkout,
-        ParseResult parsed,
-        CancellationToken cancellationToken
-    )
+    public async Task<(RuleChange, CheckoutReport)> ReadAsync(RenderedChange checkout, PreviewRun run, CancellationToken cancellationToken)
     {
         var (server, loaded, settings) = _loaded;
         var scraping = new ScrapeComparison(checkout, loaded);
         var knowsSelectors = scraping.NewServer.Manifest is not null;
         var reports = MonitoringKind.InCluster.Select(kind => new ManifestChanges(checkout, kind).CreateReport(knowsSelectors)).ToList();
-        await scraping.RunAsync(server, cancellationToken);
+        await scraping.RunAsync(server, run.IsOffline, cancellationToken);
 
         var lists = (Before: RuleFileList.ReadAll(checkout.Before), After: RuleFileList.ReadAll(checkout.After));
         var plain = ReadPlainFiles(checkout, lists);
@@ -76,7 +72,7 @@ internal sealed class CheckoutRules(string imageFolder) : ICheckoutRuleReader
         baseFiles.RemoveAll(file => IsEntirelySkipped(checkout.After, RuleValidation.LocateStart(file).Path, plain.Report));
         var needsServerRules =
             !baseFiles.Select(file => file.Text).SequenceEqual(proposedFiles.Select(file => file.Text))
-            || checkout.ChangesRoutes
+            || run.ChangesRoutes
             || scraping.Jobs is not null
             || scraping.OldServer.Manifest?.Spec != scraping.NewServer.Manifest?.Spec;
         var serverFiles = needsServerRules ? await server.ReadRulesAsync(cancellationToken) : [];
@@ -85,7 +81,7 @@ internal sealed class CheckoutRules(string imageFolder) : ICheckoutRuleReader
         var rules = CreateRuleLoading(checkout, scraping, matching, serverFiles ?? []).Select(baseFiles, proposedFiles);
 
         // A file that a server starts to load is validated too.
-        var promtool = ConfigurationTool.FindProgram("promtool", parsed.GetValue(_promtoolOption), imageFolder);
+        var promtool = ConfigurationTool.FindProgram("promtool", run.Parsed.GetValue(_promtoolOption), imageFolder);
         var validation = new RuleValidation(checkout, server, promtool, imageFolder);
         foreach (var file in ListNewTexts(baseFiles, proposedFiles).Union(ListNewTexts(rules.Before, rules.After)))
         {
@@ -94,7 +90,7 @@ internal sealed class CheckoutRules(string imageFolder) : ICheckoutRuleReader
         }
 
         var (oldSettings, newSettings) = scraping.Settings is var (before, after)
-            ? _settings.ReadChange(before, after, parsed)
+            ? _settings.ReadChange(before, after, run.Parsed)
             : (settings, settings);
         var (oldRules, newRules) = (
             new RuleFileParser(oldSettings).Parse(rules.Before),
@@ -123,11 +119,11 @@ internal sealed class CheckoutRules(string imageFolder) : ICheckoutRuleReader
         );
         reports.AddRange(new MovedRules(checkout).Report(change));
         reports.AddRange(await new ConfigurationValidation(checkout, promtool).RunAsync(cancellationToken), matching.CreateReport());
-        var mayAffectOtherRules = checkout.ChangesRoutes || scraping.Jobs is not null || change.ChangedMetrics.Count > 0;
+        var mayAffectOtherRules = run.ChangesRoutes || scraping.Jobs is not null || change.ChangedMetrics.Count > 0;
         var metrics = PreviewMessages.JoinNames(change.ChangedMetrics, MaxListedMetrics);
         var report = new CheckoutReport
         {
-            HasUnlistedRules = serverFiles is null && mayAffectOtherRules && !checkout.IsOffline,
+            HasUnlistedRules = serverFiles is null && mayAffectOtherRules && !run.IsOffline,
             Notes = metrics is "" ? [] : [$"affected recorded metrics: {metrics}"],
             ServerErrors = server.Errors,
         };

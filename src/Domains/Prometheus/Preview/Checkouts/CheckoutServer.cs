@@ -33,10 +33,10 @@ internal sealed partial class CheckoutServer(CheckoutVersion version, LoadedConf
     public static string GetName(MonitoringManifest resource) => $"{resource.Kind} {resource.Key.Namespace}/{resource.Key.Name}";
 
     /// <summary>Lists the environments whose copy of the queried server has other external labels.</summary>
-    public static IEnumerable<string> ListOtherEnvironments(CheckoutVersion version, LoadedConfiguration? loaded) =>
+    public static IEnumerable<DeploymentEnvironment> ListOtherEnvironments(CheckoutVersion version, LoadedConfiguration? loaded) =>
         from server in ListServers(version)
         where server.Key == FindQueriedServer(ListServers(version), loaded)?.Key && !MayBeQueried(server, loaded)
-        select EnvironmentVariants.GetName(server);
+        select DeploymentEnvironment.Of(server);
 
     /// <summary>Lists the changed fields of servers whose whole effect a comparison of the two renderings does not show.</summary>
     /// <param name="hasForeignResources">True if the queried server may load monitors or rules that the checkout lacks.</param>
@@ -102,11 +102,11 @@ internal sealed partial class CheckoutServer(CheckoutVersion version, LoadedConf
             .List(
                 oldServers.FindAll(item => item.Key == server.Key),
                 ListServers(after).FindAll(item => item.Key == server.Key),
-                EnvironmentVariants.GetName,
+                DeploymentEnvironment.Of,
                 item => $"{item.Spec}",
                 after.LacksEnvironment
             )
-            .Find(change => change.Before.Exists(item => EnvironmentVariants.GetName(item) == EnvironmentVariants.GetName(server)))
+            .Find(change => change.Before.Exists(item => DeploymentEnvironment.Of(item) == DeploymentEnvironment.Of(server)))
             ?.After.FirstOrDefault();
 
     private static MonitoringManifest? FindQueriedServer(List<MonitoringManifest> servers, LoadedConfiguration? loaded) =>

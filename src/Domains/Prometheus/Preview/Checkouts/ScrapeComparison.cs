@@ -23,7 +23,7 @@ internal sealed class ScrapeComparison(RenderedChange checkout, LoadedConfigurat
     /// <summary>Both versions of the sections other than the jobs, or null if they are equal.</summary>
     public (ConfigMapping Before, ConfigMapping After)? Settings { get; private set; }
 
-    public async Task RunAsync(LoadedState server, CancellationToken cancellationToken)
+    public async Task RunAsync(LoadedState server, bool isOffline, CancellationToken cancellationToken)
     {
         var hasChangedFile = checkout
             .Versions.SelectMany(AlertingText.ListYamlFiles)
@@ -42,7 +42,7 @@ internal sealed class ScrapeComparison(RenderedChange checkout, LoadedConfigurat
         _reports.AddRange(oldSources.Concat(newSources).Select(source => source.Report with { HasAlertingFiles = true }));
         if (loaded is null)
         {
-            var reason = checkout.IsOffline ? "--validate-only is set" : "the server reports no configuration. Set the URL of a Prometheus";
+            var reason = isOffline ? "--validate-only is set" : "the server reports no configuration. Set the URL of a Prometheus";
             Skip(_before.Concat(_after), _ => $"the effect on alerts is unknown, because {reason}");
             return;
         }
