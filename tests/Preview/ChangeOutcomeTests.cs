@@ -179,10 +179,10 @@ public sealed class ChangeOutcomeTests : IAsyncLifetime
         Assert.Equal((expected, isPrometheus), (code, output.Contains("warning: namespace: Prometheus rejects", StringComparison.Ordinal)));
     }
 
-    [Theory, InlineData("renamed.yml", 0), InlineData("rules.yaml", 1), InlineData("disabled/rules.yml", 1)]
+    [Theory, InlineData("renamed.yml", 0), InlineData("rules.yaml", 1), InlineData("disabled/rules.yml", 1), InlineData("other.yml", 1)]
     public async Task Moved_rule_file_is_reported_if_rule_files_may_miss_it(string path, int expected)
     {
-        _checkout.Git.Commit("Load", ("prometheus.yml", "rule_files: [/etc/rules/*.yml]"));
+        _checkout.Git.Commit("Load", ("prometheus.yml", "rule_files: [/etc/rules/r*.yml]"));
         _checkout.Git.Commit("Move", ("rules.yml", null), (path, Rules));
 
         Assert.Equal(expected, (await _checkout.RunAsync("--base=HEAD~")).Code);

@@ -1,15 +1,11 @@
-using System.IO.Enumeration;
 using GitOpsOperator.Monitoring.Preview;
 using GitOpsOperator.Specs.Checkouts;
-using GitOpsOperator.Specs.Yaml;
 
 namespace GitOpsOperator.Domains.Prometheus.Preview.Checkouts;
 
 /// <summary>Reports a rule that has moved to a place where another server may load it, or none.</summary>
 internal sealed class MovedRules(RenderedChange checkout)
 {
-    private readonly List<string> _ruleFilePatterns = [.. ListRuleFilePatterns(checkout.After)];
-
     public IEnumerable<CheckoutReport> Report(RuleChange change) =>
         from removed in ListRulesOnlyIn(change.Before, change.After)
         join added in ListRulesOnlyIn(change.After, change.Before) on GetName(removed) equals GetName(added)
@@ -28,14 +24,10 @@ internal sealed class MovedRules(RenderedChange checkout)
             return !ManifestChanges.HaveSameNamespaceAndLabels(oldManifest, newManifest);
         }
 
-        // The folders in a pattern are those of the server, so they cannot be compared with the repository's.
+        // Within a folder, RuleFileMatching decides whether the new name is loaded.
         return Path.GetDirectoryName(GetPath(removedRule)) != Path.GetDirectoryName(GetPath(addedRule))
-            || Path.GetExtension(GetPath(removedRule)) != Path.GetExtension(GetPath(addedRule))
-            || _ruleFilePatterns.Exists(pattern => Matches(pattern, removedRule) != Matches(pattern, addedRule));
+            || Path.GetExtension(GetPath(removedRule)) != Path.GetExtension(GetPath(addedRule));
     }
-
-    private static bool Matches(string pattern, AlertRule rule) =>
-        FileSystemName.MatchesSimpleExpression(pattern, Path.GetFileName(GetPath(rule)));
 
     private static ClusterManifest? FindManifest(CheckoutVersion version, AlertRule rule) =>
         version.Manifests.Resources.FirstOrDefault(manifest => manifest.Key == rule.Resource);
@@ -52,16 +44,4 @@ internal sealed class MovedRules(RenderedChange checkout)
     private static string GetName(AlertRule rule) => rule.Name.Length > 0 ? rule.Name : rule.Definition;
 
     private static string GetPath(AlertRule rule) => rule.Location?.Path ?? "";
-
-    private static IEnumerable<string> ListRuleFilePatterns(CheckoutVersion version)
-    {
-        var configurationNodes = AlertingText
-            .ListYamlFiles(version)
-            .Where(file => file.Text.Contains("rule_files", StringComparison.Ordinal))
-            .SelectMany(file => file.Roots)
-            .Where(root => root.FindField("tests") is null)
-            .SelectMany(CheckoutFile.ListNodes);
-        var ruleFileLists = configurationNodes.Select(node => node.FindField("rule_files")).OfType<YamlSequence>();
-        return ruleFileLists.SelectMany(list => list.Items).OfType<YamlScalar>().Select(pattern => Path.GetFileName(pattern.Text));
-    }
 }
