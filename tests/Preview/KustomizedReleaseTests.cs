@@ -129,6 +129,15 @@ public sealed class KustomizedReleaseTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Replicas_of_a_missing_workload_do_not_stop_the_preview()
+    {
+        const string More = "resources: [rule.yaml]\nreplicas: [{name: web, count: 2}]";
+        Commit(("app/kustomization.yaml", Charts(1) + More), ("app/rule.yaml", Rule("own", "up > 1")));
+
+        await ExpectReplayAsync("app/kustomization.yaml", Charts(2) + More, "latency > 1 + 1 → latency > 1 + 2");
+    }
+
+    [Fact]
     public async Task Kustomize_chart_in_the_repository_is_replayed()
     {
         Commit([

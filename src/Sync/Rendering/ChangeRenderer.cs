@@ -192,7 +192,10 @@ public sealed partial class ChangeRenderer(
         && rootEntry.Find(TreePath.Join(folder, $"../{HelmCharts.FileName}")!) is not null;
 
     private SourceTree CreateTree(SourceEntry rootEntry) =>
-        new(rootEntry, new() { MaxFileBytes = RepositoryLimits.MaxInspectedFileBytes }, renderer.Filter, chargeBytes: null);
+        new(rootEntry, new() { MaxFileBytes = RepositoryLimits.MaxInspectedFileBytes }, renderer.Filter, chargeBytes: null)
+        {
+            IsPreview = identity.IsPreview,
+        };
 
     private sealed record Rendering(RevisionFiles Output, CheckoutVersion Version);
 }

@@ -157,6 +157,21 @@ public sealed class ArgoTests : IDisposable
         Assert.Contains("root/disabled/app.yaml:1", reading.Locate("manifest-omitted"));
     }
 
+    [Fact]
+    public void Replicas_apply_next_to_a_skipped_chart()
+    {
+        _folder.Write(
+            (
+                "db/kustomization.yaml",
+                "resources: [a.yaml]\nhelmCharts: [{name: a}]\nconfigurations: [b.yaml]\nreplicas: [{name: orders, count: 5}]"
+            ),
+            ("db/a.yaml", Etcd()),
+            ("db/b.yaml", "replicas: [{kind: EtcdCluster, path: spec/size}]")
+        );
+
+        Assert.Equal("5", _folder.Read("db").Field("default/orders", "spec.size"));
+    }
+
     [Theory, InlineData("Secret", 1), InlineData("PrometheusRule", 0)]
     public void Replacement_from_a_skipped_chart_fails_only_if_it_targets_a_manifest(string kind, int read)
     {

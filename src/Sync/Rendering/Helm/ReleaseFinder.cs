@@ -30,7 +30,7 @@ internal sealed class ReleaseFinder(HelmOptions options, TimeProvider time)
                 releaseResults = [];
             ReleaseSearch CreateSearch(SourceEntry root, IEnumerable<DeliveryManifest> applications)
             {
-                var tree = new SourceTree(root, options.Limits, NoKinds, trees.ChargeBytes);
+                var tree = new SourceTree(root, options.Limits, NoKinds, trees.ChargeBytes) { IsPreview = options.Identity.IsPreview };
                 var sourceBuilder = new KustomizeBuilder(tree, Kustomize, _sourceBuilds, budget, time) { Results = sourceResults };
                 var releaseBuilder = new KustomizeBuilder(tree, Kustomize, _releaseBuilds, budget, time)
                 {

@@ -35,6 +35,9 @@ internal sealed class SourceTree(SourceEntry root, RepositoryLimits limits, Mani
     /// </summary>
     public bool IsRootUnknown { get; init; }
 
+    /// <summary>True if the manifests are only read for their alerts, and never applied.</summary>
+    public bool IsPreview { get; init; }
+
     /// <summary>The folders that may be the repository's root, starting with the nearest.</summary>
     public IEnumerable<string> PossibleRoots => IsRootUnknown ? TreePath.ListFromRoot(DisplayRoot).Skip(1).Reverse() : [""];
 

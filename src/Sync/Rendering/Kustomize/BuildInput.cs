@@ -131,11 +131,12 @@ internal sealed class BuildInput
     /// <summary>
     /// Adjusts a kustomization so that the build succeeds even though the operator skipped a remote base. Without the base, a patch or
     /// generator may refer to a missing object. Kustomize would reject such a patch unless the patch has an explicit target. Kustomize
-    /// would also reject a generator that merges into a missing object, and the replicas of a missing workload.
+    /// would also reject a generator that merges into a missing object, and the replicas of a missing workload. Only a preview omits
+    /// replicas, because they can also apply to a cluster that the operator manages.
     /// </summary>
     private YamlMapping TolerateMissingTargets(Kustomization kustomization, bool keepsReplacements)
     {
-        var fields = kustomization.Fields.With("replicas", null);
+        var fields = _tree.IsPreview ? kustomization.Fields.With("replicas", null) : kustomization.Fields;
         var patches = Patch
             .ReadAll(_tree, kustomization)
             .Where(patch => patch.Field != "patchesJson6902")
