@@ -31,7 +31,8 @@ public sealed class ToolValidationTests
         ["rules.yml"] = PreviewCheckout.RuleFile("alert: Down, expr: up == 0"),
         ["other/metricsql.yml"] = PreviewCheckout.RuleFile("alert: A, expr: up default 0", "alert: B, expr: up > 1"),
         ["alertmanager.yml"] = Routing,
-        ["chat.tmpl"] = "{{ define \"a\" }}\n{{ .Status | toUpper }}\n{{ end }}\n",
+        ["chat.tmpl"] = "{{ define \"a\" }}\n{{ .CommonLabels.job | toUpper }}\n{{ end }}\n",
+        ["vmagent/jobs.yml"] = Server,
     };
 
     [Theory]
@@ -43,6 +44,9 @@ public sealed class ToolValidationTests
     [InlineData("prometheus.yml", "30s", "30x", "2:.*30x")]
     [InlineData("prometheus.yml", "mail:80", "http://a:s3cret@mail/", "8:.*not a valid hostname")]
     [InlineData("prometheus.yml", "[rules.yml]", "[rules.yml, rules.yaml]", "3:.*rules.yaml does not exist")]
+    [InlineData("prometheus.yml", "name: mail", "name: mail\n  series_limit: 1", "8:.*series_limit not found")]
+    [InlineData("prometheus.yml", "name: mail", "name: mail\n  pipeline_stages: []", "8:.*pipeline_stages not found")]
+    [InlineData("new.yml", "static_configs:", "# {{ end }} __path__\n  static_config:", "9:.*static_config not found")]
     [InlineData("templated.yml", "static_configs", "static_config", "8:.*static_config not found")]
     [InlineData("map.yaml", "static_configs", "static_config", "13:.*static_config not found")]
     [InlineData("jobs.yml", "static_configs", "static_config", "3:.*static_config not found")]
@@ -51,7 +55,7 @@ public sealed class ToolValidationTests
     [InlineData("chat.tmpl", "toUpper", "upper", "2:.*\"upper\" not defined")]
     public async Task Rejected_file_exits_with_4_and_its_line(string path, string correct, string mistake, string expected)
     {
-        var (code, output) = await ValidateAsync(path, Files[path].Replace(correct, mistake));
+        var (code, output) = await ValidateAsync(path, Files.GetValueOrDefault(path, Server).Replace(correct, mistake));
 
         Assert.Matches($"(?m)^{path}:{expected}", output);
         Assert.DoesNotContain("s3cret", output);
@@ -62,7 +66,8 @@ public sealed class ToolValidationTests
     [InlineData("prometheus.yml", Server + "  basic_auth: {username: a, password_file: /none}\n  tls_config: {ca_file: /none}")]
     [InlineData("prometheus.yml", Server + "  scrape_interval: ${SECONDS}s\n  scheme: '$SCHEME'\n  sample_limit: {{ limit }}\n${JOBS}")]
     [InlineData("new.yml", Server + "  kubernetes_sd_configs: [{role: __ROLE__}]")]
-    [InlineData("new.yml", Server + "  stream_parse: true")]
+    [InlineData("prometheus.yml", Server + "  scrape_interval: ${SLOW}\n  scrape_timeout: 50s")]
+    [InlineData("hosts/web.yml", "- targets: ['https://example.com']")]
     [InlineData("new.yml", "clients: [{url: 'http://loki'}]\nscrape_configs: [{job_name: a, journal: {}}]")]
     [InlineData("new.yml", "rule_files: [rules.yml]\ntests: [")]
     [InlineData("jobs.yml", "- {job_name: a, scrape_timeout: 5m, static_configs: []}")]
@@ -75,6 +80,18 @@ public sealed class ToolValidationTests
         var (code, output) = await ValidateAsync(path, text);
 
         Assert.True(code is 0 or 1, output);
+    }
+
+    [Theory]
+    [InlineData("new.yml", Server + "  stream_parse: true")]
+    [InlineData("vmagent/jobs.yml", Server + "  metric_relabel_configs: [{action: drop_metrics, regex: a}]")]
+    [InlineData("prometheus.yml", Server + "{{ range .Jobs }}\n- {{ . }}: [\n{{ end }}")]
+    public async Task Rejected_file_that_may_be_for_another_program_is_reported_as_not_validated(string path, string text)
+    {
+        var (code, output) = await ValidateAsync(path, text);
+
+        Assert.Matches($"Not previewed: {path}.*was not validated", output);
+        Assert.Equal(1, code);
     }
 
     [Fact]

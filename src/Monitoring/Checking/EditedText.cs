@@ -74,7 +74,7 @@ public static partial class EditedText
     [GeneratedRegex("""'[^'\n]*'|"[^"\n]*"|[^\s,\[\]{}]+""")]
     private static partial Regex ValueRegex();
 
-    [GeneratedRegex("missing|empty|require|\"\"")]
+    [GeneratedRegex("missing|empty|require|greater than|\"\"")]
     private static partial Regex RequiredValueRegex();
 
     [GeneratedRegex("""'(?<value>[^']+)'|"(?<value>[^"]+)"|`\^\(\?s?:(?<value>.+)\)\$`""")]

@@ -17,6 +17,9 @@ internal sealed partial class ConfigurationValidation(RenderedChange checkout, s
     /// <summary>A job in a separate file inherits an unknown interval, which must not be shorter than its timeout.</summary>
     private const string LongInterval = "\nglobal: {scrape_interval: 1y}\n";
 
+    /// <summary>The job of a probe replaces each address, so a target list can contain URLs.</summary>
+    private const string AnyAddress = "relabel_configs: [{target_label: __address__, replacement: 'a:1'}]";
+
     public async Task<CheckoutReport> RunAsync(CancellationToken cancellationToken)
     {
         var reports = new List<CheckoutReport>();
@@ -24,9 +27,10 @@ internal sealed partial class ConfigurationValidation(RenderedChange checkout, s
         foreach (var text in ListChangedTexts(checkout.After))
         {
             var previous = previousTexts[text.Name].FirstOrDefault()?.Content;
-            var isConfiguration = IsConfiguration(text.Content) || (previous is not null && IsConfiguration(previous));
-            var isEdited = text.Content.Text != previous?.Text && !IsForAnotherProgram(text.Content.Text);
-            if (isEdited && (isConfiguration || IsTargetList(previous ?? text.Content)))
+            var isTargetList = IsTargetList(previous ?? text.Content);
+            bool IsForPrometheus(CheckoutFile? file) =>
+                file is not null && (isTargetList || IsConfiguration(file)) && !IsForAnotherProgram(file);
+            if (text.Content.Text != previous?.Text && (IsForPrometheus(text.Content) || IsForPrometheus(previous)))
             {
                 reports.Add(await ValidateAsync(text, previous, cancellationToken));
             }
@@ -58,9 +62,16 @@ internal sealed partial class ConfigurationValidation(RenderedChange checkout, s
         var hasSameError = EditedText.RemovePositions(oldError) == EditedText.RemovePositions(error);
         var isOldProblem = hasSameError || (NamesUnknownField(error) && NamesUnknownField(oldError));
         var message = FormatSafely(error, text);
-        if (isOldProblem || ToolResult.Interpret("promtool", versionOrder: 0, isDone, error) is ToolResult.NotChecked)
+        var cause = ToolResult.Interpret("promtool", versionOrder: 0, isDone, error) switch
         {
-            var cause = isOldProblem ? "promtool also rejects the base" : "promtool cannot decide";
+            _ when isOldProblem => "promtool also rejects the base",
+            _ when IsForVmagent(text.Name, previous ?? text.Content) => "the file appears to be for vmagent",
+            _ when IsWrapped(RemoveComments(text.Content)) => "the file has become a template or a manifest",
+            ToolResult.NotChecked => "promtool cannot decide",
+            _ => null,
+        };
+        if (cause is not null)
+        {
             return CheckoutReport.Skip(text.File.Path, $"the change was not validated, because {cause}: {message}");
         }
 
@@ -77,7 +88,7 @@ internal sealed partial class ConfigurationValidation(RenderedChange checkout, s
     {
         // promtool finds a target list through a job, and chooses the parser by the file's extension.
         var listName = file.Name.EndsWith(".json", StringComparison.Ordinal) ? "a.json" : "a.yml";
-        var job = $"scrape_configs: [{{job_name: a, file_sd_configs: [{{files: [{listName}]}}]}}]";
+        var job = $"scrape_configs: [{{job_name: a, file_sd_configs: [{{files: [{listName}]}}], {AnyAddress}}}]";
         string[] RenameTargetList(string[] paths)
         {
             File.Move(paths[1], Path.Combine(Path.GetDirectoryName(paths[1])!, listName));
@@ -149,7 +160,15 @@ internal sealed partial class ConfigurationValidation(RenderedChange checkout, s
     private bool IsMentioned(string key) =>
         AlertingText.ListYamlFiles(checkout.After).Any(file => file.Text.Contains(key, StringComparison.Ordinal));
 
-    private static bool IsForAnotherProgram(string text) => AlertingText.IsTemplate(text) || ForeignSyntaxRegex().IsMatch(text);
+    private static bool IsForAnotherProgram(CheckoutFile file) =>
+        RemoveComments(file) is var text && (IsWrapped(text) || ForeignSyntaxRegex().IsMatch(text));
+
+    private static bool IsWrapped(string text) => AlertingText.IsTemplate(text) || WrapperRegex().IsMatch(text);
+
+    private static bool IsForVmagent(string name, CheckoutFile file) =>
+        name.Contains("vmagent", StringComparison.Ordinal) || VmagentFieldRegex().IsMatch(RemoveComments(file));
+
+    private static string RemoveComments(CheckoutFile file) => string.Join('\n', file.Text.Split('\n').Select(line => line.Split('#')[0]));
 
     private static string FormatSafely(string error, NamedText text) =>
         text.File.Origin?.IsSecret == true || text.File.Roots.Any(root => root.FindText("kind") == "Secret")
@@ -165,13 +184,16 @@ internal sealed partial class ConfigurationValidation(RenderedChange checkout, s
     )]
     private static partial Regex SectionRegex();
 
-    /// <summary>Matches a unit test, a manifest, a block of a template, SOPS, and the fields of Promtail and vmagent.</summary>
-    [GeneratedRegex(
-        @"^(?:tests|apiVersion|sops|clients|positions|server):|\{\{-? *end\b|\b(?:pipeline_stages|__path__|stream_parse|series_limit"
-            + @"|scrape_align_interval|scrape_offset|no_stale_markers|disable_keepalive)\b",
-        RegexOptions.Multiline
-    )]
+    /// <summary>Matches a manifest, SOPS, and a block of a template.</summary>
+    [GeneratedRegex(@"^(?:apiVersion|sops):|\{\{-? *end\b", RegexOptions.Multiline)]
+    private static partial Regex WrapperRegex();
+
+    /// <summary>Matches a unit test, and the fields of Promtail.</summary>
+    [GeneratedRegex(@"^(?:tests|clients|positions|server):|\b(?:pipeline_stages|__path__)\b", RegexOptions.Multiline)]
     private static partial Regex ForeignSyntaxRegex();
+
+    [GeneratedRegex(@"\b(?:stream_parse|series_limit|scrape_align_interval|scrape_offset|no_stale_markers|disable_keepalive):")]
+    private static partial Regex VmagentFieldRegex();
 
     [GeneratedRegex("""(?:url|password|token|secret|credentials|key)["']?: *["']?(?<value>[^"',}\r\n]+)|//(?<value>[^\s/@]+)@""")]
     private static partial Regex CredentialRegex();
