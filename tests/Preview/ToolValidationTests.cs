@@ -1,3 +1,6 @@
+using System.Net;
+using System.Net.Sockets;
+
 namespace GitOpsOperator.Preview.Tests;
 
 /// <summary><c>preview</c> fails if a change makes promtool or amtool reject a file.</summary>
@@ -92,6 +95,26 @@ public sealed class ToolValidationTests
 
         Assert.Matches($"Not previewed: {path}.*was not validated", output);
         Assert.Equal(1, code);
+    }
+
+    /// <summary>promtool queries the metadata service of EC2 for a missing region. The script connects to a local port instead.</summary>
+    [Fact]
+    public async Task Tool_cannot_connect_and_its_missing_region_does_not_fail()
+    {
+        using var server = new TcpListener(IPAddress.Loopback, 0);
+        server.Start();
+        var connect = $"(: <>/dev/tcp/{$"{server.LocalEndpoint}".Replace(':', '/')}) 2>/dev/null";
+        var script = $"#!/bin/bash\n{connect}\ngrep -qs ec2_sd -- \"$@\" || exit 0\necho EC2 SD configuration requires a region\nexit 1";
+        using var checkout = new PreviewCheckout("http://127.0.0.1:1", ("prometheus.yml", Server), ("rules.yml", Files["rules.yml"]));
+        var program = checkout.Git.Folder("promtool");
+        await File.WriteAllTextAsync(program, script, TestContext.Current.CancellationToken);
+        File.SetUnixFileMode(program, UnixFileMode.UserRead | UnixFileMode.UserExecute);
+
+        checkout.Write("prometheus.yml", $"{Server}  ec2_sd_configs: [{{port: 9100}}]");
+        var (code, output, _) = await checkout.RunAsync("--validate-only", "--promtool", program);
+
+        Assert.Equal((false, 1), (server.Pending(), code));
+        Assert.Contains("promtool cannot decide", output);
     }
 
     [Fact]

@@ -213,9 +213,17 @@ public static partial class ConfigurationTool
     private static ChildCommand CreateCommand(string program, string[] arguments, ParsingLimits limits) =>
         new(program, arguments)
         {
+            // If EC2 discovery has no region, promtool queries the cloud's metadata service. Newer releases accept AWS_REGION instead.
+            IsOffline = true,
+
             // The shims of version managers such as asdf need PATH and HOME. Programs on Windows need SystemRoot and ZONEINFO.
             InheritedVariables = ["HOME", "SystemRoot", "ZONEINFO"],
-            Variables = { ["GOGC"] = "400", ["GOMEMLIMIT"] = $"{limits.Memory * 3 / 4}" },
+            Variables =
+            {
+                ["GOGC"] = "400",
+                ["GOMEMLIMIT"] = $"{limits.Memory * 3 / 4}",
+                ["AWS_REGION"] = "us-east-1",
+            },
             Timeout = Deadline,
             MaxCpuTime = limits.CpuTime,
             MaxResidentBytes = limits.Memory,

@@ -13,7 +13,7 @@ public closed partial record ToolResult
             return new Valid(tool);
         }
 
-        if (!isDone)
+        if (!isDone || MissingRegionRegex().IsMatch(error))
         {
             return new NotChecked(error);
         }
@@ -44,6 +44,10 @@ public closed partial record ToolResult
         var discoveryCount = UnknownDiscoveryRegex().Count(error);
         return discoveryCount > 0 && discoveryCount == DecodingErrorRegex().Count(error);
     }
+
+    /// <summary>A server on AWS reads its region from the metadata service, which the tool cannot reach.</summary>
+    [GeneratedRegex("(?:EC2|Lightsail) SD configuration requires a region", RegexOptions.CultureInvariant)]
+    private static partial Regex MissingRegionRegex();
 
     /// <summary>Matches once for each error that the YAML library lists in a message.</summary>
     [GeneratedRegex("not found in type|cannot unmarshal|already set in|already defined", RegexOptions.CultureInvariant)]
