@@ -100,6 +100,17 @@ public sealed class UnknownDeploymentTests : IAsyncLifetime
         Assert.Equal(1, code);
     }
 
+    [Theory, InlineData("> 1", "> ${LIMIT}"), InlineData("> ${LIMIT}", "> 1")]
+    public async Task Rule_with_a_variable_in_one_version_is_neither_removed_nor_new(string before, string after)
+    {
+        Commit(("argo/app.yaml", DefineSkippedSource("plugin")), ("apps/shop/rule.yaml", Rule("shop", $"up {before}")));
+
+        var (_, output) = await EditAsync("apps/shop/rule.yaml", before, after);
+
+        Assert.Contains("Not previewed: apps/shop/rule.yaml", output);
+        Assert.DoesNotContain("TargetDown", output);
+    }
+
     private static string DefineSkippedSource(string obstacle) =>
         obstacle switch
         {

@@ -105,7 +105,11 @@ public sealed partial class ChangeRenderer(
             possibleInputPaths.Select(changed => HelmCharts.FindEnclosingChart(tree, changed) ?? changed)
         );
         var changedTexts = otherChanges.Where(file => changedPaths.Contains(file.Key));
-        var plainRules = renderedFiles is null ? [] : new PlainRules(tree, renderedFiles, skippedSources).Find(changedTexts).ToList();
+        var plainRules = renderedFiles is null
+            ? []
+            : new PlainRules(tree, renderedFiles, skippedSources)
+                .Find(changedTexts, [CreateTree(trees.Before), CreateTree(trees.After)])
+                .ToList();
         if (renderedFiles is not null)
         {
             renderResult = renderedFiles with { Files = [.. renderedFiles.Files, .. plainRules.Select(rule => rule.File)] };

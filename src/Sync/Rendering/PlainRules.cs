@@ -7,12 +7,17 @@ namespace GitOpsOperator.Sync.Rendering;
 internal sealed class PlainRules(SourceTree tree, RevisionFiles.Read rendered, ImmutableArray<Finding> skippedSources)
 {
     /// <param name="changedTexts">The texts of the changed files, by path.</param>
+    /// <param name="revisions">Both revisions. If only one version of a file were read, its rules would appear as removed or new.</param>
     /// <returns>Each file with a sentence, without a period, that states the assumption.</returns>
-    public IEnumerable<(SourceFile File, string Assumption)> Find(IEnumerable<KeyValuePair<string, string?>> changedTexts) =>
+    public IEnumerable<(SourceFile File, string Assumption)> Find(
+        IEnumerable<KeyValuePair<string, string?>> changedTexts,
+        SourceTree[] revisions
+    ) =>
         from file in changedTexts
         let text = file.Value ?? ""
         where !rendered.Inputs.Contains(file.Key) && !rendered.Files.Any(other => other.Path == file.Key)
         where DefinesPlainRules(file.Key, text) && MayBeListed(file.Key)
+        where revisions.All(revision => IsPlainOrMissing(revision, file.Key))
         let source = FindSource(file.Key)
         where source is not null && !source.Message.Contains(ArgoApplication.OtherDestinationFix, StringComparison.Ordinal)
         select (
@@ -26,6 +31,10 @@ internal sealed class PlainRules(SourceTree tree, RevisionFiles.Read rendered, I
         && HelmCharts.FindEnclosingChart(tree, path) is null
         && !text.Contains("${", StringComparison.Ordinal)
         && YamlTrees.ParseManifests(path, text, tree.Filter.ContainsOwnManifest).Any(root => root.Find("spec", "groups") is not null);
+
+    private bool IsPlainOrMissing(SourceTree revision, string path) =>
+        revision.Find(path) is not { Kind: SourceEntryKind.File } file
+        || (file.Size <= revision.Limits.MaxFileBytes && DefinesPlainRules(path, revision.ReadText(path)));
 
     private bool MayBeListed(string path) =>
         Kustomization
