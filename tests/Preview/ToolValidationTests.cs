@@ -35,6 +35,7 @@ public sealed class ToolValidationTests
         ["other/metricsql.yml"] = PreviewCheckout.RuleFile("alert: A, expr: up default 0", "alert: B, expr: up > 1"),
         ["alertmanager.yml"] = Routing,
         ["chat.tmpl"] = "{{ define \"a\" }}\n{{ .CommonLabels.job | toUpper }}\n{{ end }}\n",
+        ["web/page.tmpl"] = "{{ define \"page\" }}{{ .Title }}{{ end }}",
         ["vmagent/jobs.yml"] = Server,
     };
 
@@ -89,6 +90,7 @@ public sealed class ToolValidationTests
     [InlineData("new.yml", Server + "  stream_parse: true")]
     [InlineData("vmagent/jobs.yml", Server + "  metric_relabel_configs: [{action: drop_metrics, regex: a}]")]
     [InlineData("prometheus.yml", Server + "{{ range .Jobs }}\n- {{ . }}: [\n{{ end }}")]
+    [InlineData("web/page.tmpl", "{{ define \"page\" }}{{ asset \"a.css\" }}{{ end }}")]
     public async Task Rejected_file_that_may_be_for_another_program_is_reported_as_not_validated(string path, string text)
     {
         var (code, output) = await ValidateAsync(path, text);
@@ -116,6 +118,10 @@ public sealed class ToolValidationTests
         Assert.Equal((false, 1), (server.Pending(), code));
         Assert.Contains("promtool cannot decide", output);
     }
+
+    [Fact]
+    public async Task Template_does_not_pass_without_amtool() =>
+        Assert.Equal(2, (await ValidateAsync("chat.tmpl", $"{Files["chat.tmpl"]} ", "--amtool", "missing")).Code);
 
     [Fact]
     public async Task Configuration_does_not_pass_without_promtool() =>

@@ -69,16 +69,30 @@ internal sealed partial class RoutingValidation(RenderedChange checkout, string?
                 cancellationToken
             );
 
-        var run = amtoolPath is null || AlertingText.IsTemplate(file.Text) ? null : await RunAsync(file.Text);
-        if (run is not { IsDone: true, Error: { } error })
+        // Only the name of the file matches the configuration, so it can also be a Go template of an application.
+        var isForAlertmanager = AlertingText.MentionsMonitoring(file.Path) || AlertingText.HasAlerting(file.Text);
+        if (amtoolPath is null)
+        {
+            var note = $"a notification template was not validated, because amtool is not installed. {InstallAdvice}";
+            return new() { MissingTools = isForAlertmanager ? [note] : [] };
+        }
+
+        var run = AlertingText.IsTemplate(file.Text) ? null : await RunAsync(file.Text);
+        if (run is not { Error: { } error })
         {
             return CheckoutReport.Empty;
         }
 
         var previousError = checkout.Before.Files.TryGetValue(file.Path, out var previous) ? (await RunAsync(previous.Text)).Error : null;
         var message = EditedText.RemovePositions(error);
-        var location = new SourceLocation(file.Path, EditedText.FindErrorLineIndex(error, file.Text, previous?.Text) + 1, Column: 1);
-        return EditedText.RemovePositions(previousError) == message ? CheckoutReport.Empty : ReportError(location, message);
+        CheckoutReport Skip(string cause) => CheckoutReport.Skip(file.Path, $"the change was not validated, because {cause}: {message}");
+        return run switch
+        {
+            { IsDone: false } => Skip("amtool cannot decide"),
+            _ when !isForAlertmanager => Skip("the template may be for another program"),
+            _ when EditedText.RemovePositions(previousError) == message => Skip("amtool also rejects the base"),
+            _ => ReportError(new(file.Path, EditedText.FindErrorLineIndex(error, file.Text, previous?.Text) + 1, Column: 1), message),
+        };
     }
 
     private static int CountUnknownValues(RoutingSource? source) => (source?.Text).AsSpan().Count(ChartRendering.UnknownValue);
