@@ -22,9 +22,9 @@ public sealed class RuleLoadingTests : IAsyncLifetime
     [Theory]
     [InlineData("../rules/shop.yml", "rules/cart.yml", "rule_files")]
     [InlineData("/etc/prometheus/rules/*.yml", "rules/cart.yaml", "rule_files")]
-    [InlineData("../rules/*.yml", "rules/cart/cart.yml", "rule_files")]
+    [InlineData("../rules/*.yml", "rules/cart/cart.yml", "assumed")]
     [InlineData("../rules/*.yml", "rules/cart.yml", "loaded")]
-    [InlineData("/etc/alerts/*.yml", "rules/cart.yml", "loaded")]
+    [InlineData("/etc/alerts/*.yml", "rules/cart.yml", "assumed")]
     [InlineData("../rules/*.yml", "thanos/cart.yml", "assumed")]
     public async Task New_rule_file_counts_only_if_rule_files_matches_it(string pattern, string path, string expected)
     {
@@ -38,9 +38,9 @@ public sealed class RuleLoadingTests : IAsyncLifetime
     }
 
     [Theory]
-    [InlineData("[./shop.yml:/rules/shop.yml]", "/rules/*.yml", "compose.yml")]
-    [InlineData("[./shop.yml:/rules/shop.yml, ./cart.yml:/rules/2.yml]", "/rules/shop.yml, /rules/2.yml", "loaded")]
-    public async Task Mounts_of_single_files_are_followed(string volumes, string patterns, string expected)
+    [InlineData("[./shop.yml:/rules/shop.yml]", "/rules/*.yml")]
+    [InlineData("[./shop.yml:/rules/shop.yml, ./cart.yml:/rules/2.yml]", "/rules/shop.yml, /rules/2.yml")]
+    public async Task File_that_a_mount_may_deliver_is_replayed_with_the_assumption(string volumes, string patterns)
     {
         using var checkout = Create(
             ("prometheus.yml", $"rule_files: [{patterns}]"),
@@ -48,10 +48,35 @@ public sealed class RuleLoadingTests : IAsyncLifetime
             ("shop.yml", Shop)
         );
 
-        await AssertLoadingAsync(checkout.Write("cart.yml", Cart), expected);
+        await AssertLoadingAsync(checkout.Write("cart.yml", Cart), "assumed");
     }
 
-    [Theory, InlineData("/rules/shop.yml", "rule_files"), InlineData("/rules/*.yml", "loaded"), InlineData(null, "assumed")]
+    [Fact]
+    public async Task New_folder_with_the_name_of_a_mount_silences_no_alert()
+    {
+        Serve("/etc/rules/*.yml");
+        using var checkout = Create(("prometheus.yml", "rule_files: [/etc/rules/*.yml]"), ("alerts/shop.yml", Shop));
+
+        Assert.DoesNotContain("Shop", (await checkout.Write("thanos/rules/cart.yml", Cart).RunAsync()).Output);
+    }
+
+    [Fact]
+    public async Task Removed_entry_silences_only_the_files_that_the_server_lists()
+    {
+        Serve("/etc/rules/*.yml");
+        using var checkout = Create(
+            ("prometheus.yml", "rule_files: [/etc/rules/*.yml]"),
+            ("alerts/shop.yml", Shop),
+            ("thanos/cart.yml", Cart)
+        );
+
+        var (_, output, _) = await checkout.Write("prometheus.yml", "rule_files: []").RunAsync();
+
+        Assert.Contains("Shop can no longer fire", output);
+        Assert.DoesNotContain("Cart", output);
+    }
+
+    [Theory, InlineData("/rules/shop.yml", "rule_files"), InlineData("/rules/*.yml", "assumed"), InlineData(null, "assumed")]
     public async Task Server_shows_its_rule_files_if_the_checkout_does_not(string? pattern, string expected)
     {
         Serve(pattern);
@@ -122,12 +147,12 @@ public sealed class RuleLoadingTests : IAsyncLifetime
         Assert.Equal(["Shop"], (await checkout.Write("shop.yml", Shop.Replace("== 0", "== 2")).ListRulesAsync()).Keys);
     }
 
-    [Fact]
-    public async Task Listed_file_is_validated_although_it_lacks_the_key_groups()
+    [Theory, InlineData("- {alert: Cart, expr: up}"), InlineData("groups: [{name: a, concurrency: 2, rules: [{alert: Cart, expr: up}]}]")]
+    public async Task New_listed_file_is_validated_although_it_has_another_format(string text)
     {
         using var checkout = Create(("prometheus.yml", "rule_files: [rules/*.yml]"), ("rules/shop.yml", Shop));
 
-        Assert.Equal(4, (await checkout.Write("rules/cart.yml", "- {alert: Cart, expr: up}").RunAsync()).Code);
+        Assert.Equal(4, (await checkout.Write("rules/cart.yml", text).RunAsync()).Code);
     }
 
     [Theory]

@@ -26,19 +26,8 @@ internal sealed partial record RuleFileEntry(string Owner, string Pattern, bool 
 
     public bool MatchesExactly(string path) => MatchesName(path) && GetFolder(path) == GetFolder(ExactPath);
 
-    /// <summary>A mount can rename any folder, so the folder with the most similar end matches, and then the nearest one.</summary>
-    public List<string> Resolve(IEnumerable<string> paths)
-    {
-        static int CountShared(IEnumerable<string> first, IEnumerable<string> second) =>
-            first.Zip(second).TakeWhile(pair => pair.First == pair.Second).Count();
-        (int, int) Rank(string path) =>
-            (
-                CountShared(GetFolder(path).Split('/').Reverse(), Folder.Split('/').Reverse()),
-                CountShared(path.Split('/'), Owner.Split('/'))
-            );
-
-        return IsExact ? [.. paths.Where(MatchesExactly)] : paths.Where(MatchesName).GroupBy(Rank).MaxBy(rank => rank.Key)?.ToList() ?? [];
-    }
+    /// <summary>A mount can rename any folder, so only the name counts unless the entry is exact.</summary>
+    public bool Matches(string path) => IsExact ? MatchesExactly(path) : MatchesName(path);
 
     private static string Normalize(string path)
     {

@@ -159,7 +159,8 @@ internal sealed partial class RuleFileFinder(CheckoutFile outerFile, FoundRules?
             return LokiRules.SkipReason;
         }
 
-        if (!WasValidAtBase && nodes.Exists(node => IsGroup(node) && VmalertFields.Any(name => node.FindField(name) is not null)))
+        var isForPrometheus = WasValidAtBase || (IsListed && previous is null);
+        if (!isForPrometheus && nodes.Exists(node => IsGroup(node) && VmalertFields.Any(name => node.FindField(name) is not null)))
         {
             return "these are vmalert rules, which Prometheus cannot load";
         }

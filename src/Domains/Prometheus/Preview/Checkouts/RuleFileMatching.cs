@@ -32,44 +32,35 @@ internal sealed class RuleFileMatching
         var serverEntries = serverPatterns
             .Where(_ => lists is ([], []))
             .Select(pattern => new RuleFileEntry("the server's configuration", pattern, IsExact: false));
-        Side Match(CheckoutVersion version, List<RuleFileList> ownLists, List<string> ownPaths)
+        Side Match(List<RuleFileList> ownLists, List<string> ownPaths)
         {
             var entries =
                 from list in ownLists
                 from pattern in list.Patterns
                 select new RuleFileEntry(list.Path, pattern.Text, exactOwners.Contains(list.Path) && !pattern.Text.StartsWith('/'));
-            List<string> Resolve(RuleFileEntry entry) =>
-                entry.Resolve(ownPaths) is [_, ..] files ? files : [.. ListRenamedFiles(entry, version, ownPaths)];
-            return new(ownLists, ownPaths, [.. entries.Concat(serverEntries).Select(entry => entry with { Files = Resolve(entry) })]);
+            return new(
+                ownLists,
+                [.. entries.Concat(serverEntries).Select(entry => entry with { Files = ownPaths.FindAll(entry.Matches) })]
+            );
         }
 
         _checkout = checkout;
-        (_before, _after) = (Match(checkout.Before, lists.Before, paths.Before), Match(checkout.After, lists.After, paths.After));
+        (_before, _after) = (Match(lists.Before, paths.Before), Match(lists.After, paths.After));
     }
 
     public Loading Decide(string path, bool isAfterChange)
     {
-        var (lists, _, entries) = isAfterChange ? _after : _before;
-        if (!_before.Paths.Contains(path) && FindIncompleteMounts(path) is { } mounts)
+        var (lists, entries) = isAfterChange ? _after : _before;
+        if (entries.FindAll(entry => entry.Files.Contains(path)) is [_, ..] matches)
         {
-            return new(false, $"{mounts} names the other rule files of this folder, but not this one. Add the file there");
+            return matches.Exists(entry => entry.IsExact) ? Loading.Loaded : Loading.Assumed;
         }
 
-        if (entries.Exists(entry => entry.Files.Contains(path)))
-        {
-            return Loading.Loaded;
-        }
-
-        // An existing folder that no entry matches may belong to another ruler, such as Thanos.
-        bool IsSibling(string file) => GetFolder(file) == GetFolder(path);
+        // A folder that no entry matches may belong to another ruler, such as Thanos. An entry without a file may be a renamed mount.
+        var mayBeRenamed = entries.Exists(entry => entry is { IsExact: false, IsLiteral: true, Files: [] });
+        bool IsSibling(string file) => file == path || (!mayBeRenamed && GetFolder(file) == GetFolder(path));
         var siblingEntry = _before.Entries.Concat(_after.Entries).FirstOrDefault(entry => entry.Files.Exists(IsSibling));
-        var isNewFolder =
-            _checkout.After.Files.ContainsKey(path)
-            && !_before.Paths.Exists(IsSibling)
-            && !entries.Exists(entry => !entry.IsExact && entry.MatchesName(path));
-        var isNextToServer = lists.Exists(list => IsSibling(list.Path)) && entries.TrueForAll(entry => entry.Files.Count > 0);
-        var server = lists.Find(list => (isNewFolder || isNextToServer) && (list.Node ?? list.Root.FindField("alerting")) is not null);
-        return lists.Count + entries.Count > 0 && (siblingEntry?.Owner ?? server?.Path) is { } owner
+        return lists.Count + entries.Count > 0 && siblingEntry?.Owner is { } owner
             ? new(false, $"rule_files in {owner} does not match this file. Add an entry for it")
             : Loading.Unknown;
     }
@@ -131,7 +122,6 @@ internal sealed class RuleFileMatching
         var wasComplete = oldEntries.Count > 0 && oldEntries.TrueForAll(entry => _checkout.Before.Files.ContainsKey(entry.ExactPath));
         return from entry in ListLiterals(list)
             where wasComplete && !_checkout.After.Files.ContainsKey(entry.ExactPath)
-            where !ListRenamedFiles(entry, _checkout.After, _after.Paths).Any()
             select new Finding(
                 FindingSeverity.Error,
                 list.Patterns.First(pattern => pattern.Text == entry.Pattern).Location,
@@ -141,32 +131,5 @@ internal sealed class RuleFileMatching
             );
     }
 
-    /// <summary>Compose and Kustomize can deliver the files of a folder one by one.</summary>
-    private string? FindIncompleteMounts(string path)
-    {
-        var siblings = _before.Paths.Intersect(_after.Paths).Where(file => GetFolder(file) == GetFolder(path)).ToList();
-        var mounts = ListMountingFiles(_checkout.After)
-            .Where(file => siblings.Count > 0 && siblings.TrueForAll(sibling => Mentions(file.Text, sibling)))
-            .ToList();
-        var isPlain = _checkout.After.Files.ContainsKey(path);
-        return isPlain && !mounts.Exists(file => Mentions(file.Text, path)) ? mounts.FirstOrDefault()?.Path : null;
-    }
-
-    /// <summary>A mount or a generator that renames a file has both names in one item.</summary>
-    private static IEnumerable<string> ListRenamedFiles(RuleFileEntry entry, CheckoutVersion version, List<string> paths) =>
-        from mount in ListMountingFiles(version).SelectMany(file => file.Text.Split('\n', ','))
-        where entry.IsLiteral && Mentions(mount, entry.Pattern)
-        from path in paths
-        where Mentions(mount, path)
-        select path;
-
-    private static IEnumerable<CheckoutFile> ListMountingFiles(CheckoutVersion version) =>
-        version.Files.Values.Where(file =>
-            file.Name.Contains("compose", StringComparison.Ordinal) || file.Name.StartsWith("kustomization", StringComparison.Ordinal)
-        );
-
-    private static bool Mentions(string text, string path) =>
-        Regex.IsMatch(text, $@"(?<![\w.-]){Regex.Escape(Path.GetFileName(path))}(?![\w.-])");
-
-    private sealed record Side(List<RuleFileList> Lists, List<string> Paths, List<RuleFileEntry> Entries);
+    private sealed record Side(List<RuleFileList> Lists, List<RuleFileEntry> Entries);
 }

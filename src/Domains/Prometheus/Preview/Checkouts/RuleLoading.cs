@@ -8,10 +8,13 @@ namespace GitOpsOperator.Domains.Prometheus.Preview.Checkouts;
 /// <summary>Whether a server loads a rule file or a PrometheusRule.</summary>
 /// <param name="IsLoaded">Null if the checkout does not show it.</param>
 /// <param name="Cause">The reason why no server loads it, with the fix and without a period.</param>
-internal sealed record Loading(bool? IsLoaded, string Cause = "")
+internal sealed record Loading(bool? IsLoaded, string Cause = "", bool IsAssumed = false)
 {
     public static readonly Loading Loaded = new(true);
-    public static readonly Loading Unknown = new(IsLoaded: null);
+    public static readonly Loading Unknown = new(IsLoaded: null, IsAssumed: true);
+
+    /// <summary>Only the file's name matches an entry of <c>rule_files</c>.</summary>
+    public static readonly Loading Assumed = new(true, IsAssumed: true);
 }
 
 /// <summary>The rules of a checkout that count, because a server loads them or may load them.</summary>
@@ -47,15 +50,18 @@ internal sealed class RuleLoading(Func<RuleFileText, bool, Loading> decide, List
             var name = GetName(file);
             var (was, will) = (oldLoadings.GetValueOrDefault(name), after.Contains(name) ? decide(file, true) : null);
             var isMisjudgedKind = misjudgedFiles.Exists(other => other.Resource.HasValue == file.Resource.HasValue);
-            if (was != Loading.Loaded && (was == Loading.Unknown || will == Loading.Unknown || isMisjudgedKind))
+            if (was?.IsLoaded != true && (was == Loading.Unknown || will == Loading.Unknown || isMisjudgedKind))
             {
                 (was, will) = (Loading.Unknown, will?.IsLoaded == false ? Loading.Unknown : will);
             }
 
+            // An entry can match the name of a file that the server has never loaded.
+            var isOnServer = before[name].SelectMany(ListRuleNames).Any(rule => ServerRules.Contains(rule));
+            was = was == Loading.Assumed && will?.IsLoaded == false && ServerRules.Count > 0 && !isOnServer ? will : was;
             result.Before.AddRange(was?.IsLoaded == false ? [] : before[name]);
             result.After.AddRange(will?.IsLoaded == false ? [] : after[name]);
             var isEdited = !before[name].Select(item => item.Text).SequenceEqual(after[name].Select(item => item.Text));
-            if (will?.IsLoaded == false && was == Loading.Loaded)
+            if (will?.IsLoaded == false && was?.IsLoaded == true)
             {
                 result.Unselected.Add(name);
             }
@@ -64,7 +70,7 @@ internal sealed class RuleLoading(Func<RuleFileText, bool, Loading> decide, List
                 var (location, message) = (RuleValidation.LocateStart(file), $"no server loads these rules, because {will.Cause}");
                 warnings.Add(new(FindingSeverity.Warning, location, file.RenderedName ?? "", message, "rules-not-loaded"));
             }
-            else if (will == Loading.Unknown && isEdited && !before[name].SelectMany(ListRuleNames).Any(rule => ServerRules.Contains(rule)))
+            else if (will?.IsAssumed == true && (isEdited || was?.IsLoaded == false) && !isOnServer)
             {
                 assumedNames.Add(name);
             }
