@@ -138,6 +138,15 @@ public sealed class KustomizedReleaseTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Generator_that_may_edit_a_Kustomize_chart_is_reported()
+    {
+        const string Generator = "configMapGenerator: [{name: rules, behavior: replace, literals: [a=b]}]";
+        Commit(("app/kustomization.yaml", Charts(1) + Generator));
+
+        await ExpectReplayAsync("app/kustomization.yaml", Charts(2) + Generator, "Not checked: the generator \"rules\"");
+    }
+
+    [Fact]
     public async Task Kustomize_chart_in_the_repository_is_replayed()
     {
         Commit([

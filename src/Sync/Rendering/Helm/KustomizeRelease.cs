@@ -69,6 +69,7 @@ internal sealed class KustomizeRelease(SourceTree tree, Kustomization root, Kust
         // A missing chart stops the reading, but a change of its values must still be noticed.
         ReadValues();
         ReadEdits();
+        ReportOmittedGenerators();
         ReadChart();
         release.Flags.AddRange(entry.GetItems("apiVersions").Select(item => $"--api-versions={item.GetText()}"));
         release.Flags.AddRange(entry.FindText("kubeVersion") is { } version ? [$"--kube-version={version}"] : []);
@@ -130,6 +131,16 @@ internal sealed class KustomizeRelease(SourceTree tree, Kustomization root, Kust
 
         release.AddValuesFromGit(tree, owner.Folder, path, isOptional: false);
     }
+
+    /// <summary>The build that edits a chart omits a generator that merges into an unknown object.</summary>
+    private void ReportOmittedGenerators() =>
+        release.NotChecked.UnionWith(
+            from layer in ListLayers(root, owner)
+            from field in (string[])["configMapGenerator", "secretGenerator"]
+            from generator in layer.Fields.GetItems(field)
+            where generator.Find("behavior") is not null && new BuildInput(tree, root).LacksTarget(field, generator)
+            select $"the generator {DisplayText.Quote(generator.GetText("name"))}, which may edit the chart's output"
+        );
 
     /// <summary>The other resources and generators of the build do not count, so that a changed dashboard renders no chart.</summary>
     private void ReadEdits()

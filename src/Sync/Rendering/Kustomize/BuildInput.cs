@@ -57,6 +57,9 @@ internal sealed class BuildInput
 
     public bool IsResource(string file) => _resources.Contains(file);
 
+    public bool LacksTarget(string field, YamlNode generator) =>
+        generator.GetText("behavior") is "merge" or "replace" && !HasObjectToMergeInto(field, generator);
+
     /// <summary>Writes the files to an empty folder, using the same relative paths as in the repository.</summary>
     public void WriteTo(string folder)
     {
@@ -145,9 +148,7 @@ internal sealed class BuildInput
         fields = fields.With("patchesStrategicMerge", null).With("patches", YamlTrees.ToSequence(fields.Location, patches));
         foreach (var field in (string[])["configMapGenerator", "secretGenerator"])
         {
-            var generators = fields
-                .GetItems(field)
-                .Where(generator => generator.GetText("behavior") is not ("merge" or "replace") || HasObjectToMergeInto(field, generator));
+            var generators = fields.GetItems(field).Where(generator => !LacksTarget(field, generator));
             fields = fields.With(field, YamlTrees.ToSequence(fields.Location, generators));
         }
 
