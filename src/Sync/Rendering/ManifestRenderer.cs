@@ -20,7 +20,8 @@ public sealed class ManifestRenderer(ImmutableArray<ManifestKind> kinds, TimePro
 
     internal ManifestFilter Filter { get; } = new(kinds);
 
-    internal KustomizeProgram Program { get; init; } = KustomizeProgram.FromPath();
+    internal KustomizeProgram Program { get; init; } =
+        KustomizeProgram.FromPath(", or set \"render: plain\" to read the files as plain YAML");
 
     internal RevisionFiles Render(SourceTree tree, Repository repository, RenderRequest request)
     {

@@ -146,7 +146,7 @@ public sealed class BuildIsolationTests : IDisposable
         }
 
         var budget = new BuildBudget(new() { MaxReadSeconds = 1, MaxTotalBytes = 10_000 }, share: null, isPullRequest: true);
-        var exit = new KustomizeProgram(program).Run(_folder.Root, Path.Combine(_folder.Root, "output"), budget);
+        var exit = new KustomizeProgram([program]).Run(_folder.Root, Path.Combine(_folder.Root, "output"), budget);
 
         Assert.True(exit.IsAborted);
         Assert.Contains(setting, exit.Error, StringComparison.Ordinal);
@@ -168,9 +168,9 @@ public sealed class BuildIsolationTests : IDisposable
     {
         using var withKubectl = new RenderedFolder
         {
-            Renderer = new(Modules.AllKinds, TimeProvider.System) { Program = new("absent", "kubectl") },
+            Renderer = new(Modules.AllKinds, TimeProvider.System) { Program = new(["absent", "kubectl"]) },
         };
-        using var without = new RenderedFolder { Renderer = new(Modules.AllKinds, TimeProvider.System) { Program = new("absent") } };
+        using var without = new RenderedFolder { Renderer = new(Modules.AllKinds, TimeProvider.System) { Program = new(["absent"]) } };
         (string, string)[] files = [("kustomization.yaml", "resources: [etcd.yaml]\nnamespace: shop"), ("etcd.yaml", Etcd())];
 
         Assert.Equal(["shop/orders"], withKubectl.Write(files).Read("").Names);

@@ -81,7 +81,7 @@ public sealed class RenderFuzzTests
     public void Damaged_files_give_findings_instead_of_exceptions(int rounds)
     {
         var random = new Random(TestSeed.Choose());
-        using var folder = new RenderedFolder { Renderer = new(Modules.AllKinds, TimeProvider.System) { Program = new("absent") } };
+        using var folder = new RenderedFolder { Renderer = new(Modules.AllKinds, TimeProvider.System) { Program = new(["absent"]) } };
         folder.Write(Files);
         var messages = new HashSet<string>();
         for (var round = 0; round < rounds; round++)

@@ -2,15 +2,15 @@ namespace GitOpsOperator.Sync.Rendering.Kustomize;
 
 /// <summary>Runs <c>kustomize build</c> without network access, within limits on CPU time, memory and output size.</summary>
 /// <param name="candidates">Paths or names of programs, in order of preference.</param>
-internal sealed class KustomizeProgram(params string[] candidates)
+/// <param name="alternative">Ends the advice to install a program.</param>
+internal sealed class KustomizeProgram(string[] candidates, string alternative = "")
 {
     private readonly IsolatedProgram _program = new("kustomize", candidates)
     {
-        MissingMessage =
-            "neither kustomize nor kubectl is on the PATH. Install one of them, or set \"render: plain\" to read the files as plain YAML",
+        MissingMessage = $"neither kustomize nor kubectl is on the PATH. Install one of them{alternative}",
     };
 
-    public static KustomizeProgram FromPath() => new("kustomize", "kubectl");
+    public static KustomizeProgram FromPath(string alternative = "") => new(["kustomize", "kubectl"], alternative);
 
     public int Runs => _program.Runs;
 
