@@ -1,5 +1,4 @@
 using GitOpsOperator.Domains.Prometheus.Spec.Validation;
-using GitOpsOperator.Monitoring.Preview;
 using GitOpsOperator.Specs.Checkouts;
 using GitOpsOperator.Specs.Findings;
 using GitOpsOperator.Specs.Yaml;
