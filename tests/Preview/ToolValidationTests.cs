@@ -99,6 +99,21 @@ public sealed class ToolValidationTests
         Assert.Equal(1, code);
     }
 
+    [Fact]
+    public async Task Ignored_configuration_is_not_validated() =>
+        Assert.InRange((await ValidateAsync("prometheus.yml", $"{Server}  series_limit: 1", "--ignore-path=prometheus.yml")).Code, 0, 1);
+
+    [Fact]
+    public async Task Broken_email_template_exits_with_4()
+    {
+        using var checkout = new PreviewCheckout("http://127.0.0.1:1", ("alertmanager.yml", Routing.Replace(".tmpl", ".html")));
+
+        Assert.Equal(
+            4,
+            (await checkout.Write("mail.html", Files["chat.tmpl"].Replace("toUpper", "upper")).RunAsync("--validate-only")).Code
+        );
+    }
+
     /// <summary>promtool queries the metadata service of EC2 for a missing region. The script connects to a local port instead.</summary>
     [Fact]
     public async Task Tool_cannot_connect_and_its_missing_region_does_not_fail()

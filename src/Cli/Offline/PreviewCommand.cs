@@ -77,7 +77,7 @@ internal static class PreviewCommand
             using var ruleReader = readers.Rules;
             using var routeReader = readers.Routes;
             var (limits, ignored) = (readLimits(parsed), readIgnoreList(parsed));
-            var run = new PreviewRun(parsed, parsed.GetValue(validateOnly), limits.QueryTimeout);
+            var run = new PreviewRun(parsed, parsed.GetValue(validateOnly), limits.QueryTimeout) { IsIgnored = ignored.Contains };
             var (change, renderReport) = parsed.GetValue(baseFolder) is { } basePath
                 ? CompareFolders(basePath, parsed.GetRequiredValue(path), ignored)
                 : await RenderCheckoutAsync(parsed, cancellationToken);

@@ -29,6 +29,7 @@ public static class QuickCheck
         var (versions, files) = (texts.ListVersions(path).ToList(), texts.After.Files.Values);
         return versions switch
         {
+            _ when path.EndsWith(".html", StringComparison.Ordinal) && versions.Exists(IsEmailTemplate) => false,
             _ when AlertingText.IsNeverDeployed(path) => !path.EndsWith("ignore", StringComparison.Ordinal),
             _ when versions.Count == 0 || versions.Exists(file => !file.IsReadable) => false,
             _ when texts.After.Files.ContainsKey(path) && ValueEdits.ChangeOnlyDashboards(versions) => true,
@@ -50,6 +51,9 @@ public static class QuickCheck
                 && !((string[])["replacements:", "vars:"]).Any(kustomizations.Contains)
             : (OpaqueText.IsTerraform(versions[0]) || versions.TrueForAll(AlertingText.IsCode))
                 && !kustomizations.Contains(versions[0].Name, StringComparison.Ordinal);
+
+    private static bool IsEmailTemplate(CheckoutFile file) =>
+        file.Text.Contains("define \"", StringComparison.Ordinal) && AlertingText.HasAlerting(file.Text);
 
     private static bool IsPlainManifest(CheckoutFile file) =>
         !file.SyntaxErrors.Any() && file.Roots.Any() && file.Roots.All(root => PlainKinds.Contains(root.FindText("kind")));

@@ -118,7 +118,10 @@ internal sealed class CheckoutRules(string imageFolder) : ICheckoutRuleReader
             tracer
         );
         reports.AddRange(new MovedRules(checkout).Report(change));
-        reports.AddRange(await new ConfigurationValidation(checkout, promtool).RunAsync(cancellationToken), matching.CreateReport());
+        reports.AddRange(
+            await new ConfigurationValidation(checkout, promtool).RunAsync(run.IsIgnored, cancellationToken),
+            matching.CreateReport()
+        );
         var mayAffectOtherRules = run.ChangesRoutes || scraping.Jobs is not null || change.ChangedMetrics.Count > 0;
         var metrics = PreviewMessages.JoinNames(change.ChangedMetrics, MaxListedMetrics);
         var report = new CheckoutReport

@@ -20,11 +20,11 @@ internal sealed partial class ConfigurationValidation(RenderedChange checkout, s
     /// <summary>The job of a probe replaces each address, so a target list can contain URLs.</summary>
     private const string AnyAddress = "relabel_configs: [{target_label: __address__, replacement: 'a:1'}]";
 
-    public async Task<CheckoutReport> RunAsync(CancellationToken cancellationToken)
+    public async Task<CheckoutReport> RunAsync(Predicate<string> isIgnored, CancellationToken cancellationToken)
     {
         var reports = new List<CheckoutReport>();
         var previousTexts = ListChangedTexts(checkout.Before).ToLookup(text => text.Name);
-        foreach (var text in ListChangedTexts(checkout.After))
+        foreach (var text in ListChangedTexts(checkout.After).Where(text => !isIgnored(text.File.Path)))
         {
             var previous = previousTexts[text.Name].FirstOrDefault()?.Content;
             var isTargetList = IsTargetList(previous ?? text.Content);
