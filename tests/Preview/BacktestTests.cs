@@ -48,7 +48,7 @@ public sealed class BacktestTests(BacktestTests.History history) : IClassFixture
     }
 
     [Fact]
-    public async Task Changed_recording_rule_makes_its_unchanged_dependents_unknown()
+    public async Task Changed_recording_rule_replays_its_unchanged_dependents_on_the_new_values()
     {
         var rules = PreviewCheckout.RuleFile(
             "record: raw, expr: up * 2",
@@ -60,7 +60,7 @@ public sealed class BacktestTests(BacktestTests.History history) : IClassFixture
 
         var result = Assert.Single(await checkout.ListRulesAsync()).Value;
 
-        Assert.Equal(("dependent", 3, null), ($"{result["change"]}", (int?)result["before"]!["firings"], (int?)result["firings"]));
+        Assert.Equal(("dependent", 3, 0), ($"{result["change"]}", (int?)result["before"]!["firings"], (int?)result["firings"]));
     }
 
     [Fact]
