@@ -42,7 +42,7 @@ public sealed class ToolIsolationTests : IAsyncDisposable
 
             var names = output!.Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(line => line.Split('=')[0]);
             string[] optionalNames = ["HOME", "PWD", "OLDPWD", "SHLVL", "_"];
-            Assert.Equal(["GOGC", "GOMEMLIMIT", "PATH"], names.Except(optionalNames).Order());
+            Assert.Equal(["AWS_REGION", "GOGC", "GOMEMLIMIT", "PATH"], names.Except(optionalNames).Order());
         }
         finally
         {
