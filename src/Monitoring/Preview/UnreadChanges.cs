@@ -108,8 +108,8 @@ public sealed class UnreadChanges(RenderedChange checkout, CheckoutReport reader
 
     private string? FindMovedRules(List<CheckoutFile> versions)
     {
-        var places = versions.ConvertAll(file => UnreadDocument.List(file, readerReport).SelectMany(item => item.ListPlacements()));
-        return places is [var before, var after] && before.Except(after).Any() && after.Except(before).Any()
+        var placements = versions.ConvertAll(file => UnreadDocument.List(file, readerReport).SelectMany(item => item.ListPlacements()));
+        return placements is [var before, var after] && before.Except(after).Any() && after.Except(before).Any()
             ? "the object or key that holds the rules or routes changes. Check that the server still loads them"
             : null;
     }

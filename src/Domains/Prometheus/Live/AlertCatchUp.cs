@@ -20,7 +20,8 @@ internal sealed class AlertCatchUp(PrometheusEndpoints endpoints, ReadAlertInput
             where firingNames.Contains(rule.Name) && replica.ReadyTime < AlertInputs.CommonRange + (2 * rule.Interval) + rule.PendingPeriod
             select rule;
 
-        var hasCanary = firingNames.Count > 0 && replicas.Any(replica => replicas.Any(replica.IsCanaryFor));
+        var mayHaveLoss = firingNames.Count > 0 || replicas.Any(replica => !lossCheck.ListStarvedAlerts(replica).IsEmpty);
+        var hasCanary = mayHaveLoss && replicas.Any(replica => replicas.Any(replica.IsCanaryFor));
         if (replicas.Length < 2 || !(hasCanary || replicas.SelectMany(ListRulesInTime).Any()))
         {
             return [.. replicas.Select(replica => replica.Replica)];

@@ -11,7 +11,17 @@ internal sealed class AlertLossCheck(PrometheusEndpoints endpoints, ReadAlertInp
     /// <summary>The selectors for which each pod has had new samples. A selector can be expensive, so it is not queried again.</summary>
     private readonly ConcurrentDictionary<string, ConcurrentDictionary<string, bool>> _suppliedSelectorsByPodUid = [];
 
-    public void Forget(string podUid) => _suppliedSelectorsByPodUid.TryRemove(podUid, out _);
+    /// <summary>The alerts for which each pod has lacked an input. The end of an incident must not release such a rollout.</summary>
+    private readonly ConcurrentDictionary<string, ImmutableHashSet<string>> _starvedAlertsByPodUid = [];
+
+    public void Forget(string podUid)
+    {
+        _suppliedSelectorsByPodUid.TryRemove(podUid, out _);
+        _starvedAlertsByPodUid.TryRemove(podUid, out _);
+    }
+
+    public ImmutableHashSet<string> ListStarvedAlerts(ReplicaAlerts canary) =>
+        _starvedAlertsByPodUid.GetValueOrDefault(canary.Replica.PodUid, []);
 
     public async Task<ImmutableArray<LostAlert>> ListLostAlertsAsync(
         ReplicaAlerts canary,
@@ -41,7 +51,12 @@ internal sealed class AlertLossCheck(PrometheusEndpoints endpoints, ReadAlertInp
         var ownRules = work.AlertRules.ToLookup(rule => rule.Name);
         var (ownAlerts, peerAlerts) = (ListComparableAlerts(canary), ListComparableAlerts(peer));
         return from peerRules in peer.Replica.ListAlertRules().GroupBy(rule => rule.Name)
-            let rules = ownRules[peerRules.Key].Zip(peerRules).Where(pair => pair.Second.IsFiring).Select(pair => pair.First).ToList()
+            let wasStarved = ListStarvedAlerts(canary).Contains(peerRules.Key)
+            let rules = ownRules[peerRules.Key]
+                .Zip(peerRules)
+                .Where(pair => wasStarved || pair.Second.IsFiring)
+                .Select(pair => pair.First)
+                .ToList()
             where rules.Count > 0
             let inputs = AlertInputs.Combine(rules.ConvertAll(rule => readInputs(rule, work)))
             where inputs.IsComparable
@@ -62,9 +77,14 @@ internal sealed class AlertLossCheck(PrometheusEndpoints endpoints, ReadAlertInp
         }
 
         var firingAlerts = comparison.PeerAlerts.FindAll(alert => alert is { IsFiring: true, IsKeptFiring: false });
-        if (firingAlerts.Count > 0 && await FindLostInputAsync(comparison, cancellationToken) is { } lostInput)
+        var starvedAlerts = ListStarvedAlerts(comparison.Canary);
+        var needsInputs = firingAlerts.Count > 0 || starvedAlerts.Contains(comparison.Name);
+        if (needsInputs && await FindLostInputAsync(comparison, cancellationToken) is { } lostInput)
         {
-            return firingAlerts.Select(alert => lostInput with { Severity = alert.Severity });
+            _starvedAlertsByPodUid[comparison.Canary.Replica.PodUid] = lostInput.IsCertain
+                ? starvedAlerts.Add(comparison.Name)
+                : starvedAlerts;
+            return firingAlerts.Select(alert => lostInput with { Severity = alert.Severity }).DefaultIfEmpty(lostInput);
         }
 
         List<LostAlert> losses = [];

@@ -8,28 +8,37 @@ namespace GitOpsOperator.Domains.Prometheus.Live;
 /// </summary>
 internal static class MovedAlerts
 {
-    /// <summary>Returns no alerts once a replica has changed its share, because going back would move the targets again.</summary>
-    public static List<LoadedAlertRule> List(SpecNode spec, PrometheusLive live)
-    {
-        var shardCount = live.Confirmed?.Shards.FirstOrDefault()?.ScrapingShards ?? 0;
-        var replicas = live.Shards.Where(shard => shard.Index < shardCount).SelectMany(shard => shard.Replicas).ToList();
-        var willMoveTargets =
-            shardCount != (spec["shards"].WholeNumber ?? 1)
-            && spec["replicas"].WholeNumber != 0
-            && replicas.TrueForAll(replica => (replica.GetProcess()?.ScrapingShards ?? shardCount) == shardCount);
-        var sendsAlerts = spec["alerting"]["alertmanagers"].Count > 0 || spec["additionalAlertManagerConfigs"].Exists;
+    /// <summary>A watchdog reads no target, so it fires on every shard.</summary>
+    public static List<LoadedAlertRule> List(SpecNode spec, PrometheusLive live) =>
+        [
+            .. ListMovingShards(spec, live)
+                .SelectMany(shard => shard.Replicas)
+                .SelectMany(replica => replica.ListAlertRules())
+                .Where(rule => rule.IsFiring && !rule.Expression.StartsWith("vector(", StringComparison.Ordinal)),
+        ];
 
-        // A watchdog reads no target, so it fires on every shard.
-        return willMoveTargets && sendsAlerts
-            ?
-            [
-                .. replicas
-                    .SelectMany(replica => replica.ListAlertRules())
-                    .Where(rule => rule.IsFiring && !rule.Expression.StartsWith("vector(", StringComparison.Ordinal)),
-            ]
-            : [];
+    public static bool HoldShards(PrometheusManifest manifest, PrometheusLive live)
+    {
+        static bool HasUnknownAlerts(ShardLive shard) =>
+            shard.Replicas.Any(replica => replica.Running) && !shard.Replicas.Any(replica => replica.Server is { IsAssumed: false });
+
+        var spec = manifest.Prometheus.Spec;
+        return (List(spec, live).Count > 0 || ListMovingShards(spec, live).Exists(HasUnknownAlerts))
+            && !HealthApproval.IsApproved(manifest);
     }
 
-    public static bool HoldShards(PrometheusManifest manifest, PrometheusLive live) =>
-        List(manifest.Prometheus.Spec, live).Count > 0 && !HealthApproval.IsApproved(manifest);
+    /// <summary>Returns no shards once a replica has changed its share, because going back would move the targets again.</summary>
+    private static List<ShardLive> ListMovingShards(SpecNode spec, PrometheusLive live)
+    {
+        var shardCount = live.Confirmed?.Shards.FirstOrDefault()?.ScrapingShards ?? 0;
+        var sendsAlerts = spec["alerting"]["alertmanagers"].Count > 0 || spec["additionalAlertManagerConfigs"].Exists;
+        if (shardCount == (spec["shards"].WholeNumber ?? 1) || spec["replicas"].WholeNumber == 0 || !sendsAlerts)
+        {
+            return [];
+        }
+
+        var shards = live.Shards.Where(shard => shard.Index < shardCount).ToList();
+        var processes = shards.SelectMany(shard => shard.Replicas).Select(replica => replica.GetProcess());
+        return processes.Any(process => process is { IsAssumed: false } && process.ScrapingShards != shardCount) ? [] : shards;
+    }
 }

@@ -21,10 +21,11 @@ internal static class ShardRules
         }
 
         var names = HealthText.FormatNames(MovedAlerts.List(context.Desired.Spec, context.Live).Select(rule => rule.Name));
+        var alerts = names.Length > 0 ? $"the firing alerts {names}" : "alerts that the operator cannot read";
         var blocker = new Blocker(
             PrometheusBlockers.AlertsWouldFlap,
-            $"changing spec.shards now can resolve and repeat the firing alerts {names} for 15 minutes",
-            $"The change continues when they have resolved. {HealthApproval.DescribeRemediation(manifest)}"
+            $"changing spec.shards now can resolve and repeat {alerts} for 15 minutes",
+            $"The change continues when the replicas report no firing alert. {HealthApproval.DescribeRemediation(manifest)}"
         );
         return new(blocker with { Approval = HealthApproval.ComputeDigest(manifest) });
     }

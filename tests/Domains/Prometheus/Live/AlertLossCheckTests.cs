@@ -5,7 +5,7 @@ using GitOpsOperator.TestKit.Servers;
 namespace GitOpsOperator.Domains.Prometheus.Tests.Live;
 
 /// <summary>By default, the old replica has fired one alert for hours, and the canary has lacked it for 20 minutes.</summary>
-public sealed class AlertLossCheckTests
+public sealed class AlertLossCheckTests : IDisposable
 {
     private const string Lost = "lost";
     private const string Waits = "waits";
@@ -13,6 +13,23 @@ public sealed class AlertLossCheckTests
 
     private readonly Server _old = new() { Alerts = [new("shop")] };
     private readonly Server _canary = new();
+    private readonly PrometheusEndpoints _endpoints = new(TimeProvider.System);
+
+    private AlertCatchUp CatchUp =>
+        field ??= new(_endpoints, AlertInputReader.Read, new(_endpoints, AlertInputReader.Read, TimeProvider.System));
+
+    public void Dispose() => _endpoints.Dispose();
+
+    [Theory, InlineData("errors > 0", Lost), InlineData("failures > 0", Continues)]
+    public async Task Lost_input_outlasts_the_incident_until_the_rule_is_corrected(string laterExpression, string expected)
+    {
+        _canary.EmptyMetric = "errors";
+        Assert.Equal(Lost, await CompareAsync());
+
+        _old.Alerts = [];
+
+        Assert.Equal(expected, await CompareAsync(laterExpression));
+    }
 
     [Theory]
     [InlineData("errors > 0", 1, Waits)]
@@ -156,10 +173,8 @@ public sealed class AlertLossCheckTests
     {
         await using var oldServer = _old.Start();
         await using var canaryServer = _canary.Start();
-        using var endpoints = new PrometheusEndpoints(TimeProvider.System);
-        var catchUp = new AlertCatchUp(endpoints, AlertInputReader.Read, new(endpoints, AlertInputReader.Read, TimeProvider.System));
 
-        var replicas = await catchUp.AddMissingAlertsAsync(
+        var replicas = await CatchUp.AddMissingAlertsAsync(
             [
                 new(_old.CreateReplica(0, oldServer, expression), "main-0", TimeSpan.FromDays(1)),
                 new(_canary.CreateReplica(1, canaryServer, expression), "main-1", TimeSpan.FromMinutes(readyMinutes)),

@@ -34,6 +34,23 @@ public sealed class ShardHoldTests
         Assert.DoesNotContain(plan.Effects, NamesAlert);
     }
 
+    [Theory, InlineData(true), InlineData(false)]
+    public async Task Targets_stay_while_the_alerts_are_unknown(bool listensLocally)
+    {
+        var desired = Desired($"shards: 1\n{Monitoring}");
+        var live = await RunningAsync(Desired($"shards: 2\n{Monitoring}"));
+        ReplicaLive Hide(ReplicaLive replica) =>
+            replica with
+            {
+                Server = listensLocally ? replica.GetProcess()! with { IsAssumed = true } : null,
+            };
+
+        live = await live.With(1, 0, Hide).With(1, 1, Hide).SeenByAsync(desired);
+
+        Assert.True(MovedAlerts.HoldShards(desired.Manifest, live));
+        Assert.False(PrometheusPlanner.DecideNext(desired, live) is Decision<ServerStep>.Act { Step: ServerStep.Publish });
+    }
+
     [Fact]
     public async Task Approved_change_runs_and_names_the_alert()
     {
