@@ -6,11 +6,13 @@ namespace GitOpsOperator.Preview;
 /// <summary>The settings of one run of <c>preview</c>.</summary>
 /// <param name="IsOffline">True if the readers must only validate, and send no request.</param>
 /// <param name="ChangesRoutes">The result of the route reader, which runs before the rule reader.</param>
-public sealed record PreviewRun(ParseResult Parsed, bool IsOffline, TimeSpan RequestTimeout, bool ChangesRoutes = false)
-{
-    /// <summary>Returns true for a path that <c>--ignore-path</c> matches.</summary>
-    public required Predicate<string> IsIgnored { get; init; }
-}
+public sealed record PreviewRun(
+    ParseResult Parsed,
+    bool IsOffline,
+    TimeSpan RequestTimeout,
+    IgnoreList Ignored,
+    bool ChangesRoutes = false
+);
 
 /// <summary>Reads rules or routes for the <c>preview</c> command. Each instance belongs to one run of the command.</summary>
 public interface ICheckoutReader<TChange> : IDisposable

@@ -447,7 +447,7 @@ public sealed class ChangeOutcomeTests : IAsyncLifetime
 
         var (code, output, _) = await _checkout.RunAsync(inGit is null ? [] : ["--validate-only"]);
 
-        Assert.Matches(isNewer ? "not validated: .*unknown function" : "promtool validation failed: .*unknown function", output);
+        Assert.Matches(isNewer ? "not validated, because .*unknown function" : "promtool validation failed: .*unknown function", output);
         Assert.Equal(isNewer ? 1 : 4, code);
     }
 

@@ -57,6 +57,20 @@ public sealed class ScrapePreviewTests(ScrapedShop shop) : IClassFixture<Scraped
         Assert.Equal(expectedCode, code);
     }
 
+    [Theory, InlineData(".*job_name: unused.*", ""), InlineData("debug_", "(debug|unread)_")]
+    public async Task Changed_or_removed_job_does_not_pass_if_a_server_fails(string pattern, string replacement)
+    {
+        var (url, configuration) = await shop.DescribeAsync();
+        await using var alertmanager = await PreviewCheckout.ServeRoutesAsync("receivers: []");
+        using var checkout = new PreviewCheckout(url, ("prometheus.yml", configuration));
+        checkout.Write("prometheus.yml", Regex.Replace(configuration, pattern, replacement));
+
+        var (code, output, _) = await checkout.RunAsync([.. CurrentPeriod, $"--alertmanager-url=http://127.0.0.1:{alertmanager.Port}"]);
+
+        Assert.Contains("The preview is incomplete", output, StringComparison.Ordinal);
+        Assert.Equal(2, code);
+    }
+
     [Fact]
     public async Task Global_interval_applies_to_the_jobs_that_only_the_server_has()
     {

@@ -1,4 +1,5 @@
 using GitOpsOperator.Monitoring.Preview;
+using GitOpsOperator.Monitoring.Preview.Unread;
 using GitOpsOperator.Preview;
 using GitOpsOperator.Specs.Charts;
 using GitOpsOperator.Specs.Checkouts;
@@ -69,7 +70,7 @@ internal static class PreviewCommand
 
             var change = renderer.Render();
             var charts = releases ?? await helm.ReadReleasesAsync(parsed, renderer, parsed.GetValue(validateOnly), cancellationToken);
-            return new RenderedReleases(Modules.AllKinds, charts, readIgnoreList(parsed)).AddTo(change);
+            return new RenderedReleases(Modules.AllKinds, readIgnoreList(parsed)).AddTo(change with { Releases = charts });
         }
 
         async Task<PreviewResult> PreviewAsync(ParseResult parsed, CancellationToken cancellationToken)
@@ -77,7 +78,7 @@ internal static class PreviewCommand
             using var ruleReader = readers.Rules;
             using var routeReader = readers.Routes;
             var (limits, ignored) = (readLimits(parsed), readIgnoreList(parsed));
-            var run = new PreviewRun(parsed, parsed.GetValue(validateOnly), limits.QueryTimeout) { IsIgnored = ignored.Contains };
+            var run = new PreviewRun(parsed, parsed.GetValue(validateOnly), limits.QueryTimeout, ignored);
             var (change, renderReport) = parsed.GetValue(baseFolder) is { } basePath
                 ? CompareFolders(basePath, parsed.GetRequiredValue(path), ignored)
                 : await RenderCheckoutAsync(parsed, cancellationToken);
@@ -88,16 +89,10 @@ internal static class PreviewCommand
 
             (change, var environmentReport) = await ruleReader.SelectEnvironmentAsync(change, run, cancellationToken);
             var (routes, routeReport) = await routeReader.ReadAsync(change, run, cancellationToken);
-            var (rules, ruleReport) = await ruleReader.ReadAsync(
-                change,
-                run with
-                {
-                    ChangesRoutes = routeReport.ChangesRoutes,
-                },
-                cancellationToken
-            );
+            run = run with { ChangesRoutes = routeReport.ChangesRoutes };
+            var (rules, ruleReport) = await ruleReader.ReadAsync(change, run, cancellationToken);
             var readerReport = CheckoutReport.Sum(renderReport, environmentReport, ruleReport, routeReport);
-            var report = new UnreadChanges(change, readerReport).Complete(ignored);
+            var report = new UnreadChanges(change, readerReport, ignored).Complete();
             var preview = report.HasErrors ? AlertPreview.Empty : await ReplayAsync(report, rules, routes, limits, cancellationToken);
             var summary = new PreviewSummarizer(change, report, preview, run.IsOffline).Summarize(rules, readPolicy(parsed));
             return new(change, report, preview, summary, run.IsOffline, parsed.GetValue(fileUrl));
@@ -112,10 +107,9 @@ internal static class PreviewCommand
     private static (RenderedChange, CheckoutReport?) CompareFolders(string baseFolder, string folder, IgnoreList ignored)
     {
         var (release, errors) = RenderedFolders.Read(baseFolder, folder);
-        var emptyCheckout = new RenderedChange(CheckoutVersion.Empty, CheckoutVersion.Empty, ImmutableHashSet<string>.Empty);
         return release is not null
-            ? new RenderedReleases(Modules.AllKinds, [release], ignored).AddTo(emptyCheckout)
-            : (emptyCheckout, new() { Findings = [.. errors] });
+            ? new RenderedReleases(Modules.AllKinds, ignored).AddTo(RenderedChange.Empty with { Releases = [release] })
+            : (RenderedChange.Empty, new() { Findings = [.. errors] });
     }
 
     private static Func<ParseResult, IgnoreList> AddIgnoreOptions(Command command)

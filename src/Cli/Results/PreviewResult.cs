@@ -81,14 +81,21 @@ internal sealed class PreviewResult(
     {
         var previewWithNotes = preview with { Notes = preview.Notes.AddRange(NotPreviewedLines.Select(line => line.TrimEnd('.'))) };
         var fields = PreviewJson.Write(previewWithNotes)!.AsObject().Select(field => (field.Key, field.Value?.DeepClone()));
-        var files = checkout
-            .ListOutcomes(report, isOffline)
-            .Select(file => new JsonObject
+        var unconsumedPaths = checkout.UnconsumedPaths.ToHashSet();
+        var paths = checkout.ChangedPaths.Union([
+            .. checkout.GitChanges,
+            .. report.IgnoredPaths,
+            .. report.NotPreviewed.Select(file => file.Path),
+        ]);
+        var files =
+            from path in paths.Order(StringComparer.Ordinal)
+            let file = DecideOutcome(path, isConsumed: !unconsumedPaths.Contains(path) && !checkout.IsReadByUnrenderedRelease(path))
+            select new JsonObject
             {
-                ["path"] = file.Path,
+                ["path"] = path,
                 ["outcome"] = file.Outcome,
                 ["reason"] = file.Reason,
-            });
+            };
         var releases = new JsonArray([.. checkout.Releases.Select(ReleaseText.ToJson)]);
         terminal.PrintJson(
             ResultJson.Write(
@@ -96,6 +103,27 @@ internal sealed class PreviewResult(
                 [("summary", summary.Text), ("files", new JsonArray([.. files])), ("releases", releases), .. fields]
             )
         );
+    }
+
+    private (string Outcome, string? Reason) DecideOutcome(string path, bool isConsumed)
+    {
+        if (report.Findings.Find(finding => finding.Severity == FindingSeverity.Error && finding.Location.Path == path) is { } error)
+        {
+            return ("invalid", error.Message);
+        }
+
+        if (report.NotPreviewed.FindAll(file => file.Path == path) is [_, ..] skippedChanges)
+        {
+            return ("notPreviewed", string.Join("; ", skippedChanges.Select(file => file.Reason)));
+        }
+
+        if (isConsumed || checkout.ListVersions(path).Any(report.HasComparedNodes))
+        {
+            return isOffline || report.HasErrors ? ("notPreviewed", "the file was only validated") : ("replayed", null);
+        }
+
+        var reason = checkout.ListVersions(path).Any() ? null : "the file was not opened, because the previewed path does not use it";
+        return (report.IgnoredPaths.Contains(path) ? "ignored" : "unrelated", reason);
     }
 
     private string FormatMarkdown()

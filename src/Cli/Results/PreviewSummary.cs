@@ -38,8 +38,9 @@ internal sealed class PreviewSummarizer(RenderedChange checkout, CheckoutReport 
         if (changes.Count == 0 && (serverError is null || !report.ChangesJobs))
         {
             var scope = report.IgnoredPaths.Count > 0 ? " outside of the ignored files" : "";
+            var data = report is { ChangesJobs: true, RemovesTargets: false } ? ", and every alert keeps its data" : "";
             return report.HasAlertingFiles || report.IgnoredPaths.Count > 0
-                ? new(Verdict.Done, $"No rule has changed{scope}{(report.ChangesJobs ? ", and every alert keeps its data" : "")}.")
+                ? new(Verdict.Done, $"No rule has changed{scope}{data}.")
                 : new(Verdict.Unknown, "Cannot find any rule in the checkout or at the base commit. Check the path.");
         }
 
@@ -61,7 +62,7 @@ internal sealed class PreviewSummarizer(RenderedChange checkout, CheckoutReport 
             changes.Insert(0, failure.Text);
         }
 
-        var isImplausible = changes is [NotPreviewedText] && report.Implausible.IsSupersetOf(report.NotPreviewed);
+        var isImplausible = changes is [NotPreviewedText] && !report.NotPreviewed.Exists(change => change.NeedsReview);
         return new(verdict, string.Join(' ', changes.Concat(violations))) { IsQuiet = verdict == Verdict.Changes && isImplausible };
     }
 

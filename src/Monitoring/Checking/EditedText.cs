@@ -10,35 +10,37 @@ public static partial class EditedText
 
     /// <summary>
     /// Only the tool knows the type of a field. Each placeholder therefore becomes a unique word, and a value that the tool then quotes in
-    /// its error becomes null, which selects the field's default. All lines keep their numbers.
+    /// its error becomes null, which selects the field's default. A credential is required and never quoted, so it gets a valid value. All
+    /// lines keep their numbers.
     /// </summary>
-    public static async Task<(bool IsDone, string? Error)> ValidateAsync(
-        string text,
-        Func<string, Task<(bool IsDone, string? Error)>> runTool
-    )
+    public static async Task<ToolRun> ValidateAsync(string original, Func<string, Task<ToolRun>> runTool)
     {
-        var result = await runTool(text);
-        if (result.Error is null || !PlaceholderRegex().IsMatch(text))
+        var result = await runTool(original);
+        var placeholders = PlaceholderRegex().Matches(original).Select(match => match.Value).ToList();
+        var text = PlaceholderLineRegex().Replace(CredentialRegex().Replace(original, CreateCredential), "");
+        text = PlaceholderRegex().Replace(text, match => $"zq{placeholders.IndexOf(match.Value)}z");
+        if (result.Error is null || text == original)
         {
             return result;
         }
 
-        var placeholders = PlaceholderRegex().Matches(text).Select(match => match.Value).ToList();
-        text = PlaceholderRegex().Replace(PlaceholderLineRegex().Replace(text, ""), match => $"zq{placeholders.IndexOf(match.Value)}z");
         for (var run = 0; run < MaxRuns; run++)
         {
-            var (isDone, error) = await runTool(text);
+            var (isDone, error, _) = await runTool(text);
             var words = WordRegex().Matches(error ?? "").Select(match => match.Value).ToList();
             if (words.Count == 0)
             {
                 var mayNeedValue = run > 0 && RequiredValueRegex().IsMatch(error ?? "");
-                return (isDone && !mayNeedValue, error);
+                return new(isDone && !mayNeedValue, error);
             }
 
             text = ValueRegex().Replace(text, value => words.Exists(value.Value.Contains) && value.Value[^1] != ':' ? "null" : value.Value);
         }
 
-        return (false, result.Error);
+        return result with
+        {
+            IsDone = false,
+        };
     }
 
     /// <summary>Only YAML errors have a line number. Other errors can quote the invalid value, which follows the first edit.</summary>
@@ -61,6 +63,25 @@ public static partial class EditedText
 
     /// <summary>Removes the parts of an error that change if an edit moves it.</summary>
     public static string RemovePositions(string? error) => NoiseRegex().Replace(LineRegex().Replace(error ?? "", ""), "").Trim();
+
+    private static string CreateCredential(Match field) =>
+        field.Groups["key"].Value switch
+        {
+            "url" => "'https://placeholder.invalid/'",
+            "smarthost" => "'placeholder.invalid:25'",
+            _ => "1",
+        };
+
+    /// <summary>Teams keep credentials out of Git, and insert them when they deploy. amtool checks the format of these fields.</summary>
+    [GeneratedRegex(
+        """
+            (?<=(?<key>url|smarthost|chat_id)["']?:[ ]+)
+            (?: "(?:[$<]|\{\{|[A-Z_]{4})[^"\n]*" | '(?:[$<]|\{\{|[A-Z_]{4})[^'\n]*'
+              | ["']?value-not-in-git["']? | <[^>\n]*> | (?=\$|[A-Z_]{4})(?:\$\{[^}\n]*\}|[^\s,}\]])+ )
+            """,
+        RegexOptions.IgnorePatternWhitespace
+    )]
+    private static partial Regex CredentialRegex();
 
     [GeneratedRegex(Placeholder)]
     private static partial Regex PlaceholderRegex();

@@ -1,3 +1,4 @@
+using GitOpsOperator.Monitoring.Preview.Unread;
 using GitOpsOperator.Specs.Checkouts;
 using GitOpsOperator.Specs.Text;
 

@@ -17,29 +17,18 @@ public static class EnvironmentVariants
         IEnumerable<DeploymentEnvironment> otherEnvironments
     )
     {
-        var before = checkout.Before.Manifests.Resources.ToLookup(resource => resource.Key);
-        var after = checkout.After.Manifests.Resources.ToLookup(resource => resource.Key);
-        bool IsNamedByServer(ClusterManifest resource) => DeploymentEnvironment.Of(resource).IsNamedBy(serverLabels);
-        var rivals = before.Concat(after).Where(copies => copies.Any(IsNamedByServer)).SelectMany(copies => copies);
-        var foreignEnvironments = rivals
-            .Where(resource => !IsNamedByServer(resource))
-            .Select(DeploymentEnvironment.Of)
+        var variantsByKey = checkout.Resources.ToLookup(variant => variant.Latest.Key);
+        var foreignEnvironments = variantsByKey
+            .Select(copies => copies.SelectMany(copy => copy.Environments).ToLookup(environment => environment.IsNamedBy(serverLabels)))
+            .SelectMany(byIsNamed => byIsNamed.Contains(true) ? byIsNamed[false] : [])
             .Concat(otherEnvironments)
             .ToHashSet();
-        var (variants, reports) = (new List<Variant>(), new List<CheckoutReport>());
-        foreach (var key in before.Concat(after).Select(resources => resources.Key).Distinct())
+        var (variants, reports) = (new List<RenderedObject>(), new List<CheckoutReport>());
+        foreach (var group in variantsByKey)
         {
-            var changes = EnvironmentChange.List(
-                [.. before[key]],
-                [.. after[key]],
-                DeploymentEnvironment.Of,
-                JoinFields,
-                checkout.After.LacksEnvironment
-            );
-            var group = changes.ConvertAll(change => new Variant(change));
-            if (key.Domain == "prometheusrule")
+            if (group.Key.Domain == "prometheusrule")
             {
-                variants.AddRange(group.Select(variant => group.Count > 1 ? variant.AddEnvironmentToName() : variant));
+                variants.AddRange(group.Select(variant => group.Count() > 1 ? AddEnvironmentToName(variant) : variant));
                 continue;
             }
 
@@ -48,10 +37,10 @@ public static class EnvironmentVariants
                 .OrderBy(variant => !variant.IsChanged)
                 .ToList();
             variants.AddRange(candidates.Take(1));
-            reports.Add(ReportOtherVariants(key, group, candidates));
+            reports.Add(ReportOtherVariants(group, candidates));
         }
 
-        CheckoutVersion Replace(CheckoutVersion version, Func<Variant, ClusterManifest?> select) =>
+        CheckoutVersion Replace(CheckoutVersion version, Func<RenderedObject, ClusterManifest?> select) =>
             version with
             {
                 Manifests = version.Manifests with { Resources = [.. variants.Select(select).OfType<ClusterManifest>()] },
@@ -65,47 +54,28 @@ public static class EnvironmentVariants
     }
 
     /// <param name="candidates">The variants that may belong to the server. Only the first one is compared.</param>
-    private static CheckoutReport ReportOtherVariants(ClusterKey key, List<Variant> variants, List<Variant> candidates) =>
+    private static CheckoutReport ReportOtherVariants(IEnumerable<RenderedObject> variants, List<RenderedObject> candidates) =>
         new()
         {
-            AssumedEnvironments = candidates is [{ IsChanged: true } assumed, _, ..] ? [assumed.Environment] : [],
+            AssumedEnvironments = candidates is [{ IsChanged: true } assumed, _, ..] ? [JoinEnvironments(assumed)] : [],
             NotPreviewed =
             [
                 .. from skipped in variants.Except(candidates.Take(1))
                 where skipped.IsChanged
                 let cause = candidates.Contains(skipped)
-                    ? $"differently in {skipped.Environment}"
-                    : $"in {skipped.Environment}, which is not the environment of the server"
-                select (
-                    (skipped.After ?? skipped.Before)!.Location.Path,
-                    $"{key} changes {cause}. Preview that folder with its own server"
-                ),
+                    ? $"differently in {JoinEnvironments(skipped)}"
+                    : $"in {JoinEnvironments(skipped)}, which is not the environment of the server"
+                let reason = $"{skipped.Latest.Key} changes {cause}. Preview that folder with its own server"
+                select new SkippedChange(skipped.Latest.Location.Path, reason),
             ],
         };
 
-    private static string JoinFields(ClusterManifest? manifest) =>
-        manifest is null ? "" : string.Join('\n', manifest.DesiredFields.Concat(ManifestChanges.ListSelectableLabels(manifest)));
+    private static DeploymentEnvironment JoinEnvironments(RenderedObject variant) => new(AlertingText.FormatList(variant.Environments));
 
-    /// <summary>The first of several equal manifests takes over the inputs of the others, which thus count as compared.</summary>
-    private static ClusterManifest? Merge(List<ClusterManifest> copies) =>
-        copies is [{ Origin: { } origin } first, _, ..]
-            ? first with
-            {
-                Origin = origin with { Inputs = new(copies.SelectMany(ManifestChanges.ListFiles).Distinct()) },
-            }
-            : copies.FirstOrDefault();
-
-    private sealed record Variant(List<DeploymentEnvironment> Environments, ClusterManifest? Before, ClusterManifest? After)
+    private static RenderedObject AddEnvironmentToName(RenderedObject variant)
     {
-        public Variant(EnvironmentChange<ClusterManifest> change)
-            : this(change.Environments, Merge(change.Before), Merge(change.After)) { }
-
-        public DeploymentEnvironment Environment => new(AlertingText.FormatList(Environments));
-
-        public bool IsChanged => JoinFields(Before) != JoinFields(After);
-
-        public Variant AddEnvironmentToName() => this with { Before = Rename(Before), After = Rename(After) };
-
-        private ClusterManifest? Rename(ClusterManifest? item) => item is null ? null : item with { Key = Environment.Qualify(item.Key) };
+        ClusterManifest? Rename(ClusterManifest? item) =>
+            item is null ? null : item with { Key = JoinEnvironments(variant).Qualify(item.Key) };
+        return variant with { Before = Rename(variant.Before), After = Rename(variant.After) };
     }
 }

@@ -7,27 +7,20 @@ namespace GitOpsOperator.Monitoring.Preview;
 /// <summary>Accounts for the rendered manifests of a kind whose specs a reader compares.</summary>
 public sealed class ManifestChanges(RenderedChange checkout, ManifestKind kind)
 {
-    /// <summary>These labels change with each release, so no selector can rely on them.</summary>
-    private static readonly string[] VersionLabels = ["app.kubernetes.io/version", "helm.sh/chart", "chart"];
-
     /// <param name="knowsSelectors">True if the reader applies the server's selectors to the labels of the manifests.</param>
     public CheckoutReport CreateReport(bool knowsSelectors) =>
         new()
         {
-            HasAlertingFiles = checkout.Versions.SelectMany(ListManifests).Any() || checkout.After.BuildError is not null,
             Findings = [.. checkout.After.Manifests.Findings.Where(IsRelevantFinding).Where(IsCausedByChange)],
             NotPreviewed = [.. ListSelectionChanges(knowsSelectors)],
             ComparedKinds =
             [
                 .. from version in checkout.Versions
-                from path in ListManifests(version).SelectMany(ListFiles)
+                from path in version.Manifests.Resources.Where(IsOfKind).SelectMany(RenderedObject.ListFiles)
                 where version.Files.ContainsKey(path)
                 select (version.Files[path], kind.Name),
             ],
         };
-
-    public static IEnumerable<string> ListFiles(ClusterManifest manifest) =>
-        (manifest.Origin?.Inputs.Paths ?? []).Add(manifest.Location.Path);
 
     private bool IsRelevantFinding(Finding finding)
     {
@@ -67,35 +60,20 @@ public sealed class ManifestChanges(RenderedChange checkout, ManifestKind kind)
         && text.Contains(kind.Name, StringComparison.Ordinal)
         && text.Contains($"name: {key.Name}\n", StringComparison.Ordinal);
 
-    private IEnumerable<(string Path, string Reason)> ListSelectionChanges(bool knowsSelectors)
+    private IEnumerable<SkippedChange> ListSelectionChanges(bool knowsSelectors)
     {
-        var oldManifests = ListManifests(checkout.Before).ToLookup(manifest => manifest.Key);
-        var newManifests = ListManifests(checkout.After).ToList();
-        var removedManifests = ListManifests(checkout.Before).ExceptBy(newManifests.Select(item => item.Key), item => item.Key).ToList();
-        foreach (var manifest in newManifests)
-        {
-            var predecessor = oldManifests[manifest.Key].FirstOrDefault();
-            predecessor ??= removedManifests.Find(removedManifest => IsSuccessor(manifest, removedManifest));
-            var isChecked = knowsSelectors && predecessor?.Key == manifest.Key;
-            if (predecessor is not null && !isChecked && !HaveSameNamespaceAndLabels(predecessor, manifest))
-            {
-                yield return (
-                    manifest.Location.Path,
-                    $"the labels or the namespace of {manifest.Key} change. Check that the server selects it"
-                );
-            }
-        }
+        var objects = checkout.Resources.Where(item => IsOfKind(item.Latest)).ToList();
+        var removedObjects = objects.FindAll(item => item.After is null);
+        return from item in objects
+            where item.After is not null && !(knowsSelectors && item.Before is not null)
+            let predecessor = item.Before ?? removedObjects.Find(removed => IsSuccessor(item.Latest, removed.Latest))?.Before
+            where predecessor is not null && !RenderedObject.HaveSameNamespaceAndLabels(predecessor, item.Latest)
+            let reason = $"the labels or the namespace of {item.Latest.Key} change. Check that the server selects it"
+            select new SkippedChange(item.Latest.Location.Path, reason);
     }
 
     private static bool IsSuccessor(ClusterManifest manifest, ClusterManifest removed) =>
         manifest.Key.Name == removed.Key.Name || manifest.DesiredFields.SequenceEqual(removed.DesiredFields);
 
-    public static bool HaveSameNamespaceAndLabels(ClusterManifest before, ClusterManifest after) =>
-        before.Key.Namespace == after.Key.Namespace && ListSelectableLabels(before).SequenceEqual(ListSelectableLabels(after));
-
-    internal static ImmutableSortedDictionary<string, string> ListSelectableLabels(ClusterManifest manifest) =>
-        manifest.Labels.RemoveRange(VersionLabels);
-
-    private IEnumerable<ClusterManifest> ListManifests(CheckoutVersion version) =>
-        version.Manifests.Resources.Where(resource => resource.Key.Domain == kind.Domain);
+    private bool IsOfKind(ClusterManifest manifest) => manifest.Key.Domain == kind.Domain;
 }

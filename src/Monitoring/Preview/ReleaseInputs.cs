@@ -1,14 +1,15 @@
-using GitOpsOperator.Specs.Charts;
 using GitOpsOperator.Specs.Checkouts;
 
 namespace GitOpsOperator.Monitoring.Preview;
 
 /// <summary>Hides the documents that Helm has consumed, so that the preview neither reads their rules twice nor guesses at them.</summary>
-internal sealed partial class ReleaseInputs(IReadOnlyList<ReleaseChange> releases)
+/// <remarks>An omitted release counts as rendered without output.</remarks>
+internal sealed partial class ReleaseInputs(RenderedChange change)
 {
     public CheckoutVersion RemoveFrom(CheckoutVersion version)
     {
-        var consumedFiles = version.Files.Values.Where(file => releases.Any(release => release.IsRendered() && release.Reads(file.Path)));
+        var consumers = change.Releases.Where(release => release.IsRendered()).Concat(change.OmittedReleases);
+        var consumedFiles = version.Files.Values.Where(file => consumers.Any(release => release.Reads(file.Path)));
         var remainingFiles = consumedFiles.Select(file =>
             file.IsKustomization ? RemoveCharts(file) : file.Without(root => IsTemplate(file) || IsConsumed(file, root))
         );
@@ -20,7 +21,7 @@ internal sealed partial class ReleaseInputs(IReadOnlyList<ReleaseChange> release
         new(file.Path, ChartsRegex().Replace(file.Text, charts => new('\n', charts.ValueSpan.Count('\n')))) { IsInScope = file.IsInScope };
 
     private bool IsTemplate(CheckoutFile file) =>
-        file.Path.Split("templates/") is [var chart, _, ..] && releases.Any(release => release.Reads($"{chart}Chart.yaml"));
+        file.Path.Split("templates/") is [var chart, _, ..] && change.AllReleases.Any(release => release.Reads($"{chart}Chart.yaml"));
 
     /// <summary>The inputs can include a kustomization and all of its files, so a document must also look like an input of Helm.</summary>
     private bool IsConsumed(CheckoutFile file, YamlNode? root) =>
@@ -36,7 +37,7 @@ internal sealed partial class ReleaseInputs(IReadOnlyList<ReleaseChange> release
     private bool IsUnrenderedRelease(CheckoutFile file, YamlNode? root)
     {
         var nameSuffix = $"/{root.FindField("metadata").FindText("name")}";
-        return releases.Any(release =>
+        return change.Releases.Any(release =>
             !release.IsRendered() && release.Reads(file.Path) && release.Source.EndsWith(nameSuffix, StringComparison.Ordinal)
         );
     }

@@ -16,6 +16,9 @@ public sealed class CheckoutFile(string path, string? text)
 
     public string Name => System.IO.Path.GetFileName(path);
 
+    /// <summary>Identifies the file in both versions.</summary>
+    public string Id => Origin?.Name ?? path;
+
     public string Text => text ?? "";
 
     public bool IsReadable => text is not null;

@@ -11,6 +11,9 @@ public sealed record CheckoutReport
     /// <summary>True if changed scrape jobs or server settings were followed to the alerts.</summary>
     public bool ChangesJobs { get; init; }
 
+    /// <summary>True if a job or a static target is deleted. An alert that keeps other targets is unharmed, but loses data.</summary>
+    public bool RemovesTargets { get; init; }
+
     /// <summary>True if a rule that cannot be replayed, or one of its variables, has changed.</summary>
     public bool HasUnreadRules { get; init; }
 
@@ -36,11 +39,7 @@ public sealed record CheckoutReport
     /// <summary>The notes about programs that a changed file needs for its validation, but that are not installed.</summary>
     public ImmutableList<string> MissingTools { get; init; } = [];
 
-    /// <summary>Each reason is a sentence without a period. It must not quote a value, which could be a credential.</summary>
-    public ImmutableList<(string Path, string Reason)> NotPreviewed { get; init; } = [];
-
-    /// <summary>The items of <see cref="NotPreviewed"/> that do not mention monitoring, and so cause no comment.</summary>
-    public ImmutableHashSet<(string Path, string Reason)> Implausible { get; init; } = [];
+    public ImmutableList<SkippedChange> NotPreviewed { get; init; } = [];
 
     /// <summary>The changed files that the user does not want reported.</summary>
     public ImmutableHashSet<string> IgnoredPaths { get; init; } = [];
@@ -63,7 +62,7 @@ public sealed record CheckoutReport
 
     public bool HasComparedKinds(CheckoutFile file) => ComparedKinds.Any(compared => compared.File == file);
 
-    public static CheckoutReport Skip(string path, string reason) => new() { NotPreviewed = [(path, reason)] };
+    public static CheckoutReport Skip(string path, string reason) => new() { NotPreviewed = [new(path, reason)] };
 
     /// <param name="file">The outer file, if the nodes are in an embedded one.</param>
     public static CheckoutReport Compare(CheckoutFile file, params IEnumerable<YamlNode?> nodes) =>
@@ -78,6 +77,7 @@ public sealed record CheckoutReport
         {
             ChangesRoutes = all.Exists(report => report.ChangesRoutes),
             ChangesJobs = all.Exists(report => report.ChangesJobs),
+            RemovesTargets = all.Exists(report => report.RemovesTargets),
             HasUnreadRules = all.Exists(report => report.HasUnreadRules),
             HasUnlistedRules = all.Exists(report => report.HasUnlistedRules),
             HasAlertingFiles = all.Exists(report => report.HasAlertingFiles),
@@ -87,7 +87,6 @@ public sealed record CheckoutReport
             ServerErrors = [.. Join(report => report.ServerErrors)],
             MissingTools = [.. Join(report => report.MissingTools)],
             NotPreviewed = [.. Join(report => report.NotPreviewed)],
-            Implausible = [.. Join(report => report.Implausible)],
             IgnoredPaths = [.. Join(report => report.IgnoredPaths)],
             ComparedNodes = [.. Join(report => report.ComparedNodes)],
             ComparedFiles = [.. Join(report => report.ComparedFiles)],
@@ -97,3 +96,7 @@ public sealed record CheckoutReport
         };
     }
 }
+
+/// <param name="Reason">A sentence without a period. It must not quote a value, which could be a credential.</param>
+/// <param name="NeedsReview">False if nothing about the change mentions monitoring, so that it causes no comment.</param>
+public sealed record SkippedChange(string Path, string Reason, bool NeedsReview = true);

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Text.Json;
+using GitOpsOperator.Domains.Alertmanager.Checking;
 using GitOpsOperator.Monitoring.Checking;
 using GitOpsOperator.Monitoring.Preview;
 using GitOpsOperator.Specs.Checkouts;
@@ -14,11 +15,7 @@ internal sealed class CheckoutRoutes(string imageFolder) : ICheckoutReader<Route
         "alertmanager",
         "URL of Alertmanager, with any path prefix. Without it, only routes in the folder are known"
     );
-    private readonly Option<string?> _amtoolOption = new("--amtool")
-    {
-        Description = "amtool, or a directory with amtool or VERSION/amtool. Defaults to a search of PATH",
-        HelpName = "PATH",
-    };
+    private readonly Option<string?> _amtoolOption = ValidatingTool.CreateOption("amtool");
     private RemoteServer? _server;
 
     public IEnumerable<Option> Options => [.. _serverOptions.All, _amtoolOption];
@@ -27,7 +24,8 @@ internal sealed class CheckoutRoutes(string imageFolder) : ICheckoutReader<Route
     {
         var amtoolPath = ConfigurationTool.FindProgram("amtool", run.Parsed.GetValue(_amtoolOption), imageFolder);
         var comparison = new RoutingComparison(checkout, run.IsOffline);
-        var validation = new RoutingValidation(checkout, amtoolPath);
+        var rule = AlertmanagerValidationRules.RefusedByAlertmanager;
+        var validation = new RoutingValidation(checkout, new("amtool", "an Alertmanager", amtoolPath, rule, AmtoolCheck.Limits));
         var templates = new CheckoutTemplates(checkout, amtoolPath);
         List<CheckoutReport> reports =
         [
@@ -54,7 +52,9 @@ internal sealed class CheckoutRoutes(string imageFolder) : ICheckoutReader<Route
         RouteNode? liveRoot;
         try
         {
-            liveRoot = _server is null ? null : await QueryRootRouteAsync(_server, run.RequestTimeout, cancellationToken);
+            liveRoot = _server is null
+                ? null
+                : (await _server.QueryAsync("api/v2/status", ParseRootRoute, run.RequestTimeout, cancellationToken))[0];
         }
         catch (QueryException error)
         {
@@ -71,15 +71,9 @@ internal sealed class CheckoutRoutes(string imageFolder) : ICheckoutReader<Route
         return (new(before, after, "receivers are unknown without the routes. Set --alertmanager-url"), CheckoutReport.Sum(reports));
     }
 
-    private static async Task<RouteNode> QueryRootRouteAsync(RemoteServer server, TimeSpan timeout, CancellationToken cancellationToken)
-    {
-        var roots = await server.QueryAsync("api/v2/status", ParseRootRouteFromStatus, timeout, cancellationToken);
-        return roots[0];
-    }
-
     public void Dispose() => _server?.Dispose();
 
-    private static RouteNode ParseRootRouteFromStatus(ReadOnlyMemory<byte> json)
+    private static RouteNode ParseRootRoute(ReadOnlyMemory<byte> json)
     {
         var configurationYaml = JsonElement.Parse(json.Span).GetProperty("config").GetProperty("original").ToString();
         return RouteNode.ReadRoot(ConfigParser.Parse(configurationYaml)) ?? throw new JsonException("The configuration has no route");

@@ -18,7 +18,11 @@ internal sealed class CheckoutTemplates(RenderedChange checkout, string? amtoolP
             .Select(file => file.Path)
             .Where(checkout.IsChanged);
         var unusedPaths = paths.Except(renderedFiles.Select(file => file.Path));
-        return new() { ComparedFiles = [.. renderedFiles], NotPreviewed = [.. unusedPaths.Select(path => (path, Reason))] };
+        return new()
+        {
+            ComparedFiles = [.. renderedFiles],
+            NotPreviewed = [.. unusedPaths.Select(path => new SkippedChange(path, Reason))],
+        };
     }
 
     public IEnumerable<CheckoutFile> ListChangedFiles(IEnumerable<string> patterns) =>

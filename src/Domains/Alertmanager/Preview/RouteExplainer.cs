@@ -82,7 +82,7 @@ internal sealed class RouteExplainer(string defaultAmtool) : IManifestExplainer,
 
         var selectedRenderings = manifest
             .Configs.Where(config => EvaluateSelection(manifest, config).IsSelected)
-            .Select(config => RenderWithoutSecrets(manifest, config));
+            .Select(config => RoutingFiles.RenderWithoutSecrets(config, manifest.Version));
         return RouteNode.ReadRoot(MergedConfiguration.Create(manifest).Merge(@base!, selectedRenderings));
     }
 
@@ -113,19 +113,9 @@ internal sealed class RouteExplainer(string defaultAmtool) : IManifestExplainer,
     private static ConfigMapping? RenderBaseConfig(AlertmanagerManifest manifest)
     {
         var baseConfig = manifest.Configs.FirstOrDefault(config => config.Name == manifest.BaseConfigName);
-        var rendering = baseConfig is null ? null : RenderWithoutSecrets(manifest, baseConfig);
-        return rendering?.Route is null
-            ? null
-            : new() { { "route", rendering.Route }, { "receivers", new ConfigSequence(rendering.Receivers) } };
+        var rendering = baseConfig is null ? null : RoutingFiles.RenderWithoutSecrets(baseConfig, manifest.Version);
+        return rendering?.Route is null ? null : RoutingFiles.ToConfiguration(rendering);
     }
-
-    private static ConfigRendering RenderWithoutSecrets(AlertmanagerManifest manifest, AlertmanagerConfigManifest config) =>
-        ConfigRendering.Render(
-            config,
-            manifest.Version,
-            ImmutableDictionary<ReferencedObject, IReadOnlyDictionary<string, string>?>.Empty,
-            new SharedFiles()
-        );
 
     private static (bool IsSelected, string Reason) EvaluateSelection(AlertmanagerManifest manifest, AlertmanagerConfigManifest config) =>
         config.Name == manifest.BaseConfigName

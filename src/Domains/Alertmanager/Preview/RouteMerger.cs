@@ -113,16 +113,10 @@ internal sealed class RouteMerger(RenderedChange checkout, RouteNode? liveRoot)
 
         RenderedConfig Render(AlertmanagerConfigManifest config)
         {
-            var rendering = RoutingFiles.RenderWithoutSecrets(config);
-            var configuration = new ConfigMapping
-            {
-                { "route", rendering.Route ?? [] },
-                { "receivers", new ConfigSequence(rendering.Receivers) },
-                { "inhibit_rules", new ConfigSequence(rendering.Inhibitions) },
-                { "time_intervals", new ConfigSequence(rendering.Intervals) },
-            };
+            var rendering = RoutingFiles.RenderWithoutSecrets(config, AlertmanagerVersion.Default);
+            var yaml = ConfigWriter.Write(RoutingFiles.ToConfiguration(rendering));
             var isBase = server?.BaseConfigName == config.Name;
-            return new(ConfigWriter.Write(configuration), rendering.Route is not null, isBase, server?.RestrictsToNamespace(config));
+            return new(yaml, rendering.Route is not null, isBase, server?.RestrictsToNamespace(config));
         }
     }
 

@@ -43,7 +43,7 @@ internal sealed class RoutingComparison
         {
             ChangesRoutes = true,
             Notes = _isOffline ? [] : [.. changes.DescribeNotifications()],
-            NotPreviewed = [.. unknownChanges.Select(change => (pair.Latest.Location.Path, change))],
+            NotPreviewed = [.. unknownChanges.Select(change => new SkippedChange(pair.Latest.Location.Path, change))],
         };
     }
 

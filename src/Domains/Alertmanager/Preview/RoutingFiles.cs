@@ -41,7 +41,7 @@ internal static partial class RoutingFiles
             var fileErrors = new List<Finding>();
             foreach (var (index, source) in ReadFile(file, fileErrors).Index())
             {
-                var id = $"{file.Origin?.Name ?? file.Path} {index}";
+                var id = $"{file.Id} {index}";
                 sources.Add(source with { Id = id, Location = file.Origin?.Location ?? source.Location, Origin = file.Origin });
                 reports.Add(CheckoutReport.Compare(file, source.Root));
             }
@@ -54,13 +54,19 @@ internal static partial class RoutingFiles
         return (sources.ToDictionary(source => source.Id), CheckoutReport.Sum(reports));
     }
 
-    public static ConfigRendering RenderWithoutSecrets(AlertmanagerConfigManifest config) =>
-        ConfigRendering.Render(
-            config,
-            AlertmanagerVersion.Default,
-            ImmutableDictionary<ReferencedObject, IReadOnlyDictionary<string, string>?>.Empty,
-            new SharedFiles()
-        );
+    /// <summary>Routes do not depend on the Secrets that receivers reference.</summary>
+    public static ConfigRendering RenderWithoutSecrets(AlertmanagerConfigManifest config, AlertmanagerVersion version) =>
+        ConfigRendering.Render(config, version, ImmutableDictionary<ReferencedObject, IReadOnlyDictionary<string, string>?>.Empty, new());
+
+    /// <summary>Returns an AlertmanagerConfig as a whole configuration. Its route is empty if the manifest has none.</summary>
+    public static ConfigMapping ToConfiguration(ConfigRendering rendering) =>
+        new()
+        {
+            { "route", rendering.Route ?? [] },
+            { "receivers", new ConfigSequence(rendering.Receivers) },
+            { "inhibit_rules", new ConfigSequence(rendering.Inhibitions) },
+            { "time_intervals", new ConfigSequence(rendering.Intervals) },
+        };
 
     private static IEnumerable<RoutingSource> ReadFile(CheckoutFile file, List<Finding> errors)
     {
@@ -97,15 +103,8 @@ internal static partial class RoutingFiles
         return new(Id: "", values.Location, settings) { Text = ConfigWriter.Write(settings), IsPartial = true };
     }
 
-    private static bool IsConfiguration(CheckoutFile file)
-    {
-        if (!AlertingText.HasRoutes(file.Text))
-        {
-            return false;
-        }
-
-        return RootKeyRegex().IsMatch(file.Text) || file.Roots.Any(HasRoute);
-    }
+    private static bool IsConfiguration(CheckoutFile file) =>
+        AlertingText.HasRoutes(file.Text) && (RootKeyRegex().IsMatch(file.Text) || file.Roots.Any(HasRoute));
 
     private static bool HasRoute(YamlNode node)
     {
@@ -121,12 +120,8 @@ internal static partial class RoutingFiles
         }
 
         errors.AddRange(file.SyntaxErrors);
-        if (file.SyntaxErrors.Any())
-        {
-            return [];
-        }
-
-        if (file.Roots.FirstOrDefault() is not YamlMapping root)
+        var root = file.SyntaxErrors.Any() ? null : file.Roots.FirstOrDefault() as YamlMapping;
+        if (root is null)
         {
             return [];
         }
@@ -147,37 +142,21 @@ internal static partial class RoutingFiles
     /// <summary>The integrations need Secrets, so amtool gets only the receivers' names, and the comparison uses their specs.</summary>
     private static RoutingSource ReadManifest(AlertmanagerConfigManifest config)
     {
-        var rendering = RenderWithoutSecrets(config);
-        var receiverSpecsByName = config
+        const string ParentReceiverName = "parent";
+        var configuration = ToConfiguration(RenderWithoutSecrets(config, AlertmanagerVersion.Default));
+        var specsByName = config
             .Spec["receivers"]
             .Items.DistinctBy(spec => spec["name"].Text)
-            .ToDictionary(spec => $"{config.Name}/{spec["name"].Text}");
-        var receiversWithSpecs = new ConfigSequence();
-        foreach (var (receiverName, receiverSpec) in receiverSpecsByName)
+            .ToDictionary(spec => $"{config.Name}/{spec["name"].Text}", spec => ConfigParser.Parse($"{spec}")!);
+        var receiversWithSpecs = new ConfigSequence(specsByName.Select(spec => CreateEmptyReceiver(spec.Key).With("spec", spec.Value)));
+        var emptyReceivers = new ConfigSequence(specsByName.Keys.Append(ParentReceiverName).Select(CreateEmptyReceiver));
+        var parentRoute = new ConfigMapping
         {
-            receiversWithSpecs.Add(CreateEmptyReceiver(receiverName).With("spec", ConfigParser.Parse($"{receiverSpec}")!));
-        }
-
-        var route = rendering.Route ?? [];
-        var settings = new ConfigMapping
-        {
-            { "route", route },
-            { "inhibit_rules", new ConfigSequence(rendering.Inhibitions) },
-            { "time_intervals", new ConfigSequence(rendering.Intervals) },
-            { "receivers", receiversWithSpecs },
+            { "receiver", ParentReceiverName },
+            { "routes", new ConfigSequence([configuration["route"]!]) },
         };
-
-        var amtoolText = WriteWithEmptyReceivers(settings, route, receiverSpecsByName.Keys);
-        return new(config.Name, config.Location, settings) { Text = amtoolText };
-    }
-
-    private static string WriteWithEmptyReceivers(ConfigMapping settings, ConfigMapping route, IEnumerable<string> receiverNames)
-    {
-        const string ParentReceiverName = "parent";
-        var childRoutes = new ConfigSequence { route };
-        var parentRoute = new ConfigMapping { { "receiver", ParentReceiverName }, { "routes", childRoutes } };
-        var emptyReceivers = new ConfigSequence(receiverNames.Append(ParentReceiverName).Select(CreateEmptyReceiver));
-        return ConfigWriter.Write(settings.With("route", parentRoute).With("receivers", emptyReceivers));
+        var amtoolText = ConfigWriter.Write(configuration.With("route", parentRoute).With("receivers", emptyReceivers));
+        return new(config.Name, config.Location, configuration.With("receivers", receiversWithSpecs)) { Text = amtoolText };
     }
 
     private static ConfigMapping CreateEmptyReceiver(string name) => new() { { "name", name } };

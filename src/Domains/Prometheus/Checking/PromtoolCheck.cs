@@ -18,7 +18,7 @@ public sealed class PromtoolCheck : IDisposable
     /// <summary>
     /// The time and memory limits for validating a whole configuration. Validating ten thousand scrape jobs takes a few seconds.
     /// </summary>
-    private static readonly ParsingLimits ConfigurationLimits = new(TimeSpan.FromSeconds(20), 384L << 20);
+    internal static readonly ParsingLimits ConfigurationLimits = new(TimeSpan.FromSeconds(20), 384L << 20);
 
     /// <summary>The feature flags that promtool supports. promtool prints a warning for any other flag.</summary>
     private static readonly string[] PromqlFeatures =

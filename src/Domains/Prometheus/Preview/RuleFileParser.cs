@@ -26,6 +26,10 @@ internal sealed record RuleFileText(ClusterKey? Resource, string Text, RuleLocat
     /// <summary>The object that a release has rendered, or null if the rules are written in Git.</summary>
     public string? RenderedName { get; init; }
 
+    public SourceLocation Start => Locations!.Groups.SelectMany(group => group).FirstOrDefault(new SourceLocation($"{Resource}", 1, 1));
+
+    public IEnumerable<ConfigMapping> Groups => ListItems(Read(Text), "groups");
+
     /// <summary>Rendered rules have no lines in Git, so all of them get the location of their release.</summary>
     public RuleFileText Relocate(SourceLocation release, string renderedName) =>
         this with

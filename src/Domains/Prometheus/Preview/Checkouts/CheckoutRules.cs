@@ -1,11 +1,11 @@
 using System.CommandLine;
-using GitOpsOperator.Domains.Prometheus.Configuration.Rules;
+using GitOpsOperator.Domains.Prometheus.Checking;
 using GitOpsOperator.Domains.Prometheus.Preview.Impact;
+using GitOpsOperator.Domains.Prometheus.Spec.Validation;
 using GitOpsOperator.Monitoring.Checking;
 using GitOpsOperator.Monitoring.Preview;
 using GitOpsOperator.Reconcile.Commands;
 using GitOpsOperator.Specs.Checkouts;
-using GitOpsOperator.Specs.Findings;
 
 namespace GitOpsOperator.Domains.Prometheus.Preview.Checkouts;
 
@@ -20,11 +20,7 @@ internal sealed class CheckoutRules(string imageFolder) : ICheckoutRuleReader
         "URL of Prometheus, Thanos Query or Mimir, with any path prefix. Required without --validate-only"
     );
     private readonly RemoteSettings _settings = new();
-    private readonly Option<string?> _promtoolOption = new("--promtool")
-    {
-        Description = "promtool, or a directory with promtool or VERSION/promtool. Defaults to a search of PATH",
-        HelpName = "PATH",
-    };
+    private readonly Option<string?> _promtoolOption = ValidatingTool.CreateOption("promtool");
     private RemoteServer? _server;
     private (LoadedState State, LoadedConfiguration? Configuration, ServerSettings Settings) _loaded;
 
@@ -46,125 +42,114 @@ internal sealed class CheckoutRules(string imageFolder) : ICheckoutRuleReader
         var loaded = await server.ReadConfigurationAsync(cancellationToken);
         var (settings, note) = _settings.Read(loaded, run.IsOffline, hasFailed: !server.Errors.IsEmpty, run.Parsed);
         _loaded = (server, loaded, settings);
-        var otherEnvironments = CheckoutServer.ListOtherEnvironments(checkout.Before, loaded);
+        var otherEnvironments = CheckoutServer.ListOtherEnvironments(checkout, loaded);
         (checkout, var report) = EnvironmentVariants.Separate(checkout, [.. settings.ExternalLabels.Values], otherEnvironments);
         return (checkout, report with { Notes = note is null ? [] : [note] });
     }
 
     public async Task<(RuleChange, CheckoutReport)> ReadAsync(RenderedChange checkout, PreviewRun run, CancellationToken cancellationToken)
     {
-        var (server, loaded, settings) = _loaded;
+        var (server, loaded, _) = _loaded;
         var scraping = new ScrapeComparison(checkout, loaded);
-        var knowsSelectors = scraping.NewServer.Manifest is not null;
-        var reports = MonitoringKind.InCluster.Select(kind => new ManifestChanges(checkout, kind).CreateReport(knowsSelectors)).ToList();
         await scraping.RunAsync(server, run.IsOffline, cancellationToken);
-
-        var lists = (Before: RuleFileList.ReadAll(checkout.Before), After: RuleFileList.ReadAll(checkout.After));
-        var plain = ReadPlainFiles(checkout, lists);
-        List<RuleFileText> baseFiles = [.. RenderPrometheusRules(checkout, scraping.OldServer, scraping.NewServer), .. plain.Before];
-        List<RuleFileText> proposedFiles = [.. RenderPrometheusRules(checkout, scraping.NewServer, scraping.OldServer), .. plain.After];
-        var loki = LokiRules.Find(baseFiles, proposedFiles);
-        baseFiles.RemoveAll(file => loki.Manifests.Contains(file.Resource));
-        proposedFiles.RemoveAll(file => loki.Manifests.Contains(file.Resource));
-        reports.AddRange(plain.Report, loki.Report);
-
-        // Rules that can no longer be read are not removed.
-        baseFiles.RemoveAll(file => IsEntirelySkipped(checkout.After, RuleValidation.LocateStart(file).Path, plain.Report));
+        var files = new CheckoutRuleFiles(checkout, scraping.OldServer, scraping.NewServer, _settings.IsPrometheus);
+        var changesServer = run.ChangesRoutes || scraping.Jobs is not null;
         var needsServerRules =
-            !baseFiles.Select(file => file.Text).SequenceEqual(proposedFiles.Select(file => file.Text))
-            || run.ChangesRoutes
-            || scraping.Jobs is not null
+            changesServer
+            || !files.Before.Select(file => file.Text).SequenceEqual(files.After.Select(file => file.Text))
             || scraping.OldServer.Manifest?.Spec != scraping.NewServer.Manifest?.Spec;
         var serverFiles = needsServerRules ? await server.ReadRulesAsync(cancellationToken) : [];
-        var serverPatterns = HaveSharedFile(serverFiles ?? [], baseFiles) ? loaded?.RuleFiles : null;
-        var matching = new RuleFileMatching(checkout, lists, (ListPaths(baseFiles), ListPaths(proposedFiles)), [.. serverPatterns ?? []]);
-        var rules = CreateRuleLoading(checkout, scraping, matching, serverFiles ?? []).Select(baseFiles, proposedFiles);
+
+        var serverPatterns = RuleLoading.HaveSharedFile(serverFiles ?? [], files.Before) ? loaded?.RuleFiles : null;
+        var matching = new RuleFileMatching(checkout, files, serverPatterns ?? []);
+        var rules = new RuleLoading(scraping, matching, serverFiles ?? []).Select(files.Before, files.After);
+        var (change, hasForeignRules) = CreateChange(
+            scraping,
+            rules,
+            (serverFiles ?? []).ToLookup(file => matching.IsDelisted(file.Path!)),
+            run
+        );
+        var metrics = PreviewMessages.JoinNames(change.ChangedMetrics, MaxListedMetrics);
+        CheckoutReport[] reports =
+        [
+            .. MonitoringKind.InCluster.Select(kind =>
+                new ManifestChanges(checkout, kind).CreateReport(scraping.NewServer.Manifest is not null)
+            ),
+            files.Report,
+            .. await ValidateAsync(checkout, files, rules, run, cancellationToken),
+            scraping.CreateReport(hasForeignRules || serverFiles is null),
+            .. new MovedRules(checkout).Report(change),
+            matching.CreateReport(),
+            new()
+            {
+                HasUnlistedRules = serverFiles is null && (changesServer || change.ChangedMetrics.Count > 0) && !run.IsOffline,
+                Notes = metrics is "" ? [] : [$"affected recorded metrics: {metrics}"],
+                ServerErrors = server.Errors,
+            },
+            rules.Report,
+        ];
+        return (change, CheckoutReport.Sum(reports));
+    }
+
+    public void Dispose() => _server?.Dispose();
+
+    private async Task<List<CheckoutReport>> ValidateAsync(
+        RenderedChange checkout,
+        CheckoutRuleFiles files,
+        LoadedRules rules,
+        PreviewRun run,
+        CancellationToken cancellationToken
+    )
+    {
+        var path = ConfigurationTool.FindProgram("promtool", run.Parsed.GetValue(_promtoolOption), imageFolder);
+        var promtool = new ValidatingTool(
+            "promtool",
+            "a Prometheus",
+            path,
+            PrometheusValidationRules.RefusedByPrometheus,
+            PromtoolCheck.ConfigurationLimits
+        );
+        var validation = new RuleValidation(checkout, _loaded.State, promtool);
+        List<CheckoutReport> reports = [];
 
         // A file that a server starts to load is validated too.
-        var promtool = ConfigurationTool.FindProgram("promtool", run.Parsed.GetValue(_promtoolOption), imageFolder);
-        var validation = new RuleValidation(checkout, server, promtool, imageFolder);
-        foreach (var file in ListNewTexts(baseFiles, proposedFiles).Union(ListNewTexts(rules.Before, rules.After)))
+        foreach (var file in ListNewTexts(files.Before, files.After).Union(ListNewTexts(rules.Before, rules.After)))
         {
             var previous = rules.Before.Find(item => RuleLoading.GetName(item) == RuleLoading.GetName(file));
             reports.Add(await validation.ValidateAsync(file, previous, cancellationToken));
         }
 
-        var (oldSettings, newSettings) = scraping.Settings is var (before, after)
-            ? _settings.ReadChange(before, after, run.Parsed)
-            : (settings, settings);
-        var (oldRules, newRules) = (
-            new RuleFileParser(oldSettings).Parse(rules.Before),
-            new RuleFileParser(newSettings).Parse(rules.After)
-        );
-        var serverFilesByIsDelisted = (serverFiles ?? []).ToLookup(file => matching.IsDelisted(file.Path!));
-        var keptRules = ParseForeignRules(serverFilesByIsDelisted[false], settings, [oldRules, newRules]);
-        var foreignRules = keptRules.Add(ParseForeignRules(serverFilesByIsDelisted[true], settings, [oldRules, newRules]));
-        var unselectedNames = rules.Unselected.Concat(serverFilesByIsDelisted[true].Select(file => file.Name));
-        reports.Add(scraping.CreateReport(serverFiles is null ? null : foreignRules));
-
-        IQueryTransport transport = _server is null ? new UnavailableServer("--validate-only is set") : _server;
-        var tracer = new AlertTracer(transport, (_, expression) => expression, () => scraping.Jobs);
-        var change = new RuleChange(
-            cluster: null,
-            oldRules.Add(foreignRules),
-            newRules.Add(keptRules) with
-            {
-                Selection = scraping
-                    .NewServer.Selection.ToImmutableDictionary()
-                    .SetItems(unselectedNames.Select(name => KeyValuePair.Create(name, false))),
-                ExpectsNewSeries = tracer.AddsTargets,
-            },
-            new RuleReplayer(transport, (_, expression) => expression),
-            tracer
-        );
-        reports.AddRange(new MovedRules(checkout).Report(change));
-        reports.AddRange(
-            await new ConfigurationValidation(checkout, promtool).RunAsync(run.IsIgnored, cancellationToken),
-            matching.CreateReport()
-        );
-        var mayAffectOtherRules = run.ChangesRoutes || scraping.Jobs is not null || change.ChangedMetrics.Count > 0;
-        var metrics = PreviewMessages.JoinNames(change.ChangedMetrics, MaxListedMetrics);
-        var report = new CheckoutReport
-        {
-            HasUnlistedRules = serverFiles is null && mayAffectOtherRules && !run.IsOffline,
-            Notes = metrics is "" ? [] : [$"affected recorded metrics: {metrics}"],
-            ServerErrors = server.Errors,
-        };
-        return (change, CheckoutReport.Sum([.. reports, report, rules.Report]));
+        return [.. reports, await new ConfigurationValidation(checkout, promtool).RunAsync(run.Ignored, cancellationToken)];
     }
-
-    public void Dispose() => _server?.Dispose();
-
-    private static List<string> ListPaths(List<RuleFileText> files) => [.. files.Select(file => file.Path).OfType<string>().Distinct()];
 
     private static IEnumerable<RuleFileText> ListNewTexts(List<RuleFileText> before, List<RuleFileText> after) =>
         after.ExceptBy(before.Select(file => file.Text), file => file.Text);
 
-    /// <summary>The server's <c>rule_files</c> describes the checkout only if both have a rule file with the same name.</summary>
-    private static bool HaveSharedFile(List<RuleFileText> serverFiles, List<RuleFileText> baseFiles) =>
-        serverFiles
-            .Join(baseFiles, file => Path.GetFileName(file.Path), file => Path.GetFileName(file.Path), (outer, inner) => (outer, inner))
-            .Any(pair => RuleLoading.ListRuleNames(pair.outer).Intersect(RuleLoading.ListRuleNames(pair.inner)).Any());
-
-    private static RuleLoading CreateRuleLoading(
-        RenderedChange checkout,
+    private (RuleChange Change, bool HasForeignRules) CreateChange(
         ScrapeComparison scraping,
-        RuleFileMatching matching,
-        List<RuleFileText> serverFiles
+        LoadedRules rules,
+        ILookup<bool, RuleFileText> serverFilesByIsDelisted,
+        PreviewRun run
     )
     {
-        var (before, after) = (
-            new RuleSelectors(checkout.Before, scraping.OldServer),
-            new RuleSelectors(checkout.After, scraping.NewServer)
-        );
-        Loading Decide(RuleFileText file, bool isAfterChange) =>
-            file switch
-            {
-                { Resource: { } key } => (isAfterChange ? after : before).Decide(key),
-                { Path: { } path } => matching.Decide(path, isAfterChange),
-                _ => Loading.Unknown,
-            };
-        return new(Decide, serverFiles);
+        var settings = _loaded.Settings;
+        var (oldSettings, newSettings) = scraping.Settings is var (before, after)
+            ? _settings.ReadChange(before, after, run.Parsed)
+            : (settings, settings);
+        var oldRules = new RuleFileParser(oldSettings).Parse(rules.Before);
+        var newRules = new RuleFileParser(newSettings).Parse(rules.After);
+        var keptRules = ParseForeignRules(serverFilesByIsDelisted[false], settings, [oldRules, newRules]);
+        var foreignRules = keptRules.Add(ParseForeignRules(serverFilesByIsDelisted[true], settings, [oldRules, newRules]));
+        var unselectedNames = rules.Unselected.Concat(serverFilesByIsDelisted[true].Select(file => file.Name));
+        var selection = scraping
+            .NewServer.Selection.ToImmutableDictionary()
+            .SetItems(unselectedNames.Select(name => KeyValuePair.Create(name, false)));
+
+        IQueryTransport transport = _server is null ? new UnavailableServer("--validate-only is set") : _server;
+        var tracer = new AlertTracer(transport, (_, expression) => expression, () => scraping.Jobs);
+        var replayer = new RuleReplayer(transport, (_, expression) => expression);
+        var rulesAfter = newRules.Add(keptRules) with { Selection = selection, ExpectsNewSeries = tracer.AddsTargets };
+        return (new(cluster: null, oldRules.Add(foreignRules), rulesAfter, replayer, tracer), !foreignRules.Rules.IsEmpty);
     }
 
     /// <summary>The server also loads rules from other repositories, and from charts that the change does not render.</summary>
@@ -181,56 +166,5 @@ internal sealed class CheckoutRules(string imageFolder) : ICheckoutRuleReader
             Rules = serverRules.Rules.RemoveAll(rule => ownNames.Contains((rule.Group, rule.Name))),
             Recordings = serverRules.Recordings.RemoveAll(item => ownNames.Contains((item.Rule.Group, item.Metric))),
         };
-    }
-
-    private static bool IsEntirelySkipped(CheckoutVersion version, string path, CheckoutReport report) =>
-        version.Files.TryGetValue(path, out var file) && report.SkipReasons.ContainsKey(file) && !report.HasComparedNodes(file);
-
-    private (IEnumerable<RuleFileText> Before, IEnumerable<RuleFileText> After, CheckoutReport Report) ReadPlainFiles(
-        RenderedChange checkout,
-        (List<RuleFileList> Before, List<RuleFileList> After) lists
-    )
-    {
-        static bool IsListed(List<RuleFileList> owners, CheckoutFile file) =>
-            file.Origin is null && owners.SelectMany(list => list.RelativeEntries).Any(entry => entry.MatchesExactly(file.Path));
-
-        var before = AlertingText.ListYamlFiles(checkout.Before).Select(file => new RuleFileFinder(file, previous: null).Find()).ToList();
-        var previousByPath = before.Where(found => found.File.Origin is null).ToDictionary(found => found.File.Path);
-        List<FoundRules> after =
-        [
-            .. from file in AlertingText.ListYamlFiles(checkout.After)
-            let previous = file.Origin is null ? previousByPath.GetValueOrDefault(file.Path) : null
-            select new RuleFileFinder(file, previous) { IsListed = IsListed(lists.After, file) }.Find(),
-        ];
-
-        // A repository that already uses a feature of Thanos or Mimir is not meant for Prometheus.
-        List<Finding> oldFindings = [.. checkout.Before.Manifests.Findings, .. previousByPath.Values.SelectMany(found => found.Findings)];
-        bool AppliesToServer(Finding warning) => _settings.IsPrometheus ?? !oldFindings.Exists(old => old.Message == warning.Message);
-        var findings =
-            from found in after.Where(found => found.Findings.Count > 0)
-            let relevant = found.Findings.Where(finding => finding.Severity == FindingSeverity.Error || AppliesToServer(finding))
-            let isNewlyListed = IsListed(lists.After, found.File) && !IsListed(lists.Before, found.File)
-            from finding in isNewlyListed ? relevant : checkout.SelectFindingsIfChanged(found.File, relevant)
-            select finding;
-        var notes =
-            from error in oldFindings
-            where error.Severity == FindingSeverity.Error && checkout.IsChanged(error.Location.Path)
-            select $"existing rules can appear as new, because {error.Location.Path} is invalid at the base commit";
-        var report = CheckoutReport.Sum(before.Concat(after).Select(found => found.Report));
-        report = report with { Findings = [.. findings], Notes = [.. notes.Take(1)] };
-        return (before.SelectMany(found => found.Rules), after.SelectMany(found => found.Rules), report);
-    }
-
-    private static IEnumerable<RuleFileText> RenderPrometheusRules(RenderedChange checkout, CheckoutServer server, CheckoutServer other)
-    {
-        // The server's manifest provides enforcedNamespaceLabel.
-        var input = server.Manifest is { } manifest ? SelectedObjects.CreateInput(manifest, []) : null;
-        var rules = server.Resources.Where(resource => resource.Kind == MonitoringKind.PrometheusRule.Name);
-        foreach (var rule in rules.Where(rule => server.MayLoad(rule, other)))
-        {
-            var text = input is null ? RuleFile.Render(rule, SelectedObjects.DefaultVersion) : RuleFile.Render(rule, input);
-            var file = new RuleFileText(rule.Key, text, rule.ExpressionLocations);
-            yield return checkout.IsRendered(rule.Location) ? file.Relocate(rule.Location, CheckoutServer.GetName(rule)) : file;
-        }
     }
 }

@@ -6,17 +6,15 @@ using GitOpsOperator.Specs.Yaml;
 namespace GitOpsOperator.Domains.Prometheus.Preview.Checkouts;
 
 /// <summary>Renders the monitors of one version of a checkout as prometheus-operator does for the queried server.</summary>
-/// <param name="predecessor">The same server at the base commit, or null for that version itself.</param>
-internal sealed partial class CheckoutServer(CheckoutVersion version, LoadedConfiguration? loaded, CheckoutServer? predecessor)
+internal sealed partial class CheckoutServer(CheckoutVersion version, ClusterManifest? manifest, LoadedConfiguration? loaded)
 {
     /// <summary>The server's manifest, or null if the checkout does not show which one it is.</summary>
-    public MonitoringManifest? Manifest { get; } =
-        predecessor?.Manifest is { } previous
-            ? FindSuccessor(predecessor.Servers, previous, version)
-            : FindQueriedServer(ListServers(version), loaded);
+    public MonitoringManifest? Manifest { get; } = ToServer(manifest);
 
     /// <summary>See <see cref="AlertRuleSet.Selection"/>. Without the server's manifest, every resource counts as selected.</summary>
     public Dictionary<string, bool> Selection => field ??= Resources.DistinctBy(GetName).ToDictionary(GetName, IsSelected);
+
+    public RuleSelectors RuleSelectors => field ??= new(version, this);
 
     public IEnumerable<MonitoringManifest> Resources => version.Manifests.Resources.OfType<MonitoringManifest>();
 
@@ -24,26 +22,40 @@ internal sealed partial class CheckoutServer(CheckoutVersion version, LoadedConf
     public IEnumerable<object> Inputs =>
         Monitors.Select(monitor => (object)(monitor.Key, monitor.Spec, IsSelected(monitor))).Append(Manifest?.Spec ?? default);
 
-    public List<MonitoringManifest> Servers => field ??= ListServers(version);
-
-    private CheckoutVersion Version => version;
+    public List<MonitoringManifest> Servers => field ??= [.. version.Manifests.Manifests.Select(ToServer).OfType<MonitoringManifest>()];
 
     private IEnumerable<MonitoringManifest> Monitors => Resources.Where(resource => resource.Kind != MonitoringKind.PrometheusRule.Name);
 
     public static string GetName(MonitoringManifest resource) => $"{resource.Kind} {resource.Key.Namespace}/{resource.Key.Name}";
 
+    /// <summary>Follows the queried server to the next version, in which its environment can have another name.</summary>
+    public static (CheckoutServer Before, CheckoutServer After) Pair(RenderedChange checkout, LoadedConfiguration? loaded)
+    {
+        var existing = FindQueried(checkout, item => item.Before, loaded);
+        var latest = existing ?? FindQueried(checkout, item => item.After, loaded);
+        return (new(checkout.Before, existing?.Before, loaded), new(checkout.After, latest?.After, loaded));
+    }
+
     /// <summary>Lists the environments whose copy of the queried server has other external labels.</summary>
-    public static IEnumerable<DeploymentEnvironment> ListOtherEnvironments(CheckoutVersion version, LoadedConfiguration? loaded) =>
-        from server in ListServers(version)
-        where server.Key == FindQueriedServer(ListServers(version), loaded)?.Key && !MayBeQueried(server, loaded)
-        select DeploymentEnvironment.Of(server);
+    public static IEnumerable<DeploymentEnvironment> ListOtherEnvironments(RenderedChange checkout, LoadedConfiguration? loaded)
+    {
+        var key = FindQueried(checkout, item => item.Before, loaded)?.Latest.Key;
+        return checkout
+            .Clusters.Where(item => ToServer(item.Before) is { } server && server.Key == key && !MayBeQueried(server, loaded))
+            .SelectMany(item => item.Environments);
+    }
 
     /// <summary>Lists the changed fields of servers whose whole effect a comparison of the two renderings does not show.</summary>
     /// <param name="hasForeignResources">True if the queried server may load monitors or rules that the checkout lacks.</param>
-    public IEnumerable<(string Path, string Field)> ListUncomparedFields(CheckoutServer after, bool hasForeignResources) =>
-        from oldServer in Servers
-        let newServer = FindSuccessor(Servers, oldServer, after.Version)
-        where newServer is not null
+    public IEnumerable<(string Path, string Field)> ListUncomparedFields(
+        RenderedChange checkout,
+        CheckoutServer after,
+        bool hasForeignResources
+    ) =>
+        from item in checkout.Clusters
+        let oldServer = ToServer(item.Before)
+        let newServer = ToServer(item.After)
+        where oldServer is not null && newServer is not null
         let isQueried = newServer.Spec == after.Manifest?.Spec && oldServer.Spec == Manifest?.Spec
         from name in oldServer.Spec.Fields.Concat(newServer.Spec.Fields).Select(entry => entry.Key).Distinct()
         where oldServer.Spec[name] != newServer.Spec[name]
@@ -78,41 +90,24 @@ internal sealed partial class CheckoutServer(CheckoutVersion version, LoadedConf
         }
     }
 
-    private static List<MonitoringManifest> ListServers(CheckoutVersion version) =>
-        [
-            .. version
-                .Manifests.Manifests.OfType<PrometheusManifest>()
-                .Select(manifest =>
-                    manifest.Prometheus with
-                    {
-                        Location = manifest.Location,
-                        Origin = manifest.Origin ?? manifest.Prometheus.Origin,
-                    }
-                )
-                .Where(server => server.Kind == MonitoringKind.Prometheus.Name && !server.AwaitsSpec),
-        ];
-
-    /// <summary>Follows a server to the next version, in which its environment can have another name.</summary>
-    private static MonitoringManifest? FindSuccessor(
-        List<MonitoringManifest> oldServers,
-        MonitoringManifest server,
-        CheckoutVersion after
-    ) =>
-        EnvironmentChange
-            .List(
-                oldServers.FindAll(item => item.Key == server.Key),
-                ListServers(after).FindAll(item => item.Key == server.Key),
-                DeploymentEnvironment.Of,
-                item => $"{item.Spec}",
-                after.LacksEnvironment
-            )
-            .Find(change => change.Before.Exists(item => DeploymentEnvironment.Of(item) == DeploymentEnvironment.Of(server)))
-            ?.After.FirstOrDefault();
-
-    private static MonitoringManifest? FindQueriedServer(List<MonitoringManifest> servers, LoadedConfiguration? loaded) =>
-        servers.Where(server => MayBeQueried(server, loaded)).DistinctBy(server => server.Key).ToList() is [var onlyServer]
-            ? onlyServer
+    private static MonitoringManifest? ToServer(ClusterManifest? manifest) =>
+        manifest is PrometheusManifest { Prometheus: { AwaitsSpec: false } server } && server.Kind == MonitoringKind.Prometheus.Name
+            ? server with
+            {
+                Location = manifest.Location,
+                Origin = manifest.Origin ?? server.Origin,
+            }
             : null;
+
+    private static RenderedObject? FindQueried(
+        RenderedChange checkout,
+        Func<RenderedObject, ClusterManifest?> select,
+        LoadedConfiguration? loaded
+    )
+    {
+        var candidates = checkout.Clusters.Where(item => ToServer(select(item)) is { } server && MayBeQueried(server, loaded));
+        return candidates.DistinctBy(item => item.Latest.Key).ToList() is [var onlyServer] ? onlyServer : null;
+    }
 
     /// <summary>prometheus-operator puts the manifest's name into an external label. The other labels tell environments apart.</summary>
     private static bool MayBeQueried(MonitoringManifest server, LoadedConfiguration? loaded) =>
@@ -126,7 +121,7 @@ internal sealed partial class CheckoutServer(CheckoutVersion version, LoadedConf
         string? FindAlertingFragment(string field)
         {
             var objectAndKey = $"/{server.Spec[field]["name"].Text} ({server.Spec[field]["key"].Text})";
-            var file = version.RenderedFiles.FirstOrDefault(file => file.Origin!.Name.Contains(objectAndKey, StringComparison.Ordinal));
+            var file = version.RenderedFiles.FirstOrDefault(file => file.Id.Contains(objectAndKey, StringComparison.Ordinal));
             return field == "additionalScrapeConfigs" ? null : file?.Text;
         }
 
@@ -145,7 +140,7 @@ internal sealed partial class CheckoutServer(CheckoutVersion version, LoadedConf
 
     private CheckoutReport ReportComparedFields() =>
         CheckoutReport.Sum(
-            from path in ManifestChanges.ListFiles(Manifest!)
+            from path in RenderedObject.ListFiles(Manifest!)
             where version.Files.ContainsKey(path)
             let file = version.Files[path]
             from root in file.Roots

@@ -1,18 +1,15 @@
 using GitOpsOperator.Domains.Prometheus.Checking;
-using GitOpsOperator.Domains.Prometheus.Spec.Validation;
 using GitOpsOperator.Monitoring.Checking;
 using GitOpsOperator.Monitoring.Preview;
 using GitOpsOperator.Reconcile.Objects.Pods;
 using GitOpsOperator.Specs.Charts;
 using GitOpsOperator.Specs.Checkouts;
-using GitOpsOperator.Specs.Findings;
 using GitOpsOperator.Specs.Yaml;
 
 namespace GitOpsOperator.Domains.Prometheus.Preview.Checkouts;
 
 /// <summary>Validates the changed configurations, job lists and target lists of a checkout with promtool.</summary>
-/// <param name="promtool">Null if the program is not installed.</param>
-internal sealed partial class ConfigurationValidation(RenderedChange checkout, string? promtool)
+internal sealed partial class ConfigurationValidation(RenderedChange checkout, ValidatingTool promtool)
 {
     /// <summary>A job in a separate file inherits an unknown interval, which must not be shorter than its timeout.</summary>
     private const string LongInterval = "\nglobal: {scrape_interval: 1y}\n";
@@ -20,11 +17,11 @@ internal sealed partial class ConfigurationValidation(RenderedChange checkout, s
     /// <summary>The job of a probe replaces each address, so a target list can contain URLs.</summary>
     private const string AnyAddress = "relabel_configs: [{target_label: __address__, replacement: 'a:1'}]";
 
-    public async Task<CheckoutReport> RunAsync(Predicate<string> isIgnored, CancellationToken cancellationToken)
+    public async Task<CheckoutReport> RunAsync(IgnoreList ignored, CancellationToken cancellationToken)
     {
         var reports = new List<CheckoutReport>();
         var previousTexts = ListChangedTexts(checkout.Before).ToLookup(text => text.Name);
-        foreach (var text in ListChangedTexts(checkout.After).Where(text => !isIgnored(text.File.Path)))
+        foreach (var text in ListChangedTexts(checkout.After).Where(text => !ignored.Contains(text.File.Path)))
         {
             var previous = previousTexts[text.Name].FirstOrDefault()?.Content;
             var isTargetList = IsTargetList(previous ?? text.Content);
@@ -32,59 +29,41 @@ internal sealed partial class ConfigurationValidation(RenderedChange checkout, s
                 file is not null && (isTargetList || IsConfiguration(file)) && !IsForAnotherProgram(file);
             if (text.Content.Text != previous?.Text && (IsForPrometheus(text.Content) || IsForPrometheus(previous)))
             {
-                reports.Add(await ValidateAsync(text, previous, cancellationToken));
+                var report = await promtool.CompareAsync(
+                    "the Prometheus configuration was",
+                    previous,
+                    text.Content,
+                    file => RunPromtoolAsync(file, isTargetList, cancellationToken),
+                    (error, oldError) => Describe(text, previous, error, oldError)
+                );
+                const string NotInstalled = "the change was not validated, because promtool is not installed";
+                reports.AddRange(report, promtool.Path is null ? CheckoutReport.Skip(text.File.Path, NotInstalled) : CheckoutReport.Empty);
             }
         }
 
         return CheckoutReport.Sum(reports);
     }
 
-    private async Task<CheckoutReport> ValidateAsync(NamedText text, CheckoutFile? previous, CancellationToken cancellationToken)
+    private static Rejection Describe(ConfigurationText text, CheckoutFile? previous, string error, string? oldError)
     {
-        if (promtool is null)
-        {
-            var report = CheckoutReport.Skip(text.File.Path, "the change was not validated, because promtool is not installed");
-            return report with
-            {
-                MissingTools = [$"the Prometheus configuration was not validated, because {RuleValidation.NotInstalled}"],
-            };
-        }
-
-        var isTargetList = IsTargetList(previous ?? text.Content);
-        var (isDone, error) = await RunPromtoolAsync(text.Content, isTargetList, cancellationToken);
-        if (error is null)
-        {
-            return CheckoutReport.Empty;
-        }
-
         // A file that already has unknown fields is meant for another product, or for a newer release than this promtool.
-        var oldError = previous is null ? null : (await RunPromtoolAsync(previous, isTargetList, cancellationToken)).Error;
-        var hasSameError = EditedText.RemovePositions(oldError) == EditedText.RemovePositions(error);
-        var isOldProblem = hasSameError || (NamesUnknownField(error) && NamesUnknownField(oldError));
-        var message = FormatSafely(error, text);
-        var cause = ToolResult.Interpret("promtool", versionOrder: 0, isDone, error) switch
+        var excuse = ToolResult.Interpret("promtool", versionOrder: 0, isDone: true, error) switch
         {
-            _ when isOldProblem => "promtool also rejects the base",
+            _ when NamesUnknownField(error) && NamesUnknownField(oldError) => "promtool also rejects the base",
             _ when IsForVmagent(text.Name, previous ?? text.Content) => "the file appears to be for vmagent",
             _ when IsWrapped(RemoveComments(text.Content)) => "the file has become a template or a manifest",
             ToolResult.NotChecked => "promtool cannot decide",
             _ => null,
         };
-        if (cause is not null)
-        {
-            return CheckoutReport.Skip(text.File.Path, $"the change was not validated, because {cause}: {message}");
-        }
-
         var lineIndex = EditedText.FindErrorLineIndex(error, text.Content.Text, previous?.Text, IsJobList(text.Content) ? 1 : 0);
         var location = text.File.Origin?.Location ?? text.Scalar?.LocateLine(lineIndex) ?? new(text.File.Path, lineIndex + 1, 1);
-        var fix = NamesUnknownField(error) ? ". Correct the field, or set --promtool to a newer release" : "";
-        var (field, rule) = (text.File.Origin?.Name ?? "", PrometheusValidationRules.RefusedByPrometheus.Id);
-        return new() { Findings = [new(FindingSeverity.Error, location, field, $"promtool validation failed: {message}{fix}", rule)] };
+        var fix = excuse is null && NamesUnknownField(error) ? ". Correct the field, or set --promtool to a newer release" : "";
+        return new(location, FormatSafely(error, text) + fix, excuse, text.File.Origin?.Name ?? "");
     }
 
     private static bool NamesUnknownField(string? error) => error?.Contains("not found in type", StringComparison.Ordinal) == true;
 
-    private Task<(bool IsDone, string? Error)> RunPromtoolAsync(CheckoutFile file, bool isTargetList, CancellationToken cancellationToken)
+    private Task<ToolRun> RunPromtoolAsync(CheckoutFile file, bool isTargetList, CancellationToken cancellationToken)
     {
         // promtool finds a target list through a job, and chooses the parser by the file's extension.
         var listName = file.Name.EndsWith(".json", StringComparison.Ordinal) ? "a.json" : "a.yml";
@@ -95,23 +74,13 @@ internal sealed partial class ConfigurationValidation(RenderedChange checkout, s
             return ["check", "config", paths[0]];
         }
 
-        async Task<(bool IsDone, string? Error)> RunOnTextAsync(string text)
-        {
-            var command = PromtoolCheck.BuildConfigurationCheckArguments(isAgent: false);
-            var run = await ConfigurationTool.RunAsync(
-                promtool!,
-                isTargetList ? [job, text] : [Complete(file, text)],
-                paths => isTargetList ? RenameTargetList(paths) : [.. command, .. paths],
-                RuleValidation.Limits,
-                cancellationToken
-            );
-            return (run.IsDone, run.Error);
-        }
+        var command = PromtoolCheck.BuildConfigurationCheckArguments(isAgent: false);
+        Task<ToolRun> RunAsync(string text) =>
+            isTargetList
+                ? promtool.RunAsync([job, text], RenameTargetList, cancellationToken)
+                : promtool.RunAsync([Complete(file, text)], paths => [.. command, .. paths], cancellationToken);
 
-        return EditedText.ValidateAsync(
-            file.Text.Replace(ChartRendering.UnknownValue, "$UNKNOWN", StringComparison.Ordinal),
-            RunOnTextAsync
-        );
+        return EditedText.ValidateAsync(file.Text.Replace(ChartRendering.UnknownValue, "$UNKNOWN", StringComparison.Ordinal), RunAsync);
     }
 
     private string Complete(CheckoutFile file, string text)
@@ -127,20 +96,11 @@ internal sealed partial class ConfigurationValidation(RenderedChange checkout, s
         return hasOnlyJobs && IsMentioned("scrape_config_files") ? text + LongInterval : text;
     }
 
-    private IEnumerable<NamedText> ListChangedTexts(CheckoutVersion version) =>
-        from file in AlertingText.ListYamlFiles(version)
-        where (file.Origin?.IsChanged ?? checkout.IsChanged(file.Path)) && !AlertingText.HoldsVariables(file)
-        from text in ListEmbeddedTexts(file).Prepend(new(file.Origin?.Name ?? file.Path, file, file, Scalar: null))
+    private IEnumerable<ConfigurationText> ListChangedTexts(CheckoutVersion version) =>
+        from file in AlertingText.ListYamlFiles(version).Where(checkout.IsChanged)
+        from text in ConfigurationText.List(file)
+        where text.Scalar is null || !AlertingText.IsTemplate(file.Text)
         select text;
-
-    private static IEnumerable<NamedText> ListEmbeddedTexts(CheckoutFile file) =>
-        from root in file.Roots
-        where root.FindText("kind") is "ConfigMap" or "Secret" && !AlertingText.IsTemplate(file.Text)
-        from entry in CheckoutFile.ListNodes(root).OfType<YamlMapping>().SelectMany(mapping => mapping.Entries)
-        let content = entry.Value is YamlScalar scalar ? file.GetOrParseEmbeddedFile(scalar) : null
-        where content is not null
-        let name = $"{file.Path} {root.FindField("metadata").FindText("name")} {entry.Key.Text}"
-        select new NamedText(name, file, content, (YamlScalar)entry.Value);
 
     /// <summary>The text decides too, because a syntax error can precede the first known key.</summary>
     private static bool IsConfiguration(CheckoutFile file) =>
@@ -170,7 +130,7 @@ internal sealed partial class ConfigurationValidation(RenderedChange checkout, s
 
     private static string RemoveComments(CheckoutFile file) => string.Join('\n', file.Text.Split('\n').Select(line => line.Split('#')[0]));
 
-    private static string FormatSafely(string error, NamedText text) =>
+    private static string FormatSafely(string error, ConfigurationText text) =>
         text.File.Origin?.IsSecret == true || text.File.Roots.Any(root => root.FindText("kind") == "Secret")
             ? "the error can quote a Secret, so it is not shown. Extract the file, and run promtool check config"
             : SecretMask.Redact(
@@ -200,8 +160,4 @@ internal sealed partial class ConfigurationValidation(RenderedChange checkout, s
 
     [GeneratedRegex("^---", RegexOptions.Multiline)]
     private static partial Regex DocumentStartRegex();
-
-    /// <param name="Name">Identifies the text in both versions of the checkout.</param>
-    /// <param name="Scalar">The value that holds the text, or null if the text is the whole file.</param>
-    private sealed record NamedText(string Name, CheckoutFile File, CheckoutFile Content, YamlScalar? Scalar);
 }

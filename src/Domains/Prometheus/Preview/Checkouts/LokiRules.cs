@@ -18,7 +18,7 @@ internal static partial class LokiRules
         var reports =
             from file in files
             where before.Find(item => item.Resource == file.Resource)?.Text != after.Find(item => item.Resource == file.Resource)?.Text
-            let report = CheckoutReport.Skip(RuleValidation.LocateStart(file).Path, $"{file.Resource} changes, but {SkipReason}")
+            let report = CheckoutReport.Skip(file.Start.Path, $"{file.Resource} changes, but {SkipReason}")
             select report with
             {
                 HasUnreadRules = true,
@@ -28,8 +28,8 @@ internal static partial class LokiRules
 
     /// <summary>A range without a pipeline is also valid PromQL.</summary>
     private static bool HasLogPipeline(RuleFileText file) =>
-        ListItems(Read(file.Text), "groups")
-            .SelectMany(group => ListItems(group, "rules"))
+        file
+            .Groups.SelectMany(group => ListItems(group, "rules"))
             .SelectMany(rule => FindLogSelectors(GetText(rule["expr"]) ?? ""))
             .Any(match => !match.Value.EndsWith('['));
 

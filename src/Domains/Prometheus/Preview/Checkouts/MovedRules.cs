@@ -1,4 +1,3 @@
-using GitOpsOperator.Monitoring.Preview;
 using GitOpsOperator.Specs.Checkouts;
 
 namespace GitOpsOperator.Domains.Prometheus.Preview.Checkouts;
@@ -21,7 +20,7 @@ internal sealed class MovedRules(RenderedChange checkout)
 
         if (FindManifest(checkout.Before, removedRule) is { } oldManifest && FindManifest(checkout.After, addedRule) is { } newManifest)
         {
-            return !ManifestChanges.HaveSameNamespaceAndLabels(oldManifest, newManifest);
+            return !RenderedObject.HaveSameNamespaceAndLabels(oldManifest, newManifest);
         }
 
         // Within a folder, RuleFileMatching decides whether the new name is loaded.

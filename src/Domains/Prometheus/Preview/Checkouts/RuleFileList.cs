@@ -26,15 +26,12 @@ internal sealed record RuleFileList(CheckoutFile File, YamlNode Root)
     public static List<RuleFileList> ReadAll(CheckoutVersion version) =>
         [
             .. from file in AlertingText.ListYamlFiles(version)
-            where AlertingText.HasScrapeSettings(file.Text) && !AlertingText.HoldsVariables(file) && ScrapeSource.MayBeIn(file)
-            from root in ScrapeSource.ListRoots(file)
-            where root is YamlMapping && ScrapeSource.IsSource(root)
+            where AlertingText.HasScrapeSettings(file.Text)
+            from root in ScrapeSource.ListRoots(file).OfType<YamlMapping>()
             select new RuleFileList(file, root),
         ];
 
     /// <summary>A rendered ConfigMap counts as a folder, whose files are its keys.</summary>
     public static string GetPath(CheckoutFile file) =>
-        file.Origin?.Name.Split('(', ')') is [var holder, var key, var environment]
-            ? $"{holder.TrimEnd()}{environment}/{key}"
-            : file.Origin?.Name ?? file.Path;
+        file.Origin?.Name.Split('(', ')') is [var holder, var key, var environment] ? $"{holder.TrimEnd()}{environment}/{key}" : file.Id;
 }

@@ -14,18 +14,16 @@ internal sealed class RuleFileMatching
     private readonly Side _after;
 
     /// <param name="serverPatterns">The queried server's entries, which apply if the checkout has no configuration.</param>
-    public RuleFileMatching(
-        RenderedChange checkout,
-        (List<RuleFileList> Before, List<RuleFileList> After) lists,
-        (List<string> Before, List<string> After) paths,
-        List<string> serverPatterns
-    )
+    public RuleFileMatching(RenderedChange checkout, CheckoutRuleFiles files, IEnumerable<string> serverPatterns)
     {
+        static List<string> ListPaths(List<RuleFileText> texts) => [.. texts.Select(file => file.Path).OfType<string>().Distinct()];
+        var (lists, oldPaths, newPaths) = (files.Lists, ListPaths(files.Before), ListPaths(files.After));
+
         // If one relative entry leads to a file of the checkout, the server has the same folders.
         var exactOwners = lists
             .Before.Concat(lists.After)
             .SelectMany(list => list.RelativeEntries)
-            .Where(entry => paths.Before.Concat(paths.After).Any(entry.MatchesExactly))
+            .Where(entry => oldPaths.Concat(newPaths).Any(entry.MatchesExactly))
             .Select(entry => entry.Owner)
             .ToHashSet();
         var serverEntries = serverPatterns
@@ -44,7 +42,7 @@ internal sealed class RuleFileMatching
         }
 
         _checkout = checkout;
-        (_before, _after) = (Match(lists.Before, paths.Before), Match(lists.After, paths.After));
+        (_before, _after) = (Match(lists.Before, oldPaths), Match(lists.After, newPaths));
     }
 
     public Loading Decide(string path, bool isAfterChange)

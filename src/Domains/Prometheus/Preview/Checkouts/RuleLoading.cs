@@ -22,25 +22,23 @@ internal sealed record Loading(bool? IsLoaded, string Cause = "", bool IsAssumed
 internal sealed record LoadedRules(List<RuleFileText> Before, List<RuleFileText> After, List<string> Unselected, CheckoutReport Report);
 
 /// <summary>Omits the rules that no server loads, and reports the cause for those that have changed.</summary>
-/// <param name="decide">Judges a file from the checkout alone. Its second argument is true for the version after the change.</param>
 /// <param name="serverFiles">The rules that the queried server lists.</param>
-internal sealed class RuleLoading(Func<RuleFileText, bool, Loading> decide, List<RuleFileText> serverFiles)
+internal sealed class RuleLoading(ScrapeComparison servers, RuleFileMatching matching, List<RuleFileText> serverFiles)
 {
     private HashSet<(string?, string?)> ServerRules => field ??= [.. serverFiles.SelectMany(ListRuleNames)];
 
-    public static IEnumerable<(string? Group, string? Name)> ListRuleNames(RuleFileText file) =>
-        from ruleGroup in ListItems(Read(file.Text), "groups")
+    private static IEnumerable<(string? Group, string? Name)> ListRuleNames(RuleFileText file) =>
+        from ruleGroup in file.Groups
         from rule in ListItems(ruleGroup, "rules")
         select (GetText(ruleGroup["name"]), GetText(rule["alert"] ?? rule["record"]));
 
     /// <summary>Identifies a file in both versions. Rule groups in values have only the path of those values.</summary>
-    public static string GetName(RuleFileText file) =>
-        file.Name is "" ? $"the rules in {RuleValidation.LocateStart(file).Path}" : file.Name;
+    public static string GetName(RuleFileText file) => file.Name is "" ? $"the rules in {file.Start.Path}" : file.Name;
 
     public LoadedRules Select(List<RuleFileText> baseFiles, List<RuleFileText> proposedFiles)
     {
         var (before, after) = (baseFiles.ToLookup(GetName), proposedFiles.ToLookup(GetName));
-        var oldLoadings = before.ToDictionary(files => files.Key, files => decide(files.First(), false));
+        var oldLoadings = before.ToDictionary(files => files.Key, files => Decide(files.First(), isAfterChange: false));
         var misjudgedFiles = ListMisjudgedFiles(baseFiles.ToLookup(file => oldLoadings[GetName(file)].IsLoaded == false));
         var result = new LoadedRules([], [], [], CheckoutReport.Empty);
         var (warnings, assumedNames) = (new List<Finding>(), new List<string>());
@@ -48,7 +46,7 @@ internal sealed class RuleLoading(Func<RuleFileText, bool, Loading> decide, List
         {
             // If the server has rules that seem unloaded, the checkout does not show how this kind of file reaches the server.
             var name = GetName(file);
-            var (was, will) = (oldLoadings.GetValueOrDefault(name), after.Contains(name) ? decide(file, true) : null);
+            var (was, will) = (oldLoadings.GetValueOrDefault(name), after.Contains(name) ? Decide(file, isAfterChange: true) : null);
             var isMisjudgedKind = misjudgedFiles.Exists(other => other.Resource.HasValue == file.Resource.HasValue);
             if (was?.IsLoaded != true && (was == Loading.Unknown || will == Loading.Unknown || isMisjudgedKind))
             {
@@ -67,7 +65,7 @@ internal sealed class RuleLoading(Func<RuleFileText, bool, Loading> decide, List
             }
             else if (will?.IsLoaded == false && isEdited)
             {
-                var (location, message) = (RuleValidation.LocateStart(file), $"no server loads these rules, because {will.Cause}");
+                var (location, message) = (file.Start, $"no server loads these rules, because {will.Cause}");
                 warnings.Add(new(FindingSeverity.Warning, location, file.RenderedName ?? "", message, "rules-not-loaded"));
             }
             else if (will?.IsAssumed == true && (isEdited || was?.IsLoaded == false) && !isOnServer)
@@ -82,6 +80,21 @@ internal sealed class RuleLoading(Func<RuleFileText, bool, Loading> decide, List
             Report = new() { Findings = [.. warnings], Notes = assumedNames is [] ? [] : [note] },
         };
     }
+
+    /// <summary>The server's <c>rule_files</c> describes the checkout only if both have a rule file with the same name.</summary>
+    public static bool HaveSharedFile(List<RuleFileText> serverFiles, List<RuleFileText> baseFiles) =>
+        serverFiles
+            .Join(baseFiles, file => Path.GetFileName(file.Path), file => Path.GetFileName(file.Path), (outer, inner) => (outer, inner))
+            .Any(pair => ListRuleNames(pair.outer).Intersect(ListRuleNames(pair.inner)).Any());
+
+    /// <summary>Judges a file from the checkout alone.</summary>
+    private Loading Decide(RuleFileText file, bool isAfterChange) =>
+        file switch
+        {
+            { Resource: { } key } => (isAfterChange ? servers.NewServer : servers.OldServer).RuleSelectors.Decide(key),
+            { Path: { } path } => matching.Decide(path, isAfterChange),
+            _ => Loading.Unknown,
+        };
 
     /// <summary>Lists the files that seem unloaded, although the server has a rule that only they define.</summary>
     private List<RuleFileText> ListMisjudgedFiles(ILookup<bool, RuleFileText> filesByIsUnloaded)

@@ -8,14 +8,15 @@ namespace GitOpsOperator.Domains.Prometheus.Preview.Checkouts;
 /// <summary>Applies the changed jobs and settings of a checkout to the configuration that the queried server has loaded.</summary>
 internal sealed class ScrapeComparison(RenderedChange checkout, LoadedConfiguration? loaded)
 {
+    private readonly (CheckoutServer Before, CheckoutServer After) _servers = CheckoutServer.Pair(checkout, loaded);
     private List<ScrapeSource> _before = [];
     private List<ScrapeSource> _after = [];
     private readonly List<CheckoutReport> _reports = [];
     private bool _hasForeignJobs;
 
-    public CheckoutServer OldServer { get; } = new(checkout.Before, loaded, predecessor: null);
+    public CheckoutServer OldServer => _servers.Before;
 
-    public CheckoutServer NewServer => field ??= new(checkout.After, loaded, OldServer);
+    public CheckoutServer NewServer => _servers.After;
 
     /// <summary>Null if no change applies to the server.</summary>
     public ScrapeChange? Jobs { get; private set; }
@@ -25,11 +26,8 @@ internal sealed class ScrapeComparison(RenderedChange checkout, LoadedConfigurat
 
     public async Task RunAsync(LoadedState server, bool isOffline, CancellationToken cancellationToken)
     {
-        var hasChangedFile = checkout
-            .Versions.SelectMany(AlertingText.ListYamlFiles)
-            .Any(file =>
-                (file.Origin?.IsChanged ?? checkout.IsChanged(file.Path)) && (file.Origin is not null || ScrapeSource.MayBeIn(file))
-            );
+        var changedFiles = checkout.Versions.SelectMany(AlertingText.ListYamlFiles).Where(checkout.IsChanged);
+        var hasChangedFile = changedFiles.Any(file => file.Origin is not null || ScrapeSource.MayBeIn(file));
         if (!hasChangedFile && OldServer.Inputs.SequenceEqual(NewServer.Inputs))
         {
             return;
@@ -39,7 +37,7 @@ internal sealed class ScrapeComparison(RenderedChange checkout, LoadedConfigurat
         List<ScrapeSource> newSources = [.. NewServer.Render(OldServer), .. ScrapeSource.ReadFiles(checkout.After)];
         _before = [.. oldSources.ExceptBy(newSources.Select(source => (source.Name, source.Text)), source => (source.Name, source.Text))];
         _after = [.. newSources.ExceptBy(oldSources.Select(source => (source.Name, source.Text)), source => (source.Name, source.Text))];
-        _reports.AddRange(oldSources.Concat(newSources).Select(source => source.Report with { HasAlertingFiles = true }));
+        _reports.AddRange(oldSources.Concat(newSources).Select(source => source.Report));
         if (loaded is null)
         {
             var reason = isOffline ? "--validate-only is set" : "the server reports no configuration. Set the URL of a Prometheus";
@@ -63,16 +61,20 @@ internal sealed class ScrapeComparison(RenderedChange checkout, LoadedConfigurat
         }
     }
 
-    /// <param name="foreignRules">The server's rules that the checkout lacks, or null if they are unknown.</param>
-    public CheckoutReport CreateReport(AlertRuleSet? foreignRules)
+    /// <param name="mayHaveForeignRules">True if the server may load alerting rules that the checkout lacks.</param>
+    public CheckoutReport CreateReport(bool mayHaveForeignRules)
     {
-        var hasForeignResources = loaded is null || _hasForeignJobs || foreignRules is not { Rules.IsEmpty: true };
+        var hasForeignResources = loaded is null || _hasForeignJobs || mayHaveForeignRules;
         var uncomparedFields =
-            from item in OldServer.ListUncomparedFields(NewServer, hasForeignResources)
+            from item in OldServer.ListUncomparedFields(checkout, NewServer, hasForeignResources)
             group item.Field by item.Path into fields
             let names = AlertingText.FormatList([.. fields])
             select CheckoutReport.Skip(fields.Key, $"the change to {names} also applies to monitors or rules that were not compared");
-        return CheckoutReport.Sum(_reports.Concat(uncomparedFields)) with { ChangesJobs = Jobs is { RemovesTargets: false } };
+        return CheckoutReport.Sum(_reports.Concat(uncomparedFields)) with
+        {
+            ChangesJobs = Jobs is not null,
+            RemovesTargets = Jobs?.RemovesTargets == true,
+        };
     }
 
     private void SkipSourcesOfOtherServers(HashSet<string> loadedNames)
@@ -132,7 +134,5 @@ internal sealed class ScrapeComparison(RenderedChange checkout, LoadedConfigurat
             ];
 
         Jobs = new(ListTexts(_before, Settings?.Before), ListTexts(_after, Settings?.After));
-
-        // An alert that keeps other targets does not count as harmed, but it does not keep its data either.
     }
 }

@@ -5,6 +5,25 @@ using static GitOpsOperator.Domains.Prometheus.Spec.ConfigReader;
 
 namespace GitOpsOperator.Domains.Prometheus.Preview.Checkouts;
 
+/// <summary>A file, or an entry of a ConfigMap or a Secret in that file, that may configure Prometheus.</summary>
+/// <param name="Name">Identifies the text in both versions of the checkout.</param>
+/// <param name="Scalar">The value that holds the text, or null if the text is the whole file.</param>
+internal sealed record ConfigurationText(string Name, CheckoutFile File, CheckoutFile Content, YamlScalar? Scalar)
+{
+    public static IEnumerable<ConfigurationText> List(CheckoutFile file)
+    {
+        var embeddedTexts =
+            from root in file.Roots
+            where root.FindText("kind") is "ConfigMap" or "Secret"
+            from entry in CheckoutFile.ListNodes(root).OfType<YamlMapping>().SelectMany(mapping => mapping.Entries)
+            let content = entry.Value is YamlScalar scalar ? file.GetOrParseEmbeddedFile(scalar) : null
+            where content is not null
+            let name = $"{file.Path} {root.FindField("metadata").FindText("name")} {entry.Key.Text}"
+            select new ConfigurationText(name, file, content, (YamlScalar)entry.Value);
+        return AlertingText.HoldsVariables(file) ? [] : embeddedTexts.Prepend(new(file.Id, file, file, Scalar: null));
+    }
+}
+
 /// <summary>A part of a server's configuration in the format of Prometheus: a plain file, a monitor, or the server's manifest.</summary>
 /// <param name="Name">Identifies the source in both versions of a checkout.</param>
 internal sealed partial record ScrapeSource(string Name, string Path, ConfigMapping Configuration)
@@ -34,28 +53,19 @@ internal sealed partial record ScrapeSource(string Name, string Path, ConfigMapp
     /// <summary>Finds the configurations and job lists in plain files, ConfigMaps and Secrets.</summary>
     public static IEnumerable<ScrapeSource> ReadFiles(CheckoutVersion version) =>
         from file in AlertingText.ListYamlFiles(version)
-        where !AlertingText.HoldsVariables(file) && MayBeIn(file)
-        from root in ListRoots(file).Where(IsSource).Index()
+        from root in ListRoots(file).Index()
         let content = ConfigParser.Convert(root.Item)
         let configuration = content as ConfigMapping ?? new() { { JobsKey, content } }
-        select new ScrapeSource($"{file.Origin?.Name ?? file.Path} {root.Index}", file.Path, configuration)
+        select new ScrapeSource($"{file.Id} {root.Index}", file.Path, configuration)
         {
             Report = CheckoutReport.Compare(file, root.Item is YamlSequence ? [root.Item] : ComparedSections.Select(root.Item.FindField)),
         };
 
-    public static IEnumerable<YamlNode> ListRoots(CheckoutFile file)
-    {
-        var embeddedFiles =
-            from root in file.Roots
-            where root.FindText("kind") is "ConfigMap" or "Secret"
-            from value in CheckoutFile.ListNodes(root).OfType<YamlScalar>()
-            select file.GetOrParseEmbeddedFile(value);
-        return embeddedFiles
-            .OfType<CheckoutFile>()
-            .Prepend(file)
-            .Where(item => !item.SyntaxErrors.Any() && !AlertingText.IsTemplate(item.Text))
-            .SelectMany(item => item.Roots);
-    }
+    public static IEnumerable<YamlNode> ListRoots(CheckoutFile file) =>
+        from text in MayBeIn(file) ? ConfigurationText.List(file) : []
+        where !text.Content.SyntaxErrors.Any() && !AlertingText.IsTemplate(text.Content.Text)
+        from root in text.Content.Roots.Where(IsSource)
+        select root;
 
     public static bool IsSource(YamlNode root) =>
         root is YamlSequence list

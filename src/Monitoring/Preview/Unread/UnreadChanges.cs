@@ -1,10 +1,10 @@
 using GitOpsOperator.Specs.Charts;
 using GitOpsOperator.Specs.Checkouts;
 
-namespace GitOpsOperator.Monitoring.Preview;
+namespace GitOpsOperator.Monitoring.Preview.Unread;
 
 /// <summary>The last stage of a preview. It reports the changes that nothing has consumed, unless they appear to be unrelated.</summary>
-public sealed class UnreadChanges(RenderedChange checkout, CheckoutReport readerReport)
+public sealed class UnreadChanges(RenderedChange checkout, CheckoutReport readerReport, IgnoreList ignored)
 {
     private const string Fix = "Compare rendered manifests with --base-folder, or add --ignore-path if the file is unrelated";
     private const int MaxFieldLength = 120;
@@ -12,52 +12,58 @@ public sealed class UnreadChanges(RenderedChange checkout, CheckoutReport reader
     private readonly RelevanceGuess _guess = new(checkout, readerReport);
 
     /// <summary>Returns the readers' report with the unread changes, but without those that the user ignores.</summary>
-    public CheckoutReport Complete(IgnoreList ignored)
+    public CheckoutReport Complete()
     {
-        var report = CheckoutReport.Sum(readerReport, CreateReport(ignored));
+        var report = CheckoutReport.Sum([.. new UnreadReleases(checkout, ignored).Report(), readerReport, CreateReport()]);
         return report with { NotPreviewed = report.NotPreviewed.RemoveAll(change => ignored.Contains(change.Path)) };
     }
 
-    private CheckoutReport CreateReport(IgnoreList ignored)
+    private CheckoutReport CreateReport()
     {
         var paths = checkout.ChangedPaths.Where(path => !AlertingText.IsNeverDeployed(path) && !ignored.Contains(path));
-        var changes = paths.Select(FindUnreadChange).OfType<UnreadChange>().ToList();
+        var changes = paths.Select(FindUnreadChange).OfType<SkippedChange>().ToList();
         var renderedFiles = ListUnreadRenderedFiles().ToList();
+        var ignoredReleases = checkout.OmittedReleases.Where(ignored.Contains);
         return new()
         {
-            HasAlertingFiles = checkout.Versions.SelectMany(version => version.Files.Values).Any(MayHoldAlerting),
+            HasAlertingFiles = checkout.AllReleases.Any() || checkout.After.BuildError is not null || checkout.Versions.Any(HasAlerting),
             HasUnreadRules =
                 (changes.Count > 0 && _guess.UnreadRules.Exists(rules => AlertingText.HasRules(rules.Text)))
                 || changes.Exists(change => checkout.After.MayBeUnbuiltInput(change.Path))
-                || renderedFiles.Exists(file => AlertingText.HasRules(file.Text)),
-            IgnoredPaths = [.. checkout.ChangedPaths.Where(ignored.Contains)],
-            Implausible = [.. changes.Where(change => !change.NeedsReview).Select(change => (change.Path, change.Reason))],
+                || renderedFiles.Exists(file => AlertingText.HasRules(file.Text))
+                || checkout.Releases.Any(release => release.HasGuessedValues),
+            IgnoredPaths =
+            [
+                .. checkout.ChangedPaths.Where(ignored.Contains),
+                .. ignoredReleases.SelectMany(release => checkout.GitChanges.Where(release.Reads)),
+            ],
             NotPreviewed =
             [
-                .. changes.Select(change => (change.Path, change.Reason)),
+                .. changes,
                 .. from path in checkout.After.Files.Keys.Where(EntersOrLeavesBuild)
-                select (path, "a build starts or stops including this file"),
+                select new SkippedChange(path, "a build starts or stops including this file"),
                 .. from file in renderedFiles
-                select (file.Path, $"the change to {file.Origin!.Name} can affect alerts, but the preview cannot evaluate it"),
+                select new SkippedChange(file.Path, $"the change to {file.Id} can affect alerts, but the preview cannot evaluate it"),
             ],
         };
     }
 
-    private bool MayHoldAlerting(CheckoutFile file) => readerReport.HasComparedNodes(file) || AlertingText.MayHoldAlerting(file);
+    private bool HasAlerting(CheckoutVersion version) =>
+        !version.Manifests.Resources.IsEmpty
+        || version.Files.Values.Any(file => readerReport.HasComparedNodes(file) || AlertingText.MayHoldAlerting(file));
 
     /// <summary>A release can also render notification templates, Loki rules and the rules of other operators.</summary>
     private IEnumerable<CheckoutFile> ListUnreadRenderedFiles()
     {
-        IEnumerable<string> ListUnreadValues(CheckoutVersion version, string name) =>
+        IEnumerable<string> ListUnreadValues(CheckoutVersion version, string id) =>
             from file in version.RenderedFiles
-            where file.Origin!.Name == name
+            where file.Id == id
             from value in UnreadDocument.List(file, readerReport).SelectMany(document => document.Values)
             where value.IsAlerting
             select value.Text;
 
-        return from file in checkout.Versions.SelectMany(version => version.RenderedFiles)
-            let name = file.Origin!.Name
-            where file.Origin!.IsChanged && !ListUnreadValues(checkout.Before, name).SequenceEqual(ListUnreadValues(checkout.After, name))
+        return from file in checkout.Versions.SelectMany(version => version.RenderedFiles).Where(checkout.IsChanged)
+            where !ListUnreadValues(checkout.Before, file.Id).SequenceEqual(ListUnreadValues(checkout.After, file.Id))
             select file;
     }
 
@@ -67,10 +73,10 @@ public sealed class UnreadChanges(RenderedChange checkout, CheckoutReport reader
         && checkout.Versions.All(version => version.BuildError is null)
         && (_guess.ServerPaths.Contains(path) || _guess.ListRelevantValues(checkout.After, path).Count > 0);
 
-    private UnreadChange? FindUnreadChange(string path)
+    private SkippedChange? FindUnreadChange(string path)
     {
         var versions = checkout.ListVersions(path).ToList();
-        var isReported = checkout.Releases.Any(release => !release.IsRendered() && release.Reads(path));
+        var isReported = checkout.IsReadByUnrenderedRelease(path);
         if (isReported || versions.TrueForAll(readerReport.ComparedFiles.Contains) || ValueEdits.UpdateOnlyImages(versions))
         {
             return null;
@@ -86,7 +92,7 @@ public sealed class UnreadChanges(RenderedChange checkout, CheckoutReport reader
         var (oldValues, newValues) = (_guess.ListRelevantValues(checkout.Before, path), _guess.ListRelevantValues(checkout.After, path));
         if (oldValues.SequenceEqual(newValues) || MovesWithItsBuild(versions))
         {
-            return (FindMovedRules(versions) ?? FindLostTarget(versions)) is { } cause ? new(path, cause, NeedsReview: true) : null;
+            return (FindMovedRules(versions) ?? FindLostTarget(versions)) is { } cause ? new(path, cause) : null;
         }
 
         // Files of an unknown purpose get the same text, so that they share a line.
@@ -148,6 +154,4 @@ public sealed class UnreadChanges(RenderedChange checkout, CheckoutReport reader
                 "no rendered source includes this manifest. Add it to a kustomization, or preview its folder",
             _ => $"the preview cannot evaluate it. {Fix}",
         };
-
-    private sealed record UnreadChange(string Path, string Reason, bool NeedsReview);
 }

@@ -1,7 +1,7 @@
 using GitOpsOperator.Specs.Checkouts;
-using static GitOpsOperator.Monitoring.Preview.UnreadDocument;
+using static GitOpsOperator.Monitoring.Preview.Unread.UnreadDocument;
 
-namespace GitOpsOperator.Monitoring.Preview;
+namespace GitOpsOperator.Monitoring.Preview.Unread;
 
 /// <summary>Classifies an edit by the values that differ, so that a bot's routine update causes no comment.</summary>
 internal static partial class ValueEdits

@@ -1,6 +1,6 @@
 using GitOpsOperator.Specs.Checkouts;
 
-namespace GitOpsOperator.Monitoring.Preview;
+namespace GitOpsOperator.Monitoring.Preview.Unread;
 
 /// <summary>Recognizes the ordinary commit that cannot affect alerts from its texts alone, without a build, a chart or a query.</summary>
 public static class QuickCheck

@@ -1,7 +1,7 @@
 using GitOpsOperator.Specs.Checkouts;
 using static GitOpsOperator.Monitoring.Preview.AlertingText;
 
-namespace GitOpsOperator.Monitoring.Preview;
+namespace GitOpsOperator.Monitoring.Preview.Unread;
 
 /// <summary>Guesses which of the values that no reader has compared can affect alerts.</summary>
 internal sealed partial class RelevanceGuess(RenderedChange checkout, CheckoutReport report)
@@ -62,8 +62,12 @@ internal sealed partial class RelevanceGuess(RenderedChange checkout, CheckoutRe
             || checkout.Versions.Any(version => version.IsInChart(path) || (version.MayBeUnbuiltInput(path) && !changesOnlyCharts))
             || versions.Exists(file => file.IsReadable ? file.IsManifest && !file.IsKustomization : IsBuilt(file))
             || texts.Concat(chartValues.Select(file => file.Text)).Append(path).Any(MentionsMonitoring)
-            || texts.SelectMany(ChartOrigins.ListUrls).Any(url => ChartOrigins.MayBePrivate(url, checkout));
+            || texts.SelectMany(ListChartUrls).Any(url => UnreadReleases.MayBePrivate(url, checkout));
     }
+
+    /// <summary>Lists the chart repositories in a file of Helmfile, Kustomize, Terraform or Fleet.</summary>
+    private static IEnumerable<string> ListChartUrls(string text) =>
+        text.Contains("chart", StringComparison.OrdinalIgnoreCase) ? UrlFieldRegex().Matches(text).Select(url => url.Groups[1].Value) : [];
 
     private bool HasUnreadRules(CheckoutFile file) =>
         !IsDashboard(file)
@@ -213,6 +217,10 @@ internal sealed partial class RelevanceGuess(RenderedChange checkout, CheckoutRe
             + @"|rule\w*Selector|alertmanagerConfig\w*|externalLabels|evaluationInterval|enforcedNamespaceLabel))\b"
     )]
     private static partial Regex ServerSettingRegex();
+
+    /// <summary>Only Helmfile's <c>url:</c> can lack a scheme. In a script, <c>url=</c> usually assigns another variable.</summary>
+    [GeneratedRegex("""\b(?:url *: *["']?|(?:url|repo|repository|chart) *[:=] *["']?(?=\w+://))([^\s"',}]+)""")]
+    private static partial Regex UrlFieldRegex();
 
     [GeneratedRegex(@"(?:PASS[A-Z]*|TOKEN|KEY|SECRET|USER[A-Z]*|DOMAIN|HOST[A-Z]*|EMAIL|_ID|_IP|ADDR[A-Z]*)\z", RegexOptions.IgnoreCase)]
     private static partial Regex CredentialRegex();

@@ -1,7 +1,7 @@
 using System.IO.Enumeration;
 using GitOpsOperator.Specs.Charts;
 
-namespace GitOpsOperator.Monitoring.Preview;
+namespace GitOpsOperator.Specs.Checkouts;
 
 /// <summary>The paths and releases that a team does not want reported if the preview cannot read them. A pattern can contain *.</summary>
 public sealed record IgnoreList(IReadOnlyList<string> Paths, IReadOnlyList<string> Releases)

@@ -1,6 +1,6 @@
 using GitOpsOperator.Specs.Checkouts;
 
-namespace GitOpsOperator.Monitoring.Preview;
+namespace GitOpsOperator.Monitoring.Preview.Unread;
 
 /// <param name="Field">The keys from the root. List indexes are omitted, so that an insertion changes no other value.</param>
 /// <param name="IsAlerting">True if the value is known to affect a rule, a route, a probe or a target.</param>

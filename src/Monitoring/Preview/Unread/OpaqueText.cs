@@ -1,7 +1,7 @@
 using GitOpsOperator.Specs.Checkouts;
 using GitOpsOperator.Specs.Reading;
 
-namespace GitOpsOperator.Monitoring.Preview;
+namespace GitOpsOperator.Monitoring.Preview.Unread;
 
 /// <summary>A text that the preview cannot evaluate, such as a rule template or a Helmfile. Whatever it names can affect alerts.</summary>
 /// <param name="IsInstaller">True for the file or block of a tool such as Helmfile. False for a rule, a command or a mount.</param>
