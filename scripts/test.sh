@@ -44,15 +44,15 @@ print_slowest_classes() {
     END { for (class in seconds) printf "%6d  %s\n", seconds[class], class }' | sort -nr | head -n 10
 }
 
-selections=() projects=()
+selections=()
 declare -A resolved
 for argument in "$@"; do
   mapfile -t found < <(resolve "$argument")
   ((${#found[@]} > 0)) || abort "Unknown area or test class \"$argument\". The areas are: $(list_areas | xargs)."
   selections+=("${found[@]}")
   resolved[$argument]=${found[*]}
-  for selection in "${found[@]}"; do projects+=("$(find_project "${selection%%/*}")"); done
 done
+mapfile -t projects < <(for selection in "${selections[@]}"; do find_project "${selection%%/*}"; done | sort -u)
 [[ ${selections[*]} != */* ]] || tiers=${tiers:-check,test,long,nightly,storm}
 tiers=${tiers:-check,test}
 
