@@ -86,7 +86,7 @@ internal sealed class MergeQueue(
         var options = settings.CreateReviewOptions(pull ?? merge.Pull, offlineReason: null, retries);
         var (fullProposal, review) = await reviewer.ReviewAsync(proposal, options, cancellationToken);
         var plans = PullOutcome.ListReviewedPlans(merge.Pull.Number, fullProposal, review, reviewedPlans.Find);
-        reviewedPlans.SetPlans(merge.Pull.Number, plans, isQueued: true);
+        reviewedPlans.SetPlans(merge.Pull.Number, plans, proposal.ServerDigests, isQueued: true);
         await SetStatusIfChangedAsync(merge.Pull, cache, CreateStatus(proposal, review), cancellationToken);
         if (proposal.IsOverBudget)
         {

@@ -109,7 +109,8 @@ internal sealed partial class ReviewPublisher(
 
     private void StoreReviewedPlans(PullRequest pull, Proposal proposal, Review review)
     {
-        reviewedPlans.SetPlans(pull.Number, PullOutcome.ListReviewedPlans(pull.Number, proposal, review, reviewedPlans.Find));
+        var plans = PullOutcome.ListReviewedPlans(pull.Number, proposal, review, reviewedPlans.Find);
+        reviewedPlans.SetPlans(pull.Number, plans, proposal.ServerDigests);
         reviewedPlans.SetReview(pull.Number, review);
     }
 

@@ -215,6 +215,7 @@ internal sealed class RevisionHandover(
     {
         var holds = await combinedMerges.DecideHoldsAsync(
             manifests.Select(item => item.Manifest),
+            knownClusters: assignments.DefinedKeys.Concat(assignments.Blockers.Keys).Concat(assignments.ManagedPaths.Keys),
             clusters.FindLastManifest,
             cancellationToken
         );

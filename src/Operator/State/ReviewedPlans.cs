@@ -1,4 +1,5 @@
 using GitOpsOperator.Reconcile.Reviews;
+using GitOpsOperator.Reconcile.Status.Health;
 
 namespace GitOpsOperator.Operator.State;
 
@@ -9,17 +10,24 @@ namespace GitOpsOperator.Operator.State;
 /// </summary>
 internal sealed class ReviewedPlans
 {
-    private readonly Dictionary<(int Number, bool IsQueued), ImmutableArray<(ClusterManifest Manifest, ReviewedPlan Plan)>> _plansByPull =
-    [];
+    private readonly Dictionary<(int Number, bool IsQueued), PullPlans> _plansByPull = [];
     private readonly Dictionary<int, Review> _reviewsByPull = [];
     private readonly Lock _lock = new();
 
+    public static ImmutableHashSet<string> ComputeDigests(IEnumerable<ClusterManifest> servers) =>
+        [.. servers.Select(HealthApproval.ComputeDigest)];
+
     /// <param name="isQueued">True for the plans of its merge queue entry, which include the entries ahead of it.</param>
-    public void SetPlans(int pullNumber, ImmutableArray<(ClusterManifest Manifest, ReviewedPlan Plan)> plans, bool isQueued = false)
+    public void SetPlans(
+        int pullNumber,
+        ImmutableArray<(ClusterManifest Manifest, ReviewedPlan Plan)> plans,
+        ImmutableHashSet<string> serverDigests,
+        bool isQueued = false
+    )
     {
         lock (_lock)
         {
-            _plansByPull[(pullNumber, isQueued)] = plans;
+            _plansByPull[(pullNumber, isQueued)] = new(plans, serverDigests);
         }
     }
 
@@ -37,6 +45,18 @@ internal sealed class ReviewedPlans
         lock (_lock)
         {
             return [.. _reviewsByPull.Values.Where(review => review.MissingLiveStateReason is null)];
+        }
+    }
+
+    /// <summary>Returns whether a cluster was planned together with all of the given servers.</summary>
+    public bool WasPlannedWith(ClusterKey cluster, IEnumerable<ClusterManifest> servers)
+    {
+        var digests = ComputeDigests(servers);
+        lock (_lock)
+        {
+            return _plansByPull.Values.Any(pull =>
+                pull.Plans.Any(plan => plan.Manifest.Key == cluster) && pull.ServerDigests.IsSupersetOf(digests)
+            );
         }
     }
 
@@ -59,7 +79,7 @@ internal sealed class ReviewedPlans
         lock (_lock)
         {
             var pullsByPrecedence = _plansByPull.Keys.OrderBy(pull => pull.IsQueued).ThenByDescending(pull => pull.Number);
-            foreach (var (reviewedManifest, plan) in pullsByPrecedence.SelectMany(pull => _plansByPull[pull]))
+            foreach (var (reviewedManifest, plan) in pullsByPrecedence.SelectMany(pull => _plansByPull[pull].Plans))
             {
                 if (reviewedManifest.Key == manifest.Key && reviewedManifest.Fields.SequenceEqual(manifest.Fields))
                 {
@@ -70,4 +90,9 @@ internal sealed class ReviewedPlans
             return null;
         }
     }
+
+    private sealed record PullPlans(
+        ImmutableArray<(ClusterManifest Manifest, ReviewedPlan Plan)> Plans,
+        ImmutableHashSet<string> ServerDigests
+    );
 }

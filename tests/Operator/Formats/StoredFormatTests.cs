@@ -28,6 +28,7 @@ public sealed class StoredFormatTests
         ["failed-check"] = (typeof(GitOpsOperator.Reconcile.Engine.Refusals.FailedCheck), null),
         ["followed-manifest"] = (typeof(StoredManifest), null),
         ["held-change"] = (typeof(Monitoring.Live.HeldChange), null),
+        ["held-merge"] = (typeof(GitOpsOperator.Operator.Repositories.CombinedMergeCheck.Hold), null),
         ["object-store"] = (typeof(ObjectStore), EtcdJsonOptions.Compact),
         ["prometheus-files"] = (typeof(ConfirmedFiles.Stored), null),
         ["rejected-files"] = (typeof(RejectedFiles), null),

@@ -366,7 +366,7 @@ public sealed class RepositoryRolloutTests : IAsyncLifetime
         var read = new ManifestReader(Modules.AllKinds).Read([
             .. files.Select(file => new SourceFile(file.Path, file.Path, Encoding.UTF8.GetBytes(file.Text))),
         ]);
-        _repository.Reviewed.SetPlans(7, [(Assert.Single(read.Manifests), plan)]);
+        _repository.Reviewed.SetPlans(7, [(Assert.Single(read.Manifests), plan)], serverDigests: []);
         await UpgradeAsync();
         var whileWaiting = _domain.Sources[Production].ReviewedPlan;
 

@@ -29,6 +29,9 @@ internal sealed record Proposal(
     /// <summary>The digests in the approval annotations of all manifests after the merge.</summary>
     public ImmutableArray<string> Approvals { get; init; } = [];
 
+    /// <summary>The digests of all servers after the merge. A change of any server can affect the alerts of the others.</summary>
+    public ImmutableHashSet<string> ServerDigests { get; init; } = [];
+
     /// <summary>The clusters that keep their previous manifest after the merge, because the new manifest is invalid.</summary>
     public ImmutableArray<ClusterKey> InvalidClusters { get; init; } = [];
 

@@ -1,3 +1,4 @@
+using GitOpsOperator.Operator.Planning;
 using GitOpsOperator.Operator.Repositories;
 using GitOpsOperator.Reconcile.Objects.References;
 using GitOpsOperator.Sync.Files;
@@ -115,6 +116,7 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<ManifestKind> k
         {
             Approvals = mergedState.Approvals,
             InvalidClusters = ProposedChanges.FindInvalidClusters(targetState, reviewedState, pathsByCluster),
+            ServerDigests = ReviewedPlans.ComputeDigests(mergedState.Manifests.Where(manifest => ChangeSet.IsServer(manifest.Key))),
             Bytes = mergedState.Bytes,
         };
         proposal = AddPrerequisites(ExistingFindings.AddWarnings(proposal, targetState.Findings, findings), tree, content);
