@@ -8,7 +8,7 @@ namespace GitOpsOperator.EndToEnd.Tests.Prometheus;
 public sealed class ReshardedAlertTests
 {
     private const int TargetCount = 4;
-    private const int AlertCount = TargetCount + 1;
+    private const int AlertCount = TargetCount + 2;
 
     private const string Manifests = """
         apiVersion: monitoring.coreos.com/v1alpha1
@@ -27,6 +27,7 @@ public sealed class ReshardedAlertTests
           - name: checkout
             rules:
             - {alert: Watchdog, expr: vector(1), labels: {namespace: default}}
+            - {alert: SchedulerDown, expr: 'absent(up{job="scheduler"} == 1)', labels: {namespace: default}}
             - {alert: Down, expr: "count_over_time(up[6s]) > 0", labels: {namespace: default}}
         ---
         apiVersion: monitoring.coreos.com/v1alpha1
@@ -58,8 +59,17 @@ public sealed class ReshardedAlertTests
 
         await run.CommitAsync("alerts.yaml", Manifests.Replace("> 0", "> 100", StringComparison.Ordinal), Token);
         await run.ConvergedAsync(shardsAfter, Token);
+
+        // An alert that no shard resends expires after four resend periods.
+        await run.UntilAsync("ten resend periods", async _ => await HasKeptConfigurationAsync(run, TimeSpan.FromSeconds(30)), Token);
         await run.UntilAsync("the resolutions", async _ => (await ListNotificationsAsync(run)).Count >= AlertCount + TargetCount, Token);
         Assert.Equal(Enumerable.Repeat("resolved", TargetCount), (await ListNotificationsAsync(run)).Skip(AlertCount));
+    }
+
+    private static async Task<bool> HasKeptConfigurationAsync(PrometheusRun run, TimeSpan duration)
+    {
+        var runtime = await run.QueryAsync("prometheus-main-0", "/api/v1/status/runtimeinfo", Token);
+        return TimeProvider.System.GetUtcNow() - runtime.GetProperty("lastConfigTime").GetDateTimeOffset() > duration;
     }
 
     private static async Task<List<string>> ListNotificationsAsync(PrometheusRun run)

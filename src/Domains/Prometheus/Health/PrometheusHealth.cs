@@ -20,8 +20,7 @@ public sealed class PrometheusHealth
     public static ImmutableArray<HealthCheck> ListChecks(PrometheusDesired desired)
     {
         var checks = new List<HealthCheck>();
-        var sendsAlerts = desired.Spec["alerting"]["alertmanagers"].Count > 0 || desired.Spec["additionalAlertManagerConfigs"].Exists;
-        if (sendsAlerts)
+        if (PrometheusManifest.SendsAlerts(desired.Spec))
         {
             checks.Add(HealthCheck.Alerts);
         }

@@ -14,6 +14,9 @@ internal sealed record AlertInputs(TimeSpan Range, TimeSpan Delay, ImmutableArra
     /// <summary>False if the expression cannot be analyzed, or reads other alerts, which may differ between the replicas.</summary>
     public bool IsComparable { get; init; } = true;
 
+    /// <summary>False if the alert keeps firing without any target, like a watchdog or a single <c>absent()</c>.</summary>
+    public bool NeedsSeries { get; init; } = true;
+
     /// <summary>The time to wait for samples. A few minutes add too little to a range of hours to be worth the wait.</summary>
     public TimeSpan FillTime => Delay + (Range < TimeSpan.FromHours(1) ? new[] { Range, CommonRange }.Min() : TimeSpan.Zero);
 
@@ -25,6 +28,7 @@ internal sealed record AlertInputs(TimeSpan Range, TimeSpan Delay, ImmutableArra
         )
         {
             IsComparable = parts.All(part => part.IsComparable),
+            NeedsSeries = parts.Count > 1 || parts.Any(part => part.NeedsSeries),
         };
 }
 

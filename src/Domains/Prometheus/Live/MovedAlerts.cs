@@ -8,14 +8,18 @@ namespace GitOpsOperator.Domains.Prometheus.Live;
 /// </summary>
 internal static class MovedAlerts
 {
-    /// <summary>A watchdog reads no target, so it fires on every shard.</summary>
-    public static List<LoadedAlertRule> List(SpecNode spec, PrometheusLive live) =>
-        [
-            .. ListMovingShards(spec, live)
-                .SelectMany(shard => shard.Replicas)
-                .SelectMany(replica => replica.ListAlertRules())
-                .Where(rule => rule.IsFiring && !rule.Expression.StartsWith("vector(", StringComparison.Ordinal)),
-        ];
+    public static List<LoadedAlertRule> List(SpecNode spec, PrometheusLive live)
+    {
+        var rulesByShard = ListMovingShards(spec, live)
+            .ConvertAll(shard => shard.Replicas.SelectMany(replica => replica.ListAlertRules()).Where(rule => rule.IsFiring).ToList());
+
+        // A watchdog fires on every shard, and so does absent() unless a shard has the series. One shard has no other to contradict it.
+        bool FiresEverywhere(LoadedAlertRule rule) =>
+            rulesByShard.TrueForAll(rules => rules.Exists(other => other.Expression == rule.Expression));
+        bool CanMove(LoadedAlertRule rule) => rule.NeedsSeries || (spec["shards"].WholeNumber > 1 && !FiresEverywhere(rule));
+
+        return [.. rulesByShard.SelectMany(rules => rules).Where(CanMove)];
+    }
 
     public static bool HoldShards(PrometheusManifest manifest, PrometheusLive live)
     {
@@ -31,8 +35,7 @@ internal static class MovedAlerts
     private static List<ShardLive> ListMovingShards(SpecNode spec, PrometheusLive live)
     {
         var shardCount = live.Confirmed?.Shards.FirstOrDefault()?.ScrapingShards ?? 0;
-        var sendsAlerts = spec["alerting"]["alertmanagers"].Count > 0 || spec["additionalAlertManagerConfigs"].Exists;
-        if (shardCount == (spec["shards"].WholeNumber ?? 1) || spec["replicas"].WholeNumber == 0 || !sendsAlerts)
+        if (shardCount == (spec["shards"].WholeNumber ?? 1) || spec["replicas"].WholeNumber == 0 || !PrometheusManifest.SendsAlerts(spec))
         {
             return [];
         }

@@ -107,10 +107,21 @@ internal sealed class ReplicaObserver(
         var loadedAt = GetOrRecordLoadTimestamp(podUid, string.Join(' ', server.JobMarks.Prepend(server.ConfigurationMark)));
         var scrapeWait = server.ScrapeInterval < MaxScrapeWait ? server.ScrapeInterval : MaxScrapeWait;
         var requiredWait = CanTargetsMoveBetweenShards(desired) ? SettleTime + scrapeWait : SettleTime;
-        server = server with { HasSettled = Time.GetElapsedTime(loadedAt) >= requiredWait };
+        server = server with { HasSettled = Time.GetElapsedTime(loadedAt) >= requiredWait, Work = AnalyzeFiringRules(server.Work) };
 
         var shortensRetention = server.Retention is { } retention && ((PrometheusDesired)desired).Retention.IsShorterThan(retention);
         return shortensRetention ? server with { History = await endpoints.GetHistoryAsync(address, cancellationToken) } : server;
+    }
+
+    private LoadedWork AnalyzeFiringRules(LoadedWork work)
+    {
+        LoadedAlertRule Analyze(LoadedAlertRule rule) =>
+            rule.IsFiring ? rule with { NeedsSeries = readInputs(rule, work).NeedsSeries } : rule;
+
+        return work with
+        {
+            AlertRules = [.. work.AlertRules.Select(Analyze)],
+        };
     }
 
     /// <summary>

@@ -39,6 +39,7 @@ internal sealed class AlertInputReader
         {
             Range = source.Range + selector.Window + selector.Offset,
             RequiredSelectors = isRequired ? source.RequiredSelectors : [],
+            NeedsSeries = source.NeedsSeries && selector.Role != SelectorRole.Watched,
         };
     }
 

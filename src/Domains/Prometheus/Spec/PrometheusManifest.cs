@@ -40,6 +40,9 @@ public sealed partial record PrometheusManifest(
 
     public override bool DeletesVolumes => Prometheus.DeletesVolumes;
 
+    public static bool SendsAlerts(SpecNode spec) =>
+        spec["alerting"]["alertmanagers"].Count > 0 || spec["additionalAlertManagerConfigs"].Exists;
+
     private Lazy<ImmutableSortedDictionary<string, string>>? _fields;
 
     /// <summary>

@@ -1,3 +1,4 @@
+using GitOpsOperator.Domains.Prometheus.Preview;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Status.Health;
 using static GitOpsOperator.Domains.Prometheus.Tests.Planning.PrometheusTestStates;
@@ -23,7 +24,26 @@ public sealed class ShardHoldTests
         Assert.Contains("scrape_interval: 17s", end.Confirmed.Shards[0].Text, StringComparison.Ordinal);
     }
 
-    [Theory, InlineData("pending", "up == 0"), InlineData("firing", "vector(1)")]
+    [Theory]
+    [InlineData("vector(0) < on () count(up == 0)", 1, 2, true)]
+    [InlineData("absent(up) or up == 0", 1, 2, true)]
+    [InlineData("absent(errors) or absent(failures)", 1, 2, true)]
+    [InlineData("count(ALERTS) > 0", 1, 2, true)]
+    [InlineData("absent(errors)", 2, 3, true)]
+    [InlineData("absent(errors)", 2, 1, false)]
+    public async Task Alert_of_the_first_shard_holds_the_targets_if_it_can_move(string expression, int before, int after, bool isHeld)
+    {
+        var desired = Desired($"shards: {after}\n{Monitoring}");
+
+        Assert.Equal(isHeld, MovedAlerts.HoldShards(desired.Manifest, await ObserveAsync(before, desired, "firing", expression)));
+    }
+
+    [Theory]
+    [InlineData("pending", "up == 0")]
+    [InlineData("firing", "vector(1)")]
+    [InlineData("firing", "1")]
+    [InlineData("firing", "(vector(1)) > 0")]
+    [InlineData("firing", "absent(up{job='kube-scheduler'} == 1)")]
     public async Task Pending_alert_or_watchdog_holds_nothing(string state, string expression)
     {
         var desired = Desired($"shards: 2\n{Monitoring}");
@@ -68,7 +88,8 @@ public sealed class ShardHoldTests
     private static async Task<PrometheusLive> ObserveAsync(int shards, PrometheusDesired desired, string state, string expression)
     {
         var rule = new LoadedAlertRule("Down", state, TimeSpan.Zero, TimeSpan.FromSeconds(30)) { Expression = expression };
-        var work = LoadedWork.None with { AlertRules = [rule] };
+        var needsSeries = AlertInputReader.Read(rule, LoadedWork.None).NeedsSeries;
+        var work = LoadedWork.None with { AlertRules = [rule with { NeedsSeries = needsSeries }] };
         var live = await RunningAsync(Desired($"shards: {shards}\n{Monitoring}"));
         return await live.With(0, 0, replica => replica with { Server = replica.GetProcess()! with { Work = work } }).SeenByAsync(desired);
     }

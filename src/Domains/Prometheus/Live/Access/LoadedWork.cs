@@ -59,8 +59,8 @@ public sealed partial record LoadedWork(
         };
     }
 
-    internal static ImmutableSortedDictionary<string, string> ReadLabels(JsonElement item) =>
-        item.TryGetProperty("labels", out var labels) && labels.ValueKind == JsonValueKind.Object
+    internal static ImmutableSortedDictionary<string, string> ReadLabels(JsonElement item, string property = "labels") =>
+        item.TryGetProperty(property, out var labels) && labels.ValueKind == JsonValueKind.Object
             ? labels.EnumerateObject().ToImmutableSortedDictionary(label => label.Name, label => $"{label.Value}", StringComparer.Ordinal)
             : ImmutableSortedDictionary<string, string>.Empty;
 
@@ -97,6 +97,9 @@ public sealed partial record LoadedWork(
 public sealed record LoadedAlertRule(string Name, string State, TimeSpan PendingPeriod, TimeSpan Interval)
 {
     public string Expression { get; init; } = "";
+
+    /// <summary>See <see cref="AlertInputs.NeedsSeries"/>. The value is computed only while the rule fires.</summary>
+    public bool NeedsSeries { get; init; } = true;
 
     public bool IsFiring => State == "firing";
 
