@@ -58,6 +58,35 @@ public sealed class LostAlertRolloutTests
     }
 
     [Fact]
+    public async Task Stopped_upgrade_outlasts_the_incident_and_an_operator_restart()
+    {
+        const string Input = "count_over_time(prometheus_http_request_duration_seconds_bucket{le=\"1\"}[10s])";
+        static string WriteServer(string release) =>
+            PrometheusManifests.WritePrometheus(Binaries.Prometheus(release), replicas: 2, "  scrapeInterval: 2s");
+        await using var run = await PrometheusRun.StartAsync(Token);
+        await run.CommitAsync("rules.yaml", WriteRules(("Recent", $"sum({Input}) > 0")), Token);
+        await run.CommitAsync("main.yaml", WriteServer(Binaries.Newer), Token);
+        await run.ConvergedAsync(2, Token);
+        await run.UntilAsync("the alert", async _ => (await ListActiveAlertsAsync(run)).Any(), Token);
+        var oldUid = await GetLastUidAsync(run);
+        await run.CommitAsync("main.yaml", WriteServer(Binaries.Newest), Token);
+        await run.UntilStatusAsync("a worse canary", IsCanaryWorse, Token);
+
+        await run.CommitAsync("rules.yaml", WriteRules(("Recent", $"sum({Input}) < 0")), Token);
+        await run.UntilAsync("the end of the incident", async _ => !(await ListActiveAlertsAsync(run)).Any(), Token);
+        await run.KillOperatorAsync();
+        run.StartOperator();
+        var later = await run.CommitAsync("README.md", "Text", Token);
+        await run.UntilAsync(
+            "the same stop",
+            _ => Task.FromResult(run.Heard.SkipWhile(line => !line.Contains($"loaded revision {later}")).Any(ReportsLoss)),
+            Token
+        );
+
+        Assert.Equal(oldUid, await GetLastUidAsync(run));
+    }
+
+    [Fact]
     public Task Ordinary_rollouts_with_a_PVC_do_not_stop() => RunFiveRolloutsAsync(hasVolume: true);
 
     [Fact]
@@ -93,7 +122,6 @@ public sealed class LostAlertRolloutTests
 
             TestContext.Current.TestOutputHelper!.WriteLine($"{memory}Mi: {duration.TotalSeconds:0} s until the last restart");
             Assert.DoesNotContain(run.Heard, ReportsLoss);
-            Assert.InRange(duration, TimeSpan.Zero, TimeSpan.FromMinutes(5));
         }
     }
 

@@ -12,7 +12,7 @@ internal sealed class AlertCatchUp(PrometheusEndpoints endpoints, ReadAlertInput
     {
         // One missed response must not end the wait. The unresponsive replica may fire any alert that is pending on its peers.
         var isAnyUnknown = replicas.Any(replica => replica.HasMissedResponse);
-        var rules = replicas.SelectMany(replica => replica.Replica.ListAlertRules());
+        var rules = replicas.SelectMany(replica => replica.Replica.ListAlertRules()).ToList();
         var firingNames = rules.Where(rule => isAnyUnknown ? rule.IsActive : rule.IsFiring).Select(rule => rule.Name).ToHashSet();
 
         IEnumerable<LoadedAlertRule> ListRulesInTime(ReplicaAlerts replica) =>
@@ -20,8 +20,7 @@ internal sealed class AlertCatchUp(PrometheusEndpoints endpoints, ReadAlertInput
             where firingNames.Contains(rule.Name) && replica.ReadyTime < AlertInputs.CommonRange + (2 * rule.Interval) + rule.PendingPeriod
             select rule;
 
-        var mayHaveLoss = firingNames.Count > 0 || replicas.Any(replica => !lossCheck.ListStarvedAlerts(replica).IsEmpty);
-        var hasCanary = mayHaveLoss && replicas.Any(replica => replicas.Any(replica.IsCanaryFor));
+        var hasCanary = rules.Count > 0 && replicas.Any(replica => replicas.Any(replica.IsCanaryFor));
         if (replicas.Length < 2 || !(hasCanary || replicas.SelectMany(ListRulesInTime).Any()))
         {
             return [.. replicas.Select(replica => replica.Replica)];

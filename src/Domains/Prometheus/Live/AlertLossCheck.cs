@@ -11,17 +11,7 @@ internal sealed class AlertLossCheck(PrometheusEndpoints endpoints, ReadAlertInp
     /// <summary>The selectors for which each pod has had new samples. A selector can be expensive, so it is not queried again.</summary>
     private readonly ConcurrentDictionary<string, ConcurrentDictionary<string, bool>> _suppliedSelectorsByPodUid = [];
 
-    /// <summary>The alerts for which each pod has lacked an input. The end of an incident must not release such a rollout.</summary>
-    private readonly ConcurrentDictionary<string, ImmutableHashSet<string>> _starvedAlertsByPodUid = [];
-
-    public void Forget(string podUid)
-    {
-        _suppliedSelectorsByPodUid.TryRemove(podUid, out _);
-        _starvedAlertsByPodUid.TryRemove(podUid, out _);
-    }
-
-    public ImmutableHashSet<string> ListStarvedAlerts(ReplicaAlerts canary) =>
-        _starvedAlertsByPodUid.GetValueOrDefault(canary.Replica.PodUid, []);
+    public void Forget(string podUid) => _suppliedSelectorsByPodUid.TryRemove(podUid, out _);
 
     public async Task<ImmutableArray<LostAlert>> ListLostAlertsAsync(
         ReplicaAlerts canary,
@@ -32,7 +22,8 @@ internal sealed class AlertLossCheck(PrometheusEndpoints endpoints, ReadAlertInp
         List<LostAlert> losses = [];
         foreach (var peer in shard.Where(peer => canary.Replica.Server is { Ready: true } && canary.IsCanaryFor(peer)))
         {
-            foreach (var comparison in ListComparisons(canary, peer, shard))
+            var pastAlerts = await ListPastAlertsAsync(canary, peer, cancellationToken);
+            foreach (var comparison in ListComparisons(canary, peer, pastAlerts, shard))
             {
                 losses.AddRange(await ListLossesAsync(comparison, cancellationToken));
             }
@@ -41,20 +32,42 @@ internal sealed class AlertLossCheck(PrometheusEndpoints endpoints, ReadAlertInp
         return [.. losses.Distinct()];
     }
 
-    /// <summary>Returns one comparison for each name of an alert that the peer fires, and for which the canary has a rule.</summary>
-    private IEnumerable<Comparison> ListComparisons(ReplicaAlerts canary, ReplicaAlerts peer, ReplicaAlerts[] shard)
+    /// <summary>
+    /// Returns the alerts that the peer has fired since the canary could have scraped, or null if the request fails. The end of an incident
+    /// must not release a rollout, even after an operator restart.
+    /// </summary>
+    private async Task<List<ActiveAlert>?> ListPastAlertsAsync(
+        ReplicaAlerts canary,
+        ReplicaAlerts peer,
+        CancellationToken cancellationToken
+    )
     {
-        ILookup<string, ActiveAlert>? ListComparableAlerts(ReplicaAlerts replica) =>
-            replica.Alerts?.Values.Where(alert => !shard.Any(subject => subject.IsSubjectOf(alert))).ToLookup(alert => alert.Name);
+        var range = time.GetUtcNow().UtcDateTime - canary.Replica.CreatedAt!.Value - canary.ScrapeTime;
+        return range > TimeSpan.Zero && !peer.Replica.ListAlertRules().IsEmpty
+            ? await endpoints.ListFiredAlertsAsync(peer.Replica.Address!, range, cancellationToken)
+            : [];
+    }
+
+    /// <summary>Returns one comparison for each name of an alert that the peer fires or has fired, if the canary has its rule.</summary>
+    private IEnumerable<Comparison> ListComparisons(
+        ReplicaAlerts canary,
+        ReplicaAlerts peer,
+        List<ActiveAlert>? pastAlerts,
+        ReplicaAlerts[] shard
+    )
+    {
+        ILookup<string, ActiveAlert>? SelectComparable(IEnumerable<ActiveAlert>? alerts) =>
+            alerts?.Where(alert => !shard.Any(subject => subject.IsSubjectOf(alert))).ToLookup(alert => alert.Name);
 
         var work = canary.Replica.GetProcess()!.Work;
         var ownRules = work.AlertRules.ToLookup(rule => rule.Name);
-        var (ownAlerts, peerAlerts) = (ListComparableAlerts(canary), ListComparableAlerts(peer));
+        var (ownAlerts, peerAlerts) = (SelectComparable(canary.Alerts?.Values), SelectComparable(peer.Alerts?.Values));
+        var pastAlertsByName = SelectComparable(pastAlerts);
         return from peerRules in peer.Replica.ListAlertRules().GroupBy(rule => rule.Name)
-            let wasStarved = ListStarvedAlerts(canary).Contains(peerRules.Key)
+            let mayHaveEnded = pastAlertsByName?.Contains(peerRules.Key) != false && !peerRules.Any(rule => rule.IsFiring)
             let rules = ownRules[peerRules.Key]
                 .Zip(peerRules)
-                .Where(pair => wasStarved || pair.Second.IsFiring)
+                .Where(pair => mayHaveEnded || pair.Second.IsFiring)
                 .Select(pair => pair.First)
                 .ToList()
             where rules.Count > 0
@@ -64,6 +77,7 @@ internal sealed class AlertLossCheck(PrometheusEndpoints endpoints, ReadAlertInp
             {
                 OwnAlerts = ownAlerts?[peerRules.Key].ToList(),
                 PeerAlerts = peerAlerts?[peerRules.Key].ToList(),
+                PastAlerts = pastAlertsByName?[peerRules.Key].ToList(),
             };
     }
 
@@ -77,14 +91,11 @@ internal sealed class AlertLossCheck(PrometheusEndpoints endpoints, ReadAlertInp
         }
 
         var firingAlerts = comparison.PeerAlerts.FindAll(alert => alert is { IsFiring: true, IsKeptFiring: false });
-        var starvedAlerts = ListStarvedAlerts(comparison.Canary);
-        var needsInputs = firingAlerts.Count > 0 || starvedAlerts.Contains(comparison.Name);
+        var needsInputs = firingAlerts.Count > 0 || comparison.PastAlerts is not [];
         if (needsInputs && await FindLostInputAsync(comparison, cancellationToken) is { } lostInput)
         {
-            _starvedAlertsByPodUid[comparison.Canary.Replica.PodUid] = lostInput.IsCertain
-                ? starvedAlerts.Add(comparison.Name)
-                : starvedAlerts;
-            return firingAlerts.Select(alert => lostInput with { Severity = alert.Severity }).DefaultIfEmpty(lostInput);
+            var firedAlerts = firingAlerts.Concat(comparison.PastAlerts ?? []);
+            return firedAlerts.Select(alert => lostInput with { Severity = alert.Severity }).DefaultIfEmpty(suspicion);
         }
 
         List<LostAlert> losses = [];
@@ -118,9 +129,13 @@ internal sealed class AlertLossCheck(PrometheusEndpoints endpoints, ReadAlertInp
                 continue;
             }
 
-            // Soon after the restart, the peer may not have scraped again either.
-            var peerRange = isOverdue ? sinceRestart : comparison.SettleTime;
-            var hasPeerSamples = await endpoints.HasSamplesAsync(peer.Replica.Address!, selector, peerRange, cancellationToken);
+            var hasPeerSamples = await endpoints.HasSamplesAsync(peer.Replica.Address!, selector, sinceRestart, cancellationToken);
+            if (hasPeerSamples == false && !isOverdue)
+            {
+                // The peer may not have scraped again either. Only a series that has not ended is worth a wait.
+                hasPeerSamples = await endpoints.HasSamplesAsync(peer.Replica.Address!, selector, range: null, cancellationToken);
+            }
+
             if (hasPeerSamples != false)
             {
                 var isCertain = isOverdue && hasOwnSamples == false && hasPeerSamples == true;
@@ -177,6 +192,8 @@ internal sealed class AlertLossCheck(PrometheusEndpoints endpoints, ReadAlertInp
         public List<ActiveAlert>? OwnAlerts { get; init; }
 
         public List<ActiveAlert>? PeerAlerts { get; init; }
+
+        public List<ActiveAlert>? PastAlerts { get; init; }
 
         /// <summary>The time within which both replicas reach the same result.</summary>
         public TimeSpan SettleTime => Canary.ScrapeTime + (2 * Interval);

@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text.Json;
 using GitOpsOperator.Domains.Prometheus.Preview;
 using GitOpsOperator.TestKit.Servers;
@@ -15,8 +16,8 @@ public sealed class AlertLossCheckTests : IDisposable
     private readonly Server _canary = new();
     private readonly PrometheusEndpoints _endpoints = new(TimeProvider.System);
 
-    private AlertCatchUp CatchUp =>
-        field ??= new(_endpoints, AlertInputReader.Read, new(_endpoints, AlertInputReader.Read, TimeProvider.System));
+    /// <summary>Each comparison uses new objects, as after an operator restart.</summary>
+    private AlertCatchUp CatchUp => new(_endpoints, AlertInputReader.Read, new(_endpoints, AlertInputReader.Read, TimeProvider.System));
 
     public void Dispose() => _endpoints.Dispose();
 
@@ -26,9 +27,34 @@ public sealed class AlertLossCheckTests : IDisposable
         _canary.EmptyMetric = "errors";
         Assert.Equal(Lost, await CompareAsync());
 
-        _old.Alerts = [];
+        (_old.Alerts, _old.PastAlerts) = ([], _old.Alerts);
 
         Assert.Equal(expected, await CompareAsync(laterExpression));
+    }
+
+    [Theory, InlineData(null, Continues), InlineData("main-0", Continues), InlineData("shop", Lost)]
+    public async Task Lost_input_counts_only_for_a_comparable_alert_that_fired_during_the_rollout(string? instance, string expected)
+    {
+        (_old.Alerts, _old.PastAlerts, _canary.EmptyMetric) = ([], instance is null ? [] : [new(instance)], "errors");
+
+        Assert.Equal(expected, await CompareAsync());
+    }
+
+    [Fact]
+    public async Task Unreadable_past_alerts_do_not_release_the_rollout()
+    {
+        (_old.Alerts, _old.FailingPath, _canary.EmptyMetric) = ([], "query", "errors");
+
+        Assert.Equal(Waits, await CompareAsync());
+    }
+
+    [Theory, InlineData(true, Continues), InlineData(false, Waits)]
+    public async Task Input_without_new_samples_on_both_replicas_is_awaited_unless_it_is_stale(bool isStale, string expected)
+    {
+        (_canary.Alerts, _canary.EmptyMetric) = (_old.Alerts, "errors");
+        (_old.LastSampleAge, _old.IsStale) = (TimeSpan.FromSeconds(70), isStale);
+
+        Assert.Equal(expected, await CompareAsync("rate(errors[6h]) > 0", readyMinutes: 1));
     }
 
     [Theory]
@@ -197,6 +223,13 @@ public sealed class AlertLossCheckTests : IDisposable
     {
         public Alert[] Alerts { get; set; } = [];
 
+        /// <summary>The alerts that have fired since the canary started.</summary>
+        public Alert[] PastAlerts { get; set; } = [];
+
+        public TimeSpan LastSampleAge { get; set; }
+
+        public bool IsStale { get; set; }
+
         /// <summary>The only metric without recent samples.</summary>
         public string? EmptyMetric { get; set; } = "ALERTS";
 
@@ -249,11 +282,16 @@ public sealed class AlertLossCheckTests : IDisposable
                 activeAt = now.AddMinutes(-alert.ActiveMinutes),
                 keepFiringSince = alert.IsKeptFiring ? now : (DateTimeOffset?)null,
             });
-            var isEmpty = EmptyMetric is not null && url.Query.Contains(EmptyMetric, StringComparison.Ordinal);
+            var result = PastAlerts.Select(alert => new { metric = new { alertname = "Down", instance = alert.Instance } });
+            bool Reads(string? text) => text is not null && url.Query.Contains(text, StringComparison.Ordinal);
+            var range = Uri.UnescapeDataString(url.Query).Split('[').ElementAtOrDefault(1)?.Split('s')[0];
+            var hasSample = range is null ? !IsStale : long.Parse(range, CultureInfo.InvariantCulture) >= LastSampleAge.TotalSeconds;
+            var isEmpty = Reads(EmptyMetric) || !hasSample;
             return url.Segments[^1] switch
             {
                 var path when path == FailingPath => "{}",
                 "alerts" => JsonSerializer.Serialize(new { data = new { alerts } }),
+                "query" when Reads("alertstate") => JsonSerializer.Serialize(new { data = new { result } }),
                 "query" => isEmpty ? """{"data": {"result": []}}""" : """{"data": {"result": [{"value": [0, "1"]}]}}""",
                 _ => $"prometheus_tsdb_lowest_timestamp_seconds {(now - History).ToUnixTimeSeconds()}\n",
             };

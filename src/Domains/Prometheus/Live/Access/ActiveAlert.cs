@@ -26,6 +26,10 @@ internal sealed partial record ActiveAlert(
             IsKeptFiring: alert.TryGetProperty("keepFiringSince", out var since) && since.ValueKind == JsonValueKind.String
         );
 
+    /// <summary>Reads a firing series of <c>ALERTS</c>, which has only the labels.</summary>
+    public static ActiveAlert ReadSeries(JsonElement series) =>
+        new(LoadedWork.ReadLabels(series, "metric"), IsFiring: true, ActiveAt: default, IsKeptFiring: false);
+
     /// <summary>Only Prometheus 3 accepts a quoted label name, and only its labels can need one.</summary>
     private static string FormatMatcher(KeyValuePair<string, string> label) =>
         $"{(PlainNameRegex().IsMatch(label.Key) ? label.Key : Quote(label.Key))}={Quote(label.Value)}";

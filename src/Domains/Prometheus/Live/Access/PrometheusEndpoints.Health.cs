@@ -44,11 +44,30 @@ public sealed partial class PrometheusEndpoints
             cancellationToken
         );
 
-    /// <summary>Returns whether a selector has a sample within a range that ends now, or null if the request fails.</summary>
-    internal async Task<bool?> HasSamplesAsync(ServerAddress server, string selector, TimeSpan range, CancellationToken cancellationToken)
+    /// <summary>Returns the alerts that have fired within a range that ends now, or null if the request fails.</summary>
+    internal Task<List<ActiveAlert>?> ListFiredAlertsAsync(ServerAddress server, TimeSpan range, CancellationToken cancellationToken)
     {
-        var seconds = Math.Max(1, (long)range.TotalSeconds);
-        var query = string.Create(CultureInfo.InvariantCulture, $"count(last_over_time({selector}[{seconds}s]))");
+        var query = Uri.EscapeDataString(SelectWithin("ALERTS{alertstate=\"firing\"}", range));
+        return _client.TryQueryAsync<List<ActiveAlert>>(
+            server,
+            async (session, token) =>
+                (await GetApiDataAsync(session, $"api/v1/query?query={query}", token))
+                    .GetProperty("result")
+                    .EnumerateArray()
+                    .Select(ActiveAlert.ReadSeries)
+                    .ToList(),
+            cancellationToken
+        );
+    }
+
+    private static string SelectWithin(string selector, TimeSpan range) =>
+        string.Create(CultureInfo.InvariantCulture, $"last_over_time({selector}[{Math.Max(1, (long)range.TotalSeconds)}s])");
+
+    /// <summary>Returns whether a selector has a sample within a range that ends now, or null if the request fails.</summary>
+    /// <param name="range">Null selects the series that are not stale.</param>
+    internal async Task<bool?> HasSamplesAsync(ServerAddress server, string selector, TimeSpan? range, CancellationToken cancellationToken)
+    {
+        var query = $"count({(range is null ? selector : SelectWithin(selector, range.Value))})";
         var result = await _client.TryQueryAsync<object>(
             server,
             async (session, token) => await QueryCountAsync(session, query, token) > 0,
