@@ -38,19 +38,5 @@ public sealed class AlertJudgment(AlertPreview preview)
         {
             yield return $"whether {rule.Alert} can fire: {text}";
         }
-
-        // A new rule often precedes its metrics, so only the warnings about an existing alert count.
-        var warnedAlerts = preview.Rules.Where(HasNewWarning).Select(rule => rule.Alert).Except(preview.Losses.Select(loss => loss.Alert));
-        if (PreviewMessages.JoinNames(warnedAlerts, MaxNames) is { Length: > 0 } names)
-        {
-            yield return $"whether {names} can still fire and notify: the alert preview has a warning";
-        }
     }
-
-    private static bool HasNewWarning(RulePreview rule) =>
-        rule is { Before: { } before, After: { } after }
-        && (
-            after.History.Warnings.Except(before.History.Warnings).Any()
-            || (after.Route.LosesAlerts && !before.Route.LosesAlerts && !before.Route.IsUndelivered)
-        );
 }

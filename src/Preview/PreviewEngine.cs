@@ -42,6 +42,7 @@ public sealed class PreviewEngine(Func<AlertDestination, IReadOnlyList<RouteChan
         foreach (var (affectedRule, rulePreview) in affectedRules.Zip(rulePreviews))
         {
             diagnosedPreviews.Add(await DiagnoseIfReplayedAsync(affectedRule, rulePreview, cancellationToken));
+            AddIfWorse(VersionComparison.FindDoubt(diagnosedPreviews[^1]), affectedRule.Change, affectedRule.Pair);
         }
 
         var recordingWarnings = await CollectRecordingWarningsAsync(changes, cancellationToken);

@@ -49,6 +49,9 @@ public sealed record FiringSummary(long Count, long AlreadyFiring, TimeSpan Dura
 /// <param name="HasResults">Null if the query failed.</param>
 public sealed record ResultProbe(bool? HasResults, ReplayFailure? Failure = null)
 {
+    /// <summary>True if there is a result at the end of the period.</summary>
+    public bool IsCurrent { get; init; }
+
     /// <summary>True if an empty result proves nothing, as with <c>absent()</c>.</summary>
     public bool MayAwaitEvent { get; init; }
 

@@ -124,7 +124,7 @@ public sealed class AlertImpactTests(ScrapedShop shop) : IClassFixture<ScrapedSh
         "record: 'queue:sum'"
     )]
     [InlineData(
-        "Outage: Backlog can no longer fire: the two sides of a join no longer have matching labels",
+        "Outage: Backlog can no longer fire: the recording rule instance:queue:sum changes, and the alert has no result at any threshold",
         "sum by (instance) (q",
         "sum (q"
     )]
@@ -223,7 +223,7 @@ public sealed class AlertImpactTests(ScrapedShop shop) : IClassFixture<ScrapedSh
         "(debug|crashes)_.*"
     )]
     [InlineData(
-        "Undecided: whether Extra can still fire: a join finds several partners for one series, which can fail the rule",
+        "Undecided: whether Extra can still fire: the server cannot evaluate the rule together with its changed recording rules",
         "stock_info * on (instance) group_left paths",
         "by (instance) (requests",
         "by (instance, path) (requests"
@@ -303,6 +303,44 @@ public sealed class AlertImpactTests(ScrapedShop shop) : IClassFixture<ScrapedSh
         string[] baseline = ["  - {alert: Down", "  - {alert: Nightly, expr: 'old{job=\"batch\"} > 0'}\n  - {alert: Down"];
 
         Assert.Equal(expected is null ? [] : [expected], Describe((await shop.PreviewAsync(edits, baseline, readsAll: true)).Losses));
+    }
+
+    [Theory]
+    [InlineData(AlertLossKind.AtRisk, "queue_depth < queue_depth offset 1d", "team: sales", "team: sales, tier: web")]
+    [InlineData(null, "sum(queue_depth) < sum(queue_depth offset 1d)", "team: sales", "team: sales, tier: web")]
+    [InlineData(null, "queue_depth > 9 * avg_over_time(queue_depth[1d])", "team: sales", "team: sales, tier: web")]
+    [InlineData(AlertLossKind.AtRisk, "rate(queue_depth[29s]) > 9", "[29s]", "[2s]")]
+    [InlineData(AlertLossKind.Undecided, "workers > 9", "workers", "unread_total", "debug_.*", "(debug|unread)_.*")]
+    [InlineData(AlertLossKind.Undecided, "workers > 9", "workers", "carts", "job_name: inventory", "job_name: stock")]
+    [InlineData(AlertLossKind.Undecided, "workers > 9 or messages > 9", "workers", "carts", "job_name: inventory", "job_name: stock")]
+    [InlineData(AlertLossKind.Undecided, "crashes{job=\"shop\"} / up", "crashes{job=\"shop\"}", "sum(crashes{job=\"shop\"})")]
+    [InlineData(AlertLossKind.Undecided, "sum by (team) (crashes) > 0", "by (team) (crashes)", "(crashes)")]
+    [InlineData(null, "sum by (team, pod) (crashes) > 0", "(team, pod)", "(team)")]
+    public async Task Change_that_stored_samples_cannot_show_is_judged_by_its_labels(
+        AlertLossKind? expected,
+        string expression,
+        params string[] edits
+    )
+    {
+        string[] baseline = ["  - {alert: Watchdog", $"  - {{alert: Extra, expr: '{expression}'}}\n  - {{alert: Watchdog"];
+
+        var preview = await shop.PreviewAsync(edits, baseline);
+
+        Assert.Equal(expected, preview.Losses.SingleOrDefault(loss => loss.Alert == "Extra")?.Kind);
+    }
+
+    [Theory, InlineData("0s", "10m", true), InlineData("0s", "1m", false), InlineData("9m", "10m", false)]
+    public async Task Recording_rule_that_lags_behind_its_alert_silences_it(string alertOffset, string recordingOffset, bool isLost)
+    {
+        const string Recording = "{record: 'instance:queue:sum', expr: 'sum by (instance) (queue_depth)'}";
+        var groups = $"- {{name: sums, interval: 1s, rules: [{Recording}]}}\n- name: shop\n  query_offset: {alertOffset}";
+
+        var preview = await shop.PreviewAsync(
+            ["{name: sums,", $"{{name: sums, query_offset: {recordingOffset},"],
+            [$"  - {Recording}\n", "", "- name: shop", groups]
+        );
+
+        Assert.Equal(isLost ? [("Backlog", AlertLossKind.Outage)] : [], preview.Losses.Select(loss => (loss.Alert, loss.Kind)));
     }
 
     [Theory, InlineData("1m", false), InlineData("15m", true)]

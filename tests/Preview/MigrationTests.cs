@@ -291,6 +291,7 @@ public sealed class MigrationTests(MigrationTests.History history) : IClassFixtu
             [
                 .. from pod in "ab" from start in SeriesOfPod select $"{start}job=\"checkout\",instance=\"{pod}\",pod=\"{pod}\"}}",
                 "job:fast{job=\"checkout\"}",
+                "job:buckets{job=\"checkout\",le=\"1\"}",
                 "pushed_bucket{job=\"remote\",instance=\"d\",le=\"1\"}",
                 "up{job=\"remote\",instance=\"d\"}",
                 "up{job=\"inventory\",instance=\"c\"}",

@@ -190,7 +190,7 @@ public sealed class ScrapedShop : IAsyncDisposable
 
         using var http = new HttpClient();
         const string IsReady =
-            "count(up == 1) == 8 and count(messages) and count(other_total) == 3 "
+            "count(up == 1) == 8 and count(messages) and count(other_total) == 3 and count(rate(requests_total[30s])) == 6 "
             + "and count(ALERTS{alertname='Errors'}) == 2 and count(instance:queue:sum) == 2 unless count(ALERTS{alertname=~'Down|Inv.*'})";
         await Eventually.ReturnsAsync(
             () =>

@@ -76,8 +76,20 @@ public sealed class SeriesPreviewTests : IAsyncLifetime
         await server.PreviewAsync(Prometheus(Enforced) + Rules("alert: A, expr: 'rate(sales[5m]) / sales > 1'"));
 
         var requests = Uri.UnescapeDataString(string.Concat(_mock.Requests)).Replace(" ", "", StringComparison.Ordinal);
-        Assert.Matches(@"count_over_time\(sales.*\)and\(sales", requests);
+        Assert.Matches(@"count_over_time\(sales.*count\(rate\(sales", requests);
         Assert.DoesNotMatch("sales(?!(\\{|\",)namespace=\"team-a\")", requests);
+    }
+
+    /// <summary>VictoriaMetrics returns only the first term of <c>or on(__name__)</c>.</summary>
+    [Fact]
+    public async Task Query_for_several_metrics_keeps_them_apart_by_an_ordinary_label()
+    {
+        using var server = new PreviewedPrometheus(Prometheus() + Rules(Down), [_mock.Address]);
+
+        await server.PreviewAsync(Prometheus() + Rules($"{Down} and sales"));
+
+        var query = Assert.Single(_mock.Queries, text => text.StartsWith("group by", StringComparison.Ordinal));
+        Assert.Matches(@"\(up\) or label_replace\(group by\(.*\)\(sales\),""gitops_operator_term""", query);
     }
 
     [Fact]

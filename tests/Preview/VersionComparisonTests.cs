@@ -1,4 +1,6 @@
+using GitOpsOperator.Monitoring.Live.Access;
 using GitOpsOperator.Preview.Impact;
+using static GitOpsOperator.OperatorKit.Previews.PreviewManifests;
 
 namespace GitOpsOperator.Preview.Tests;
 
@@ -8,7 +10,10 @@ public sealed class VersionComparisonTests(VersionComparisonTests.History histor
 {
     private const string SlowShare = "1 - sum by (job) (rate(seconds_bucket{le=\"1\"}[5m])) / sum by (job) (rate(seconds_count[5m]))";
 
-    private static readonly string[] Rules =
+    private const string Traffic = "sum by (job) (rate(seconds_count[5m]))";
+    private const string Drop = "job:traffic < 0.5 * job:traffic offset 1h";
+
+    private static readonly string[] ShopRules =
     [
         $"record: 'job:slow', expr: '{SlowShare}'",
         "alert: Burn, expr: 'job:slow > 0.1', for: 10m",
@@ -112,11 +117,112 @@ public sealed class VersionComparisonTests(VersionComparisonTests.History histor
         Assert.Equal((alert, AlertLossKind.Undecided), (loss.Alert, loss.Kind));
     }
 
-    private Task<AlertPreview> PreviewAsync(string oldText, string newText) =>
+    [Theory]
+    [InlineData(AlertLossKind.Outage, "errors > 9", "errors", "erors")]
+    [InlineData(AlertLossKind.Outage, "job:traffic > 9", "seconds_count", "seconds_cuont")]
+    [InlineData(AlertLossKind.Outage, "errors > 9", "> 9", "> 9 and on () typo")]
+    [InlineData(AlertLossKind.Outage, "job:trend > 9", "record: 'job:traffic'", "record: other")]
+    [InlineData(AlertLossKind.Outage, "job:traffic > 9", "[5m]", "[30s]")]
+    [InlineData(AlertLossKind.AtRisk, "errors > 0", "errors", "errors{job=\"typo\"}")]
+    [InlineData(AlertLossKind.Undecided, "errors > 9", "errors", "errors{job=\"typo\"}")]
+    [InlineData(AlertLossKind.Undecided, "errors > 9", "errors", "retired")]
+    [InlineData(AlertLossKind.Undecided, "job:traffic > 9", "seconds_count", "retired")]
+    [InlineData(AlertLossKind.Undecided, "errors > 9 or up == 0", "errors", "erors")]
+    [InlineData(AlertLossKind.Undecided, "errors > 9 or rare > 0", "errors", "sum(errors) / up")]
+    [InlineData(AlertLossKind.Undecided, "errors / up > 9 or up == 0", "errors", "sum(errors)")]
+    [InlineData(AlertLossKind.Undecided, "errors / up > 9 or errors > 0", "errors /", "sum(errors) /")]
+    [InlineData(AlertLossKind.Undecided, "(rate(errors[9m]) or vector(0)) > 9", "[9m]", "[30s]")]
+    [InlineData(AlertLossKind.Undecided, "rare > 0", "rare", "raer")]
+    [InlineData(AlertLossKind.Undecided, "up == 0", "== 0", "== 1")]
+    [InlineData(AlertLossKind.Undecided, "up == 0", "== 0'", "== 0', labels: {value: '{{ $value }}'}")]
+    public async Task Broken_edit_is_an_outage_only_if_no_series_can_appear(
+        AlertLossKind expected,
+        string expression,
+        string oldText,
+        string newText
+    )
+    {
+        var loss = Assert.Single((await PreviewAlertAsync(expression, oldText, newText)).Losses);
+
+        Assert.Equal(("A", expected), (loss.Alert, loss.Kind));
+    }
+
+    [Theory]
+    [InlineData("1h", Drop, "job:traffic", "job:load")]
+    [InlineData("1h", Drop, "by (job)", "by (job, path)")]
+    [InlineData("1h", Drop, "[5m]))'", "[5m]))', labels: {source: rule}")]
+    [InlineData("1h", "job:trend < 0.5", "job:traffic", "job:load")]
+    [InlineData("1h", "job:traffic > 0.5 unless job:traffic offset 1h > 0.5", "job:traffic", "job:load")]
+    [InlineData("1h", Drop + " or job:traffic > 9", "by (job)", "by (job, path)")]
+    [InlineData("1h", Traffic + " < 0.5 * job:traffic offset 1h", "job:traffic", "job:load")]
+    [InlineData("2h", "sum_over_time(job:traffic[2h]) > 999", "job:traffic", "job:load")]
+    [InlineData("2h", "job:traffic > 9 * avg_over_time(job:traffic[2h:1m])", "by (job)", "by (job, path)")]
+    public async Task Restarted_recording_rule_puts_an_alert_that_reads_its_history_at_risk(
+        string period,
+        string expression,
+        string oldText,
+        string newText
+    )
+    {
+        var loss = Assert.Single((await PreviewAlertAsync(expression, oldText, newText)).Losses);
+
+        Assert.Equal(("A", AlertLossKind.AtRisk, $"would lack history for {period}"), (loss.Alert, loss.Kind, loss.Harm));
+    }
+
+    [Theory]
+    [InlineData(Drop, "[5m]", "[10m]")]
+    [InlineData(Drop, "(seconds_count", "(seconds_bucket{le=\"5\"}")]
+    [InlineData("sum(job:traffic) < 0.5 * sum(job:traffic offset 1h)", "by (job)", "by (job, path)")]
+    [InlineData("job:traffic < 0.5 * job:traffic offset 10m", "job:traffic", "job:load")]
+    [InlineData("avg_over_time(job:traffic[15m]) > 9", "job:traffic", "job:load")]
+    [InlineData("job:traffic > 9", "job:traffic", "job:load")]
+    public async Task Edited_recording_rule_is_harmless_if_the_alert_keeps_its_history(string expression, string oldText, string newText) =>
+        Assert.Empty((await PreviewAlertAsync(expression, oldText, newText)).Losses);
+
+    [Fact]
+    public async Task Group_limit_that_a_firing_alert_exceeds_is_at_risk()
+    {
+        string[] rules = ["alert: Errors, expr: 'errors > 0'"];
+
+        var preview = await RemotePreview.RunAsync(history.Server.Url, rules, rules, newGroupSetting: "limit: 1");
+
+        Assert.Equal([(AlertLossKind.AtRisk, "would fail")], preview.Losses.Select(loss => (loss.Kind, loss.Harm)));
+    }
+
+    [Fact]
+    public async Task Enforced_namespace_names_a_quiet_alert_that_loses_other_namespaces()
+    {
+        var rules = Rules("alert: Full, expr: 'queue > 9'", "alert: Own, expr: 'queue{namespace=\"team-a\"} > 9'");
+        using var server = new PreviewedPrometheus(Prometheus() + rules, [new ServerAddress(new($"{history.Server.Url}/"), null)])
+        {
+            Limits = new(100, TestWaitLimit.Left, TestWaitLimit.Left)
+            {
+                History = TimeSpan.FromHours(3),
+                End = BackfilledPrometheus.Start.AddMinutes(PreviewCheckout.Minutes),
+            },
+        };
+
+        var preview = await server.PreviewAsync(Prometheus("enforcedNamespaceLabel: namespace") + rules);
+
+        Assert.Equal([("Full", AlertLossKind.AtRisk)], preview.Losses.Select(loss => (loss.Alert, loss.Kind)));
+    }
+
+    private Task<AlertPreview> PreviewAlertAsync(string expression, string oldText, string newText) =>
+        PreviewAsync(
+            oldText,
+            newText,
+            [
+                $"record: 'job:traffic', expr: '{Traffic}'",
+                "record: 'job:trend', expr: 'job:traffic / job:traffic offset 1h'",
+                $"alert: A, expr: '{expression}'",
+            ]
+        );
+
+    private Task<AlertPreview> PreviewAsync(string oldText, string newText, string[]? rules = null) =>
         RemotePreview.RunAsync(
             history.Server.Url,
-            Rules,
-            [.. Rules.Select(rule => rule.Replace(oldText, newText, StringComparison.Ordinal))]
+            rules ?? ShopRules,
+            [.. (rules ?? ShopRules).Select(rule => rule.Replace(oldText, newText, StringComparison.Ordinal))]
         );
 
     public sealed class History : IAsyncLifetime
@@ -148,7 +254,11 @@ public sealed class VersionComparisonTests(VersionComparisonTests.History histor
                 Create("info", _ => 1),
                 Create("info", minute => minute == SlowSince - 30 ? 1 : null, ",copy=\"true\""),
                 Create("job:slow", minute => isSlow && minute > SlowSince ? 1 : 0),
-                Create("seconds_count", minute => 60 * minute),
+                Create("job:traffic", _ => 1),
+                Create("job:trend", _ => 1),
+                Create("retired", minute => minute < SlowSince ? 0 : null),
+                Create("queue", _ => 1, isSlow ? ",namespace=\"team-a\"" : ",namespace=\"team-b\""),
+                Create("seconds_count", minute => 60 * minute, ",path=\"/\""),
                 Create("seconds_bucket", minute => 60 * (isSlow ? Math.Min(minute, SlowSince) : minute), ",le=\"1\""),
                 Create("seconds_bucket", minute => 60 * minute, ",le=\"5\""),
                 Create("seconds_bucket", minute => 60 * minute, ",le=\"+Inf\""),

@@ -89,6 +89,16 @@ internal sealed class DeliveryCheck
         return (routes, losses);
     }
 
+    /// <summary>For a rule without series, only the expression shows which labels its alerts would have.</summary>
+    public AlertLoss? FindRemovedLabel(RulePair pair)
+    {
+        var (before, after) = (pair.PreviousRule!.Labels, pair.Rule!.Labels);
+        return
+            RoutedLabels.Find(name => before.IsUnknown(name) && after.Find(name) == "") is { } label && !Before.Route(before).IsUndelivered
+            ? AlertLoss.MayNotNotify($"the alert loses the label \"{label}\", which the routes read")
+            : null;
+    }
+
     /// <summary>Renders the messages of one alert for each combination of receivers.</summary>
     /// <param name="alerts">Null if only the rule's own labels are known.</param>
     public async Task<List<AlertLoss>> CompareMessagesAsync(RulePair pair, List<AlertInstance>? alerts, CancellationToken cancellationToken)

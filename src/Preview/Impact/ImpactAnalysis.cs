@@ -115,6 +115,8 @@ internal sealed class ImpactAnalysis(
             losses.AddRange(notifyingAlerts.Select(alert => inhibitions.FindLoss(delivery, alert)).OfType<AlertLoss>().Take(1));
         }
 
+        var lacksSeries = trace.Instances.GetValueOrDefault(pair)?.Exists(alert => alert.IsIncomplete) == true;
+        losses.AddRange(lacksSeries && delivery.FindRemovedLabel(pair) is { } removal ? [removal] : []);
         losses.AddRange(await heartbeats.FindLossesAsync(pair, routes, cancellationToken));
         losses.AddRange(await delivery.CompareMessagesAsync(pair, trace.Instances.GetValueOrDefault(pair), cancellationToken));
         var isDecided = losses.Exists(loss => loss.Kind != AlertLossKind.Undecided);

@@ -53,12 +53,10 @@ internal sealed class VersionComparison(RuleChange change, RulePair pair, AlertP
             return new(AlertLossKind.AtRisk, "would start to fire", $"no series match {newEmptySelector}");
         }
 
-        // A selector without series may wait for a rare event, so only the absence of results from existing series is a proof.
-        var changesResults = _editedRecording is not null || ChangesExpression;
-        var mayLackResults = changesResults && after is { Alerts: [], FiringNow: [], EmptySelectors: [] };
+        var mayLackResults = (_editedRecording is not null || ChangesExpression) && after.FiringNow is [];
         AlertLoss?[] losses =
         [
-            mayLackResults ? await FindLossOfAllResultsAsync(cancellationToken) : null,
+            mayLackResults ? await FindLossOfAllResultsAsync(ComputedBefore ?? before, after, cancellationToken) : null,
             FindResolution(before.FiringNow, after.FiringNow),
             RelabelsFiringAlert(before, after) && pair.HasLongPendingPeriod
                 ? AlertLoss.RestartPendingPeriod("its series get other labels, which")
@@ -66,6 +64,12 @@ internal sealed class VersionComparison(RuleChange change, RulePair pair, AlertP
         ];
         return losses.MaxBy(loss => loss?.Kind);
     }
+
+    /// <summary>A rule can have results although one of its parts is broken, or although it never resolves.</summary>
+    public static AlertLoss? FindDoubt(RulePreview rule) =>
+        rule is { Before: { } before, After: { } after } && after.History.Warnings.Except(before.History.Warnings).Any()
+            ? AlertLoss.MayNotFire("the alert preview has a warning")
+            : null;
 
     /// <summary>Prometheus and Alertmanager identify an alert by all its labels, so an alert with other labels is a new one.</summary>
     public bool RelabelsFiringAlert(RuleHistory before, RuleHistory? after)
@@ -110,10 +114,14 @@ internal sealed class VersionComparison(RuleChange change, RulePair pair, AlertP
             _ => AlertLoss.MayNotFire((after.FiringNow is null ? after : before).Failure!.Reason),
         };
 
-    private async Task<AlertLoss?> FindLossOfAllResultsAsync(CancellationToken cancellationToken)
+    private async Task<AlertLoss?> FindLossOfAllResultsAsync(
+        RuleHistory oldHistory,
+        RuleHistory newHistory,
+        CancellationToken cancellationToken
+    )
     {
         var after = await change.Replayer.ProbeWithoutThresholdsAsync(pair.Rule!, change.ComputedAfter, budget, cancellationToken);
-        if (after is { HasResults: true, IsAlwaysExcepted: false })
+        if (after is { IsCurrent: true, IsAlwaysExcepted: false })
         {
             return null;
         }
@@ -125,14 +133,27 @@ internal sealed class VersionComparison(RuleChange change, RulePair pair, AlertP
             budget,
             cancellationToken
         );
-        var cause = $"{DescribeEdit()}, and the alert has no result at any threshold";
+
+        // A selector without series may wait for a rare event, unless the edit names a metric that does not exist.
+        var unknownMetric = newHistory.MissingMetrics.Except(oldHistory.MissingMetrics).FirstOrDefault();
+        var removedInput = newHistory.EmptySelectors is [] ? change.ListRemovedInputs(pair.Rule!).FirstOrDefault() : null;
+        var mayAwaitEvent = (unknownMetric ?? removedInput) is null && (after.MayAwaitEvent || newHistory.EmptySelectors is not []);
+        var emptySelector = unknownMetric ?? newHistory.EmptySelectors.Except(oldHistory.EmptySelectors).FirstOrDefault();
+        var cause = (emptySelector, removedInput) switch
+        {
+            (not null, _) => $"no series match {emptySelector}",
+            (_, not null) => $"no rule records {removedInput}",
+            _ => $"{DescribeEdit()}, and the alert has no result at any threshold",
+        };
         return (before, after) switch
         {
             ({ Failure: { IsCausedByRule: false } failure }, _) => AlertLoss.MayNotFire(failure.Reason),
-            ({ IsAlwaysExcepted: true }, { IsAlwaysExcepted: true }) or ({ HasResults: false }, _) => null,
+            ({ HasResults: false }, _) when removedInput is null => null,
             ({ HasResults: null }, { Failure.IsCausedByRule: true }) => null,
             (_, { Failure: { } failure }) => AlertLoss.MayNotFire(failure.Reason),
-            ({ HasResults: true }, { HasResults: false, MayAwaitEvent: false }) => AlertLoss.CannotFire(cause),
+            ({ IsCurrent: true }, { HasResults: true, IsCurrent: false }) => AlertLoss.MayNotFire($"{cause} now"),
+            (_, { HasResults: true, IsAlwaysExcepted: false }) or ({ IsAlwaysExcepted: true }, { IsAlwaysExcepted: true }) => null,
+            ({ HasResults: not null }, { HasResults: false }) when !mayAwaitEvent => AlertLoss.CannotFire(cause),
             _ => AlertLoss.MayNotFire(cause),
         };
     }

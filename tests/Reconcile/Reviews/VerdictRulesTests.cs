@@ -48,18 +48,6 @@ public sealed class VerdictRulesTests
         Assert.StartsWith(headline, ReviewMessages.DescribeVerdict(review), StringComparison.Ordinal);
     }
 
-    [Theory]
-    [InlineData(true, ReviewVerdict.Safe)]
-    [InlineData(false, ReviewVerdict.PartlyChecked)]
-    public void Preview_warning_rules_out_safe_only_for_an_existing_alert(bool isNew, ReviewVerdict verdict)
-    {
-        var route = new AlertRoute([new("pager", Integrations: "webhook:1")]);
-        var before = isNew ? null : new RuleOutcome(new(), route, route);
-        var rule = new RulePreview(null, "Down", before, new(new() { Warnings = ["no series match upp"] }, route, route)) { Name = "Down" };
-
-        Assert.Equal(verdict, (CreateReview(Change) with { Alerts = AlertPreview.Empty with { Rules = [rule] } }).Verdict);
-    }
-
     [Fact]
     public void Advice_keeps_a_change_safe() =>
         Assert.Equal(ReviewVerdict.Safe, CreateReview(Change with { Warnings = ["set minReadySeconds"] }).Verdict);

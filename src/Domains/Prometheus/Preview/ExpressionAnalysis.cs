@@ -32,7 +32,6 @@ internal sealed class ExpressionAnalysis
     private readonly HashSet<string> _namedLabels = [];
     private readonly HashSet<string> _linkedLabels = [];
     private int _depth;
-    private int _lastFilteredJoinStart = -1;
 
     private ExpressionAnalysis(string expression) => _tokens = new(expression);
 
@@ -49,7 +48,7 @@ internal sealed class ExpressionAnalysis
                 Flow = rootOperand.Flow,
                 IsScalar = rootOperand.IsScalar,
                 LinkedLabels = [.. analysis._linkedLabels],
-                Joins = [.. analysis._inputs.Joins],
+                Conditions = [.. analysis._inputs.Conditions],
                 RateRanges = [.. analysis._inputs.RateRanges.Distinct()],
             };
         }
@@ -113,17 +112,8 @@ internal sealed class ExpressionAnalysis
             return vector with { Flow = SeriesFlows.JoinScalar(vector.Flow, scalar.Flow), IsSelector = false, IsCondition = isFilter };
         }
 
-        var join = new VectorJoin(leftTokens, operation, matching.Tokens, _tokens.SliceFrom(rightTokensStart))
-        {
-            ContainsFilteredJoin = _lastFilteredJoinStart >= leftTokens.Offset,
-        };
-        var rejectsDuplicates = matching.Tokens.Count > 0 && operation is not ("and" or "or" or "unless");
-        if (rejectsDuplicates && VectorJoin.HasThreshold(_tokens.SliceFrom(leftTokens.Offset)))
-        {
-            _lastFilteredJoinStart = leftTokens.Offset;
-        }
-
-        _inputs.AddOperation(join, leftInputsStart, rightInputsStart, areConditions: left.IsCondition && right.IsCondition);
+        IEnumerable<string>[] conditions = left.IsCondition && right.IsCondition ? [leftTokens, _tokens.SliceFrom(rightTokensStart)] : [];
+        _inputs.AddOperation(operation, leftInputsStart, rightInputsStart, conditions);
         var labels = matching.PredictLabels(operation, left.Labels, right.Labels);
         return new(labels, SeriesFlows.Join(operation, matching, left.Flow, right.Flow))
         {
@@ -133,17 +123,15 @@ internal sealed class ExpressionAnalysis
 
     private VectorMatching ReadVectorMatching()
     {
-        var start = _tokens.Position;
         var isOn = _tokens.Keyword == "on";
         var hasMatchClause = _tokens.TryTake("on", "ignoring");
         var matchLabels = hasMatchClause ? ReadLabelNames() : [];
-        var matchTokens = _tokens.SliceFrom(start);
 
         var groupKeyword = _tokens.Keyword;
         var hasGroupClause = _tokens.TryTake("group_left", "group_right");
         var groupLabels = hasGroupClause && _tokens.Next == "(" ? ReadLabelNames() : [];
         _linkedLabels.UnionWith(isOn ? matchLabels : []);
-        return new(matchTokens, isOn, matchLabels, groupKeyword, groupLabels);
+        return new(isOn, matchLabels, groupKeyword, groupLabels);
     }
 
     /// <summary>Reads an operand together with its range, subquery, <c>offset</c> and <c>@</c> modifiers.</summary>

@@ -27,7 +27,8 @@ internal sealed record ExpressionFacts(
     /// <summary>True if the result for one series depends on other series.</summary>
     public bool CombinesSeries => Selectors.Length > 1 || MayFireWithoutData || Functions.Overlaps(ExpressionAnalysis.Aggregations);
 
-    public ImmutableArray<VectorJoin> Joins { get; init; } = [];
+    /// <summary>The conditions that <c>or</c> combines. Each is meant to be able to fire.</summary>
+    public ImmutableArray<string> Conditions { get; init; } = [];
 
     public ImmutableArray<RateRange> RateRanges { get; init; } = [];
 

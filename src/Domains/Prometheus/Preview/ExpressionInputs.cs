@@ -1,16 +1,16 @@
 namespace GitOpsOperator.Domains.Prometheus.Preview;
 
-/// <summary>Collects the selectors, joins and ranges of an expression, and tracks which of them the result needs.</summary>
+/// <summary>Collects the selectors, conditions and ranges of an expression, and tracks which of them the result needs.</summary>
 internal sealed class ExpressionInputs
 {
     public List<Selector> Selectors { get; } = [];
 
-    public List<VectorJoin> Joins { get; } = [];
+    public List<string> Conditions { get; } = [];
 
     public List<RateRange> RateRanges { get; } = [];
 
     /// <summary>The position at which the inputs of the next operand start.</summary>
-    public Position End => new(Selectors.Count, Joins.Count, RateRanges.Count);
+    public Position End => new(Selectors.Count, Conditions.Count, RateRanges.Count);
 
     public void UpdateSelectors(Position start, Func<Selector, Selector> update)
     {
@@ -21,18 +21,18 @@ internal sealed class ExpressionInputs
     }
 
     /// <summary>Adds an operation between the last two operands, which are vectors.</summary>
-    /// <param name="areConditions">True if both operands are comparisons or calls of <c>absent()</c>.</param>
-    public void AddOperation(VectorJoin join, Position leftStart, Position rightStart, bool areConditions)
+    /// <param name="conditions">The tokens of both operands if they are comparisons or calls of <c>absent()</c>, or else none.</param>
+    public void AddOperation(string operation, Position leftStart, Position rightStart, IEnumerable<string>[] conditions)
     {
         var hasConstantSide = leftStart.SelectorIndex == rightStart.SelectorIndex || rightStart.SelectorIndex == Selectors.Count;
-        switch (join.Operation)
+        switch (operation)
         {
             case "unless":
                 UpdateSelectors(rightStart, MakeOptional);
-                RemoveJoinsAndRangesFrom(rightStart);
+                RemoveConditionsAndRangesFrom(rightStart);
                 break;
-            case "or" when areConditions:
-                // Each condition is meant to be able to fire.
+            case "or" when conditions is not []:
+                Conditions.AddRange(conditions.Select(tokens => string.Join(' ', tokens)));
                 break;
             case "or" when hasConstantSide:
                 UpdateSelectors(leftStart, MakeOptional);
@@ -42,21 +42,17 @@ internal sealed class ExpressionInputs
                 break;
             case "and":
                 UpdateSelectors(rightStart, selector => selector.Role == SelectorRole.Watched ? MakeOptional(selector) : selector);
-                Joins.Add(join);
-                break;
-            default:
-                Joins.Add(join);
                 break;
         }
     }
 
     private static Selector MakeOptional(Selector selector) => selector with { Role = SelectorRole.Optional };
 
-    private void RemoveJoinsAndRangesFrom(Position start)
+    private void RemoveConditionsAndRangesFrom(Position start)
     {
-        Joins.RemoveRange(start.JoinIndex, Joins.Count - start.JoinIndex);
+        Conditions.RemoveRange(start.ConditionIndex, Conditions.Count - start.ConditionIndex);
         RateRanges.RemoveRange(start.RateRangeIndex, RateRanges.Count - start.RateRangeIndex);
     }
 
-    internal readonly record struct Position(int SelectorIndex, int JoinIndex, int RateRangeIndex);
+    internal readonly record struct Position(int SelectorIndex, int ConditionIndex, int RateRangeIndex);
 }

@@ -2,11 +2,14 @@ namespace GitOpsOperator.Domains.Prometheus.Preview;
 
 /// <summary>Searches for reasons why a rule cannot fire although its selectors have series. Use one instance for each rule.</summary>
 /// <param name="restrictToTenant">Restricts an expression to the series that the rule may read.</param>
-internal sealed class IneffectiveRuleCheck(HistoryQueries queries, QueryBudget budget, DataGaps gaps, Func<string, string> restrictToTenant)
+internal sealed class IneffectiveRuleCheck(
+    HistoryQueries queries,
+    ThresholdProbe probe,
+    QueryBudget budget,
+    DataGaps gaps,
+    Func<string, string> restrictToTenant
+)
 {
-    /// <summary>For a week, the probes are five minutes apart, which is how long a query finds a sample.</summary>
-    public const int MaxProbes = 2016;
-
     /// <summary>A shorter absence can be a restart of the target.</summary>
     private static readonly TimeSpan MinAbsence = TimeSpan.FromMinutes(10);
 
@@ -16,11 +19,8 @@ internal sealed class IneffectiveRuleCheck(HistoryQueries queries, QueryBudget b
     /// <summary>A series such as <c>requests{code="500"}</c> exists only from the first such event until the target restarts.</summary>
     private static readonly string[] OutcomeLabels = ["code", "status", "reason", "result", "outcome", "error", "exception", "level"];
 
-    private readonly StepGrid _grid = StepGrid.Align(
-        budget.Start,
-        budget.End,
-        TimeSpan.FromMinutes(Math.Ceiling((budget.End - budget.Start).TotalMinutes / MaxProbes))
-    );
+    private readonly StepGrid _grid = StepGrid.Align(budget.Start, budget.End, probe.Step);
+    private readonly Dictionary<Selector, Freshness> _freshnessBySelector = [];
     private readonly List<string> _warnings = [];
     private readonly List<string> _notes = [];
 
@@ -31,7 +31,12 @@ internal sealed class IneffectiveRuleCheck(HistoryQueries queries, QueryBudget b
         Stopped,
     }
 
-    public async Task<RuleDiagnosis> DiagnoseAsync(ExpressionFacts facts, bool hasFired, CancellationToken cancellationToken)
+    public async Task<RuleDiagnosis> DiagnoseAsync(
+        string expression,
+        ExpressionFacts facts,
+        bool hasFired,
+        CancellationToken cancellationToken
+    )
     {
         try
         {
@@ -39,7 +44,11 @@ internal sealed class IneffectiveRuleCheck(HistoryQueries queries, QueryBudget b
             if (!hasFired)
             {
                 await CheckRangesAsync(facts, cancellationToken);
-                await CheckJoinsAsync(facts, cancellationToken);
+            }
+
+            if (_warnings.Count == 0 && facts.Selectors.All(selector => !selector.IsRequired || HasSeriesOrFallback(selector)))
+            {
+                await CheckResultsAsync(hasFired ? facts.Conditions : [expression, .. facts.Conditions], cancellationToken);
             }
 
             return new(_warnings, _notes);
@@ -56,7 +65,6 @@ internal sealed class IneffectiveRuleCheck(HistoryQueries queries, QueryBudget b
 
     private async Task CheckSelectorsAsync(ExpressionFacts facts, bool hasFired, CancellationToken cancellationToken)
     {
-        var freshnessBySelector = new Dictionary<Selector, Freshness>();
         var requiredSelectors = facts.Selectors.Where(selector =>
             selector.IsRequired && !SelectorCheck.AlertMetrics.Contains(selector.Metric)
         );
@@ -66,21 +74,21 @@ internal sealed class IneffectiveRuleCheck(HistoryQueries queries, QueryBudget b
             var metricCount = await queries.CountMetricsAsync(restrictToTenant(selector.Text), selector.Offset, cancellationToken);
             if (metricCount > 0)
             {
-                freshnessBySelector[selector] = await FindFreshnessAsync(selector, hasFired, cancellationToken);
+                _freshnessBySelector[selector] = await FindFreshnessAsync(selector, hasFired, cancellationToken);
             }
         }
 
-        ReportStaleSelectors(freshnessBySelector, hasFired);
+        ReportStaleSelectors(hasFired);
     }
 
-    private void ReportStaleSelectors(Dictionary<Selector, Freshness> freshnessBySelector, bool hasFired)
+    private void ReportStaleSelectors(bool hasFired)
     {
-        var currentSelectors = freshnessBySelector.Keys.Where(selector => freshnessBySelector[selector] == Freshness.Current).ToList();
-        var staleSelectors = freshnessBySelector.Keys.Except(currentSelectors);
+        var currentSelectors = _freshnessBySelector.Keys.Where(selector => _freshnessBySelector[selector] == Freshness.Current).ToList();
+        var staleSelectors = _freshnessBySelector.Keys.Except(currentSelectors);
         var staleSelectorsWithoutFallback = staleSelectors.Where(selector => !currentSelectors.Exists(selector.IsFallbackFor));
         foreach (var selector in staleSelectorsWithoutFallback)
         {
-            if (freshnessBySelector[selector] == Freshness.Stopped)
+            if (_freshnessBySelector[selector] == Freshness.Stopped)
             {
                 _warnings.Add($"{selector.Text} no longer has samples. Check that the metric is still scraped, and was not renamed");
             }
@@ -153,42 +161,41 @@ internal sealed class IneffectiveRuleCheck(HistoryQueries queries, QueryBudget b
         }
     }
 
-    private async Task CheckJoinsAsync(ExpressionFacts facts, CancellationToken cancellationToken)
+    private bool HasSeriesOrFallback(Selector selector) =>
+        _freshnessBySelector.Keys.Any(other => other == selector || other.IsFallbackFor(selector));
+
+    private async Task CheckResultsAsync(IEnumerable<string> conditions, CancellationToken cancellationToken)
     {
-        foreach (var join in facts.Joins.Where(join => join.IsCheckable))
+        foreach (var condition in conditions.Where(ShouldHaveResults))
         {
-            var hasMatchByStep = await queries.FindPresenceAsync(restrictToTenant(join.MatchQuery), _grid, cancellationToken);
-            if (!hasMatchByStep.Contains(true))
+            try
             {
-                await ReportUnmatchedJoinAsync(join, cancellationToken);
+                if (await probe.RunAsync(condition, restrictToTenant, cancellationToken) is { HasResults: false })
+                {
+                    _warnings.Add(
+                        "a condition has no result at any threshold, although its selectors have series. "
+                            + "Compare the labels in its joins and aggregations"
+                    );
+                    return;
+                }
+            }
+            catch (QueryException error) when (error.Failure.IsCausedByRule)
+            {
+                // A join can need its thresholds, because they remove duplicates. Duplicates show that its labels match.
             }
         }
     }
 
-    private async Task ReportUnmatchedJoinAsync(VectorJoin join, CancellationToken cancellationToken)
+    /// <summary>A join with a series that exists only at times may be meant as a filter, for which no match is normal.</summary>
+    private bool ShouldHaveResults(string condition)
     {
-        var leftPresence = await QueryPresenceOutsideGapsAsync(VectorJoin.RemoveThresholds(join.Left), cancellationToken);
-        var rightPresence = await QueryPresenceOutsideGapsAsync(VectorJoin.RemoveThresholds(join.Right), cancellationToken);
-        var hasBothSinceFirstOverlap = leftPresence
-            .Zip(rightPresence, (hasLeft, hasRight) => hasLeft && hasRight)
-            .SkipWhile(hasBoth => !hasBoth)
-            .ToList();
-        if (hasBothSinceFirstOverlap.Count == 0)
+        if (ExpressionAnalysis.Analyze(condition) is not { } facts || facts.Functions.Overlaps(["absent", "absent_over_time"]))
         {
-            return;
+            return false;
         }
 
-        var operation = $"{join.Operation} {string.Concat(join.Matching.AsEnumerable())}".TrimEnd();
-        var finding = $"the two sides of \"{operation}\" never have matching labels";
-        var isOccasional = hasBothSinceFirstOverlap.Count(hasBoth => hasBoth) * 2 < hasBothSinceFirstOverlap.Count;
-        if (join.MayBeFilter && isOccasional)
-        {
-            _notes.Add($"{finding}, but they only occasionally have series at the same time");
-        }
-        else
-        {
-            _warnings.Add($"{finding}, so the join has no result. Compare their labels, and set on() or ignoring()");
-        }
+        var mayBeFilter = facts.Functions.Contains("and") || !facts.LinkedLabels.IsEmpty;
+        return mayBeFilter ? !_freshnessBySelector.ContainsValue(Freshness.Intermittent) : facts.CombinesSeries;
     }
 
     /// <summary>Returns whether the expression has a result, for each step at which the server has data.</summary>

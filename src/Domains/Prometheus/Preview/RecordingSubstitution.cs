@@ -53,10 +53,14 @@ internal sealed partial class RecordingSubstitution(AlertRuleSet ruleSet, Func<A
 
     private void Replace(List<string> tokens, Selector selector, AlertRule reader, int depth)
     {
+        // A query offset backdates the recorded samples, so that they can be older than the selector reaches.
+        var reach = selector.Offset + (selector.Window > TimeSpan.Zero ? selector.Window : selector.MaxInterval);
+
         // Environments record the same series, and "or" keeps the first of them.
         var recordings = ruleSet
             .Recordings.Where(selector.MayRead)
             .Where(recording => (recording.Rule.Environment ?? reader.Environment) == (reader.Environment ?? recording.Rule.Environment))
+            .Where(recording => recording.Rule.Evaluation.QueryOffset - reader.Evaluation.QueryOffset < reach)
             .OrderByDescending(ruleSet.EditedRecordings.Contains)
             .ToList();
         var union = string.Join(" or ", recordings.Select(recording => Render(recording, selector, depth)).DefaultIfEmpty(EmptyVector));

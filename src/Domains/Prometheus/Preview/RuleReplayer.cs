@@ -14,6 +14,7 @@ internal sealed class RuleReplayer(IQueryTransport transport, Func<AlertRule, st
 
     private readonly Dictionary<DateTimeOffset, DataGaps> _gapsByStart = [];
     private HistoryQueries? _queries;
+    private ThresholdProbe? _probe;
 
     /// <summary>Both versions of a rule often have the same expression.</summary>
     private QueryResult? _lastResult;
@@ -48,25 +49,11 @@ internal sealed class RuleReplayer(IQueryTransport transport, Func<AlertRule, st
         CancellationToken cancellationToken
     )
     {
-        var step = TimeSpan.FromMinutes(Math.Ceiling((budget.End - budget.Start).TotalMinutes / IneffectiveRuleCheck.MaxProbes));
-        var stepCount = (int)((budget.End - budget.Start) / step) + 1;
-        var grid = new StepGrid(budget.End - (step * (stepCount - 1)), step, stepCount);
-        var queries = _queries ??= new(transport, budget);
-        async Task<bool> HasResultsAsync(string expression) =>
-            await queries.EvaluateRuleAsync($"count({restrictToTenant(rule, expression)})", grid, new(0, grid.Count), cancellationToken)
-                is not [];
-
         try
         {
-            var tokens = ExpressionTokens.Split(new RecordingSubstitution(ruleSet, restrictToTenant).Apply(rule)).ToList();
-            var withoutExceptions = VectorJoin.RemoveThresholds(VectorJoin.RemoveExceptions(tokens));
-            var withExceptions = VectorJoin.RemoveThresholdsOutsideExceptions(tokens);
-            var hasResults = await HasResultsAsync(withoutExceptions);
-            return new(hasResults)
-            {
-                IsAlwaysExcepted = hasResults && withExceptions != withoutExceptions && !await HasResultsAsync(withExceptions),
-                MayAwaitEvent = VectorJoin.MayAwaitEvent(VectorJoin.RemoveExceptions(ExpressionTokens.Split(rule.Expression))),
-            };
+            var expression = new RecordingSubstitution(ruleSet, restrictToTenant).Apply(rule);
+            var result = await GetProbe(budget).RunAsync(expression, query => restrictToTenant(rule, query), cancellationToken);
+            return result with { MayAwaitEvent = ThresholdProbe.MayAwaitEvent(rule.Expression) };
         }
         catch (QueryException error)
         {
@@ -82,9 +69,11 @@ internal sealed class RuleReplayer(IQueryTransport transport, Func<AlertRule, st
         }
 
         var gaps = await QueryOrReuseGapsAsync(_queries, budget.Start - DefaultGapSearchMargin, budget.End, cancellationToken);
-        var check = new IneffectiveRuleCheck(_queries, budget, gaps, expression => restrictToTenant(rule, expression));
-        return await check.DiagnoseAsync(facts, hasFired, cancellationToken);
+        var check = new IneffectiveRuleCheck(_queries, GetProbe(budget), budget, gaps, expression => restrictToTenant(rule, expression));
+        return await check.DiagnoseAsync(rule.Expression, facts, hasFired, cancellationToken);
     }
+
+    private ThresholdProbe GetProbe(QueryBudget budget) => _probe ??= new(_queries ??= new(transport, budget), budget);
 
     private static RuleHistory DescribeFailure(ReplayFailure failure) =>
         new() { Failure = failure, Warnings = failure.IsCausedByRule ? ["the server cannot evaluate the rule"] : [] };

@@ -1,15 +1,8 @@
 namespace GitOpsOperator.Domains.Prometheus.Preview;
 
 /// <summary>The clauses that decide which series a binary operation pairs, and which labels its result has.</summary>
-/// <param name="Tokens">The <c>on</c> or <c>ignoring</c> clause.</param>
-/// <param name="GroupKeyword">The token after that clause, which may be <c>group_left</c> or <c>group_right</c>.</param>
-internal sealed record VectorMatching(
-    ArraySegment<string> Tokens,
-    bool IsOn,
-    List<string> MatchLabels,
-    string GroupKeyword,
-    List<string> GroupLabels
-)
+/// <param name="GroupKeyword">The token after <c>on</c> or <c>ignoring</c>, which may be <c>group_left</c> or <c>group_right</c>.</param>
+internal sealed record VectorMatching(bool IsOn, List<string> MatchLabels, string GroupKeyword, List<string> GroupLabels)
 {
     /// <summary>Returns the labels on which two series must agree.</summary>
     public AlertLabels SelectMatchLabels(AlertLabels labels) => IsOn ? labels.KeepOnly(MatchLabels) : labels.Without(MatchLabels);

@@ -113,7 +113,7 @@ internal sealed class AlertTracer(
                 await (upgrade?.ReadTargetsAsync(change, server, cancellationToken) ?? Task.CompletedTask);
                 var tracing = new SeriesTracing(request, server, impact, rules, restrictToTenant)
                 {
-                    AddsTargets = AddsTargets,
+                    ChangesSeries = AddsTargets || impact.Targets.Count > 0 || PendingUpgrade is not null,
                     CanListTargets = change is not null,
                     Upgrade = upgrade,
                 };

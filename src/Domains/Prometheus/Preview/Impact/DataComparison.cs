@@ -1,4 +1,5 @@
 using GitOpsOperator.Preview.Impact;
+using GitOpsOperator.Specs.Values;
 
 namespace GitOpsOperator.Domains.Prometheus.Preview.Impact;
 
@@ -23,8 +24,8 @@ internal sealed class DataComparison
     /// <summary>True if the rule has no series today.</summary>
     public bool IsDormant => _resultsBefore.Count == 0;
 
-    /// <param name="isMistake">Returns true if an edited selector that matches no series proves a loss.</param>
-    public AlertLoss? FindLoss(Func<Selector, bool> isMistake)
+    /// <param name="changesSeries">True if the server's series change too. Otherwise, the replay judges an edit of the rules.</param>
+    public AlertLoss? FindLoss(bool changesSeries)
     {
         var (inputsBefore, inputsAfter) = (Series.ListStored(_resultsBefore), Series.ListStored(_resultsAfter));
         var lostInputs = inputsBefore.Except(inputsAfter).ToList();
@@ -34,10 +35,15 @@ internal sealed class DataComparison
             causes.Add(new(Certainty.Certain, "enforcedNamespaceLabel restricts the rule to its own namespace"));
         }
 
+        var isBeyondReplay = lostInputs.Exists(series => changesSeries || series.IsAssumed);
+        if (causes.Count == 0 && isBeyondReplay && (inputsAfter.Count == 0 || ListNewSelectors().Any(LacksSeries)))
+        {
+            causes.Add(new(Certainty.Possible, "the edited rules may not match the series that the server will have"));
+        }
+
         if (inputsBefore.Count > 0 && inputsAfter.Count == 0)
         {
-            var hasRealSeries = inputsBefore.Any(series => !series.IsAssumed);
-            return DescribeTotalLoss(causes.Count > 0 ? causes : [FindBrokenEdit(selector => hasRealSeries && isMistake(selector))]);
+            return causes.Count > 0 ? DescribeTotalLoss(causes) : null;
         }
 
         // Narrowing an expression is a decision, and the replay shows whether it resolves a firing alert.
@@ -54,6 +60,38 @@ internal sealed class DataComparison
             : FindNewFiring(inputsAfter) ?? (worstCause?.Certainty == Certainty.Possible ? AlertLoss.MayNotFire(worstCause.Text) : null);
     }
 
+    /// <summary>A series with a new name or new labels has no past, whereas the replay computes one from the rule's inputs.</summary>
+    /// <param name="atMerge">Evaluates the new rules on the past that the old configuration has stored.</param>
+    public AlertLoss? FindMissingHistory(SeriesEvaluator atMerge)
+    {
+        List<string> ListKeys(SeriesEvaluator evaluator, Selector selector) =>
+            evaluator.Select(selector, _ignoresJoinLabels).ConvertAll(series => series.Labels.ToKey());
+
+        var affectedSelectors =
+            from selector in ListNewSelectors().Where(atMerge.ReadsPast)
+            let pastKeys = ListKeys(atMerge, selector)
+            let newKeys = ListKeys(_after, selector)
+            let hasNoPast = pastKeys is [] && selector.FallbackGroup is null
+            where newKeys.Except(pastKeys).Any()
+            where
+                hasNoPast
+                || (pastKeys.Except(newKeys).Any() && atMerge.Evaluate(_pair.Rule!, _ignoresJoinLabels).Count < _resultsAfter.Count)
+            select selector;
+        return affectedSelectors.MaxBy(selector => selector.Offset + selector.Window) is { } longest
+            ? new(
+                AlertLossKind.AtRisk,
+                $"would lack history for {Duration.Format(longest.Offset + longest.Window)}",
+                $"the series of {longest.Metric ?? longest.Text} get a new name or new labels"
+            )
+            : null;
+    }
+
+    private IEnumerable<Selector> ListNewSelectors() =>
+        _rules.AddInputs([_pair.Rule!], isAfterChange: true).SelectMany(rule => _rules.Analyze(rule)!.Selectors);
+
+    private bool LacksSeries(Selector selector) =>
+        selector is { IsRequired: true, FallbackGroup: null } && _after.Select(selector, _ignoresJoinLabels).Count == 0;
+
     private LossCause? FindNewAmbiguity()
     {
         static List<Series> ListAmbiguous(List<Series> results) => [.. Series.ListWithInputs(results).Where(series => series.IsAmbiguous)];
@@ -68,9 +106,9 @@ internal sealed class DataComparison
             return new(Certainty.Certain, $"{copyCause}, so a join fails on duplicate series");
         }
 
-        return RuleGraph.ChangesInputs(_pair)
-            ? null
-            : new(Certainty.Possible, "a join finds several partners for one series, which can fail the rule");
+        return Series.ListStored(ambiguous).Any(series => series.Cause is not null || series.IsAssumed)
+            ? new(Certainty.Possible, "a join finds several partners for one series, which can fail the rule")
+            : null;
     }
 
     /// <summary>Pairs the results that share a stored series. If no result does, the expression reads other metrics now.</summary>
@@ -119,27 +157,6 @@ internal sealed class DataComparison
         return causes.Find(cause => cause.Certainty >= Certainty.Partial) is { } partialCause
             ? new(AlertLossKind.AtRisk, "may no longer fire", partialCause.Text)
             : AlertLoss.MayNotFire(causes.First(cause => cause.Certainty == Certainty.Possible).Text);
-    }
-
-    /// <summary>The innermost selector without series is the cause, and recording rules follow the rules that read them.</summary>
-    private LossCause FindBrokenEdit(Func<Selector, bool> isMistake)
-    {
-        var emptySelector = _rules
-            .AddInputs([_pair.Rule!], isAfterChange: true)
-            .SelectMany(rule => _rules.Analyze(rule)!.Selectors)
-            .LastOrDefault(selector => selector.IsRequired && _after.Select(selector, _ignoresJoinLabels).Count == 0);
-        return emptySelector switch
-        {
-            null => new(Certainty.Certain, "the two sides of a join no longer have matching labels"),
-            { Metric: { } metric } when _rules.IsComputed(metric) && !_rules.RecordingsAfter.Contains(metric) => new(
-                Certainty.Certain,
-                $"no rule records {metric}"
-            ),
-            _ => new(
-                _rules.IsComputed(emptySelector.Metric) || isMistake(emptySelector) ? Certainty.Certain : Certainty.Possible,
-                $"no series match {emptySelector.Text}"
-            ),
-        };
     }
 
     /// <summary>An alert starts to fire if <c>up</c> becomes 0, or if the argument of <c>absent()</c> loses its last series.</summary>

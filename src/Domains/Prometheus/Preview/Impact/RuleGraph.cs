@@ -30,9 +30,6 @@ internal sealed class RuleGraph
 
     public ILookup<string, RecordingRule> RecordingsAfter { get; }
 
-    /// <summary>Returns true if more than the numbers in the expression change. A new threshold keeps the rule's data.</summary>
-    public static bool ChangesInputs(RulePair pair) => pair.IsChanged && GetShape(pair.PreviousRule!) != GetShape(pair.Rule!);
-
     /// <summary>Returns true if a rule may have a join, which fails if a series has a copy.</summary>
     public static bool HasJoins(AlertRuleSet ruleSet) =>
         ruleSet
@@ -78,7 +75,9 @@ internal sealed class RuleGraph
                 selector.Matchers.All(matcher => matcher.Label != Selector.NameLabel || matcher.Matches(metric) != false)
             );
 
-    public bool IsEdited(string metric)
+    private static bool ChangesInputs(RulePair pair) => pair.IsChanged && GetShape(pair.PreviousRule!) != GetShape(pair.Rule!);
+
+    private bool IsEdited(string metric)
     {
         static IEnumerable<string> Describe(IEnumerable<RecordingRule> recordings) =>
             recordings.Select(recording =>
@@ -99,6 +98,7 @@ internal sealed class RuleGraph
             )
         ?? (_affectedMetrics.Count > 0 || _mayAffect(new Selector("", Metric: null, [])));
 
+    /// <summary>Numbers do not affect labels, so a new threshold needs no series, and is not to blame for shards or an upgrade.</summary>
     private static string GetShape(AlertRule rule) =>
         string.Join(
             ' ',

@@ -6,6 +6,9 @@ namespace GitOpsOperator.Domains.Prometheus.Preview.Impact;
 /// <param name="groupLabels">The labels by which the stored series were grouped, or null if they have all labels.</param>
 internal sealed class SeriesEvaluator(List<StoredSeries> storedSeries, HashSet<string>? groupLabels, RuleGraph rules, bool isAfterChange)
 {
+    /// <summary>An alert may lack its history for as long as a notification may be late.</summary>
+    private static readonly TimeSpan MaxWarmUp = TimeSpan.FromMinutes(15);
+
     private readonly ILookup<string?, StoredSeries> _seriesByMetric = storedSeries
         .Where(series => isAfterChange ? series.NewLabels is not null : series.CopyCause is null)
         .ToLookup(series => (isAfterChange ? series.NewLabels! : series.Labels).Find(Selector.NameLabel));
@@ -19,6 +22,13 @@ internal sealed class SeriesEvaluator(List<StoredSeries> storedSeries, HashSet<s
     /// <summary>The text and the interval of each new selector that needs more samples than the former ones.</summary>
     public HashSet<(string, TimeSpan)> NewSelectors { get; init; } = [];
 
+    /// <summary>Supplies the selectors that read the past, to evaluate the moment of the change. Null to evaluate a later time.</summary>
+    public SeriesEvaluator? Past { get; init; }
+
+    /// <summary>A range over scraped series does not count, because every new pod also starts its series anew.</summary>
+    public bool ReadsPast(Selector selector) =>
+        selector.Offset + (rules.IsComputed(selector.Metric) ? selector.Window : TimeSpan.Zero) > MaxWarmUp;
+
     public static SampleRate GetRate(RecordingRule recording) =>
         new(recording.Rule.Evaluation.Interval, $"the recording rule {recording.Metric}");
 
@@ -31,6 +41,11 @@ internal sealed class SeriesEvaluator(List<StoredSeries> storedSeries, HashSet<s
 
     public List<Series> Select(Selector selector, bool ignoresJoinLabels)
     {
+        if (Past is not null && ReadsPast(selector))
+        {
+            return Past.Select(selector, ignoresJoinLabels);
+        }
+
         var key = (selector.Text, selector.MaxInterval, ignoresJoinLabels);
         return _selectedSeries.GetValueOrDefault(key) ?? (_selectedSeries[key] = [.. ListMatches(selector, ignoresJoinLabels)]);
     }

@@ -58,7 +58,7 @@ internal static class SeriesFlows
 {
     public static readonly SeriesFlow Constant = _ => [new(AlertLabels.None, inputs: [])];
 
-    private static readonly VectorMatching MatchAll = new(Tokens: default, IsOn: true, [], "group_left", []);
+    private static readonly VectorMatching MatchAll = new(IsOn: true, [], "group_left", []);
 
     public static SeriesFlow Group(SeriesFlow flow, Func<AlertLabels, AlertLabels> getGroup) =>
         input =>

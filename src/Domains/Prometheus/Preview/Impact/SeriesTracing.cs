@@ -11,8 +11,8 @@ internal sealed class SeriesTracing(
     Func<AlertRule, string, string> restrictToTenant
 )
 {
-    /// <inheritdoc cref="IAlertTracer.AddsTargets"/>
-    public required bool AddsTargets { get; init; }
+    /// <summary>True if the server's series can differ from the stored ones after the change.</summary>
+    public required bool ChangesSeries { get; init; }
 
     /// <summary>False for a server that may not scrape targets itself, such as Thanos Query.</summary>
     public required bool CanListTargets { get; init; }
@@ -35,7 +35,6 @@ internal sealed class SeriesTracing(
             .ExceptBy(selectorsBefore.Select(item => Identify(item.Selector)), Identify)
             .ToList();
         var targets = await ReadTargetsAndFiringAlertsAsync(needsIntervals: newSelectors.Count > 0, result, cancellationToken);
-        var knownMetrics = newSelectors.Count > 0 ? await server.ListMetricsAsync([], cancellationToken) : [];
         var firedAlerts = request.RoutedRules.Count > 0 ? await server.ListFiredAlertsAsync(cancellationToken) : [];
 
         bool NeedsMoreSamples(Selector selector) =>
@@ -49,23 +48,21 @@ internal sealed class SeriesTracing(
         {
             NewSelectors = [.. newSelectors.Where(NeedsMoreSamples).Select(Identify)],
         };
+        var atMerge = new SeriesEvaluator(series, groupLabels, rules, isAfterChange: true) { Past = before };
         var firedAlertsByName = firedAlerts.ToLookup(alert => alert.Find("alertname"));
         AlertLoss? Trace(RulePair pair)
         {
-            var isFiring = result.Firing.Exists(pair.PreviousRule!.MayHaveFired);
             try
             {
                 var comparison = new DataComparison(pair, rules, before, after);
                 result.Instances[pair] = ListInstances(pair, comparison, firedAlertsByName[pair.PreviousRule!.Name]);
-                return comparison.FindLoss(isMistake: selector => !AddsTargets && (isFiring || IsUnknownMetric(selector.Metric)));
+                return new[] { comparison.FindLoss(ChangesSeries), comparison.FindMissingHistory(atMerge) }.MaxBy(loss => loss?.Kind);
             }
             catch (RelabelingException error)
             {
                 return AlertLoss.MayNotFire(error.Message);
             }
         }
-
-        bool IsUnknownMetric(string? metric) => metric is not null && !knownMetrics.Contains(metric);
 
         foreach (var pair in alerts)
         {
@@ -95,14 +92,15 @@ internal sealed class SeriesTracing(
         var computedSelectors = selectors
             .Select(item => item.Selector)
             .Where(selector => selector.Metric is null || rules.IsComputed(selector.Metric));
-        var isAnyRuleEdited =
-            alerts.Exists(RuleGraph.ChangesInputs) || computedSelectors.Any(selector => rules.IsEdited(selector.Metric ?? ""));
+        var isAnyRuleEdited = alerts.Exists(pair => pair.ChangesEvaluation) || request.Change.ChangedMetrics.Count > 0;
         return
         [
             .. request.RoutedLabels,
             .. templates.SelectMany(LabelTemplate.ListLabels),
             .. selectors.SelectMany(item =>
-                isAnyRuleEdited ? rules.Analyze(item.Rule)!.NamedLabels : rules.Analyze(item.Rule)!.LinkedLabels
+                isAnyRuleEdited
+                    ? rules.Analyze(item.Rule)!.NamedLabels.Union(item.Rule.LabelTemplates.Keys)
+                    : rules.Analyze(item.Rule)!.LinkedLabels
             ),
             .. computedSelectors.SelectMany(selector => selector.Matchers).Select(matcher => matcher.Label),
             .. impact.Targets.SelectMany(target => target.Target.Labels.KnownValues.Keys),
