@@ -29,7 +29,11 @@ public sealed record DeploymentEnvironment(string Name)
             return state;
         }
 
-        var states = files.GroupBy(file => Of(file.Rendering?.Origin, file.Path)).Select(group => reader.Read([.. group])).ToList();
+        // Each read would otherwise evict the files of the other environments from the reader's cache.
+        var states = files
+            .GroupBy(file => Of(file.Rendering?.Origin, file.Path))
+            .Select(group => reader.ReadWithoutCaching([.. group], refusedPaths: [], skippedPaths: [], meter: null))
+            .ToList();
         return new([.. states.SelectMany(item => item.Manifests)], [.. states.SelectMany(item => item.Findings).Distinct()])
         {
             Resources = [.. states.SelectMany(item => item.Resources)],

@@ -53,7 +53,22 @@ public sealed class YamlMapping(SourceLocation location) : YamlNode(location)
     /// <summary>The keys that occur more than once. Their intended values are unknown.</summary>
     public HashSet<string> DuplicateKeys { get; } = new(StringComparer.Ordinal);
 
-    public YamlNode? this[string key] => Entries.Find(entry => entry.Key.Text == key)?.Value;
+    public YamlNode? this[string key]
+    {
+        get
+        {
+            // A lambda would allocate on each of the millions of lookups in a large repository.
+            foreach (var entry in Entries)
+            {
+                if (entry.Key.Text == key)
+                {
+                    return entry.Value;
+                }
+            }
+
+            return null;
+        }
+    }
 
     /// <summary>Replaces the value with its YAML 1.2 form, so that validators that read the tree later see the same value.</summary>
     public void ConvertFromYaml11(string key, ScalarType type)

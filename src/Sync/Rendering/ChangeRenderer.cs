@@ -50,8 +50,11 @@ public sealed partial class ChangeRenderer(
     {
         static ImmutableArray<Finding> ListErrors(Rendering rendering) => (rendering.Output as RevisionFiles.Read)?.Failures ?? [];
 
-        var before = Read(trees.Before, "the base commit", trees, oldErrors);
-        var after = Read(trees.After, "the checkout", trees, oldErrors);
+        var oldOutput = Task.Run(() => Render(trees.Before, "the base commit", trees, oldErrors));
+        var newOutput = Task.Run(() => Render(trees.After, "the checkout", trees, oldErrors));
+        var outputs = Task.WhenAll(oldOutput, newOutput).GetAwaiter().GetResult();
+        var before = AddTexts(outputs[0], trees.Before, trees, oldErrors);
+        var after = AddTexts(outputs[1], trees.After, trees, oldErrors);
         var brokenBuilds = ListErrors(after)
             .Intersect(ListErrors(before))
             .Where(error => Kustomization.FileNames.Contains(TreePath.GetName(error.Location.Path)))
@@ -73,19 +76,26 @@ public sealed partial class ChangeRenderer(
         };
     }
 
-    private Rendering Read(SourceEntry rootEntry, string name, OpenTrees trees, ImmutableArray<Finding> oldErrors)
+    /// <summary>Must not read the other revision, which another thread is rendering.</summary>
+    private RevisionFiles Render(SourceEntry rootEntry, string name, OpenTrees trees, ImmutableArray<Finding> oldErrors)
     {
-        var changedPaths = trees.ChangedPaths;
         using var repository = new Repository(trees.GitFolder);
         var rootWithoutCharts = new FilteredEntry(rootEntry, isHidden: entryPath =>
             IsChartTemplates(rootEntry, entryPath) || oldErrors.Any(error => error.Location.Path == entryPath)
         );
-        var renderResult = renderer.Render(CreateTree(rootWithoutCharts), repository, new(name, path, mode, identity));
-        if (renderResult is RevisionFiles.Read read)
-        {
-            renderResult = read with { Failures = [.. read.Failures.Select(error => RestoreCause(error, oldErrors))] };
-        }
+        var request = new RenderRequest(name, path, mode, identity) { SharedOutputs = trees.SharedOutputs };
+        var output = renderer.Render(CreateTree(rootWithoutCharts), repository, request);
+        return output is RevisionFiles.Read read
+            ? read with
+            {
+                Failures = [.. read.Failures.Select(error => RestoreCause(error, oldErrors))],
+            }
+            : output;
+    }
 
+    private Rendering AddTexts(RevisionFiles renderResult, SourceEntry rootEntry, OpenTrees trees, ImmutableArray<Finding> oldErrors)
+    {
+        var changedPaths = trees.ChangedPaths;
         var renderedFiles = renderResult as RevisionFiles.Read;
         var warnings = (renderedFiles?.Sources.Skipped ?? []).Select(source => source.Warning).ToLookup(ReadsOtherRepository);
         ImmutableArray<Finding> skippedSources =
@@ -97,7 +107,7 @@ public sealed partial class ChangeRenderer(
         var hasUnknownInputs = renderResult is RevisionFiles.BuildFailed || !skippedSources.IsEmpty;
 
         var tree = CreateTree(rootEntry);
-        using var ignoreRules = new IgnoreRules(tree, repository.Info.Path, IgnoreFiles.FileName);
+        using var ignoreRules = new IgnoreRules(tree, trees.GitFolder, IgnoreFiles.FileName);
         var inputTexts = new CheckoutTexts(tree, ignoreRules, changedPaths).Read([path, .. renderedFiles?.Inputs ?? []]);
         var prefixes = inputTexts.SelectMany(file => ListReferences(file.Key, file.Value ?? "")).ToHashSet();
         var possibleInputPaths = changedPaths.Where(changed => hasUnknownInputs || TreePath.ListFromRoot(changed).Any(prefixes.Contains));

@@ -10,9 +10,14 @@ namespace GitOpsOperator.Sync.Rendering;
 public sealed class CheckoutPair(string root, string baseRef, string scratchFolder) : RevisionPair, IDisposable
 {
     private Repository? _checkout;
+    private Repository? _history;
     private OpenTrees? _trees;
 
-    public void Dispose() => _checkout?.Dispose();
+    public void Dispose()
+    {
+        _checkout?.Dispose();
+        _history?.Dispose();
+    }
 
     internal override T Open<T>(Func<OpenTrees, T> read)
     {
@@ -31,7 +36,14 @@ public sealed class CheckoutPair(string root, string baseRef, string scratchFold
     {
         var baseTree = FindMergeBase(checkout, baseRef).Tree;
         var gitFolder = Repository.Init(Path.Combine(scratchFolder, "empty.git"), isBare: true);
-        return new(new GitRoot(checkout, baseTree), OpenWorkingCopy(checkout), ListChangedPaths(checkout, baseTree), gitFolder);
+
+        // The revisions are rendered in parallel, and a handle of libgit2 is not thread-safe.
+        _history = new(root);
+        var before = new GitRoot(_history, _history.Lookup<Tree>(baseTree.Id));
+        return new(before, OpenWorkingCopy(checkout), ListChangedPaths(checkout, baseTree), gitFolder)
+        {
+            SharedOutputs = new(scratchFolder),
+        };
     }
 
     private static Commit FindMergeBase(Repository checkout, string baseRef)

@@ -55,7 +55,7 @@ public sealed class ManifestRenderer(ImmutableArray<ManifestKind> kinds, TimePro
     private RevisionFiles RenderWithKustomize(SourceTree tree, FolderScanner scanner, RenderRequest request)
     {
         var budget = new BuildBudget(tree.Limits, request.Share, request.IsPullRequest);
-        var builder = new KustomizeBuilder(tree, Program, _cache, budget, time);
+        var builder = new KustomizeBuilder(tree, Program, _cache, budget, time) { SharedOutputs = request.SharedOutputs };
         try
         {
             var sourceRenderer = new SourceRenderer(tree, scanner, new BuildRelevance(tree), builder);
@@ -96,4 +96,6 @@ internal sealed record RenderRequest(string Name, string Path, RenderMode Mode, 
 
     /// <summary>True if a missing Git object means that the local mirror of the repository is corrupt.</summary>
     public bool MissingIsCorrupt { get; init; }
+
+    public SharedOutputs? SharedOutputs { get; init; }
 }

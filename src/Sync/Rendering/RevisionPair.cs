@@ -1,4 +1,5 @@
 using GitOpsOperator.Specs.Reading;
+using GitOpsOperator.Sync.Rendering.Kustomize;
 
 namespace GitOpsOperator.Sync.Rendering;
 
@@ -40,4 +41,7 @@ internal sealed record OpenTrees(SourceEntry Before, SourceEntry After, HashSet<
 {
     /// <summary>Receives the number of bytes that are kept in memory, and throws if they exceed the repository's budget.</summary>
     public Action<long>? ChargeBytes { get; init; }
+
+    /// <summary>Null in the operator, which must not keep the values of Secrets.</summary>
+    public SharedOutputs? SharedOutputs { get; init; }
 }

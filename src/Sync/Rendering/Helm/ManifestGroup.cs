@@ -9,6 +9,8 @@ namespace GitOpsOperator.Sync.Rendering.Helm;
 /// <param name="key">Two groups with the same key and the same input files have the same manifests.</param>
 internal sealed partial class ManifestGroup(SourceTree tree, string key, HashSet<string> inputs, Func<List<DeliveryManifest>> read)
 {
+    private static readonly string[] ReleaseKinds = [.. HelmCharts.FluxKinds, "Application", "HelmCharts"];
+
     public string Key => $"{key}\0{Environment}";
 
     /// <inheritdoc cref="ManifestOrigin.Environment"/>
@@ -24,16 +26,22 @@ internal sealed partial class ManifestGroup(SourceTree tree, string key, HashSet
 
     public Finding? Error { get; private set; }
 
+    private KustomizeBuilder? Builder { get; init; }
+
     /// <summary>The top-level kinds in the input files.</summary>
     private HashSet<string> Kinds =>
-        field ??= [.. Texts.SelectMany(text => KindPattern().Matches(text)).Select(match => match.Groups["kind"].Value.ToUpperInvariant())];
-
-    /// <summary>The inputs also include symbolic links.</summary>
-    private IEnumerable<string> Texts =>
-        inputs.Where(file => tree.Find(file)?.Size <= RepositoryLimits.MaxInspectedFileBytes).Select(tree.ReadText);
+        field ??= [
+            .. ReadTexts(inputs)
+                .SelectMany(text => KindPattern().Matches(text))
+                .Select(match => match.Groups["kind"].Value.ToUpperInvariant()),
+        ];
 
     public static ManifestGroup FromBuild(SourceTree tree, KustomizeBuilder builder, Kustomization root, ManifestSource source) =>
-        new(tree, $"{root.Path}\0{source.Key}", [.. root.Inputs], () => RunBuild(tree, builder, root, source)) { Build = root };
+        new(tree, $"{root.Path}\0{source.Key}", [.. root.Inputs], () => RunBuild(tree, builder, root, source))
+        {
+            Build = root,
+            Builder = builder,
+        };
 
     public static ManifestGroup FromFile(SourceTree tree, string path, YamlScalar? defaultNamespace) =>
         new(tree, $"{path}\0{defaultNamespace?.Text}", [path], () => [.. Parse(tree, path, defaultNamespace)]);
@@ -41,25 +49,48 @@ internal sealed partial class ManifestGroup(SourceTree tree, string key, HashSet
     /// <summary>Does not parse the files, so the result has false positives.</summary>
     public bool MayDefine(string kind) => Kinds.Contains(kind.ToUpperInvariant());
 
+    /// <summary>
+    /// A resource of another kind affects a release only if Kustomize copies its fields, or if it breaks the build. A preview has already
+    /// run the builds that contain rules or monitors.
+    /// </summary>
+    public bool IsUnaffectedBy(HashSet<string> changedPaths)
+    {
+        try
+        {
+            return Builder?.SharedOutputs is { } outputs
+                && Build!.All.All(layer => layer.SettingsError is null && !layer.Settings.Overlaps(changedPaths))
+                && !Build.All.Any(BuildSources.HasGlobalFields)
+                && !ReadTexts(inputs.Intersect(changedPaths)).Any(text => ReleaseKinds.Any(text.Contains))
+                && outputs.HasSucceeded(new(tree, Build));
+        }
+        catch (BuildException)
+        {
+            // Loading the group reports the error.
+            return false;
+        }
+    }
+
     public bool Mentions(string name)
     {
         var pattern = new Regex($@"(?<![\w-]){Regex.Escape(name)}(?![\w-])", RegexOptions.CultureInvariant);
-        return Texts.Prepend(key).Any(pattern.IsMatch);
+        return ReadTexts(inputs).Prepend(key).Any(pattern.IsMatch);
     }
 
     public void Load()
     {
         try
         {
-            Manifests ??= HelmCharts.FluxKinds.Concat(["Application", "HelmCharts"]).Any(MayDefine)
-                ? read().ConvertAll(manifest => manifest with { Environment = Environment })
-                : [];
+            Manifests ??= ReleaseKinds.Any(MayDefine) ? read().ConvertAll(manifest => manifest with { Environment = Environment }) : [];
         }
         catch (BuildException failure)
         {
             (Manifests, Error) = ([], failure.Finding);
         }
     }
+
+    /// <summary>The inputs also include symbolic links.</summary>
+    private IEnumerable<string> ReadTexts(IEnumerable<string> files) =>
+        files.Where(file => tree.Find(file)?.Size <= RepositoryLimits.MaxInspectedFileBytes).Select(tree.ReadText);
 
     private static List<DeliveryManifest> RunBuild(SourceTree tree, KustomizeBuilder builder, Kustomization root, ManifestSource source)
     {

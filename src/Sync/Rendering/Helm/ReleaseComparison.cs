@@ -44,9 +44,7 @@ internal sealed class ReleaseComparison(ReleaseSearch before, ReleaseSearch afte
     public List<ReleasePair> ListPairs()
     {
         var scopes = ListScopes();
-        var changedReleases = scopes
-            .SelectMany(scope => scope.ListReleases().Where(release => SplitByEnvironment(scope.Pair(release.Id)).Exists(IsChanged)))
-            .ToList();
+        var changedReleases = scopes.SelectMany(ListChangedReleases).ToList();
 
         // An unchanged definition in a narrower scope shows that the change belongs to another environment.
         var fluxSources = changedReleases.Select(release => release.Source).Where(source => source.Kind == "HelmRelease");
@@ -60,6 +58,13 @@ internal sealed class ReleaseComparison(ReleaseSearch before, ReleaseSearch afte
         var pairs = ids.SelectMany(id => SelectPairs(scopes, id)).Where(pair => pair.IsChanged || pair.RendersApplications).ToList();
         return options.Identity.IsPreview ? [.. pairs, .. ListUnusedCharts(pairs)] : pairs;
     }
+
+    private IEnumerable<ReleaseDefinition> ListChangedReleases(Scope scope) =>
+        scope
+            .ListReleases()
+            .GroupBy(release => release.Id)
+            .Where(definitions => SplitByEnvironment(scope.Pair(definitions.Key)).Exists(IsChanged))
+            .SelectMany(definitions => definitions);
 
     /// <summary>An Application that was created with <c>argocd app create</c> is not in Git.</summary>
     private IEnumerable<ReleasePair> ListUnusedCharts(List<ReleasePair> pairs) =>
@@ -138,9 +143,13 @@ internal sealed class ReleaseComparison(ReleaseSearch before, ReleaseSearch afte
         foreach (var versions in scope.Before.Groups.Concat(scope.After.Groups).GroupBy(group => group.Key))
         {
             // The values files of helmCharts are not among a build's inputs.
-            bool MayChange(ManifestGroup group) =>
-                group.Inputs.Overlaps(changedPaths) || (PossibleInputs.Count > 0 && group.MayDefine("helmCharts"));
-            if (versions.Count() == 1 || versions.Any(MayChange))
+            var mayChangeCharts = PossibleInputs.Count > 0 && versions.Any(group => group.MayDefine("helmCharts"));
+            var readsChangedFile = versions.Any(group => group.Inputs.Overlaps(changedPaths));
+            if (
+                versions.Count() == 1
+                || mayChangeCharts
+                || (readsChangedFile && !versions.All(group => group.IsUnaffectedBy(changedPaths)))
+            )
             {
                 versions.ToList().ForEach(group => group.Load());
             }

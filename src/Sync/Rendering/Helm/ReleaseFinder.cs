@@ -31,11 +31,16 @@ internal sealed class ReleaseFinder(HelmOptions options, TimeProvider time)
             ReleaseSearch CreateSearch(SourceEntry root, IEnumerable<DeliveryManifest> applications)
             {
                 var tree = new SourceTree(root, options.Limits, NoKinds, trees.ChargeBytes) { IsPreview = options.Identity.IsPreview };
-                var sourceBuilder = new KustomizeBuilder(tree, Kustomize, _sourceBuilds, budget, time) { Results = sourceResults };
+                var sourceBuilder = new KustomizeBuilder(tree, Kustomize, _sourceBuilds, budget, time)
+                {
+                    Results = sourceResults,
+                    SharedOutputs = trees.SharedOutputs,
+                };
                 var releaseBuilder = new KustomizeBuilder(tree, Kustomize, _releaseBuilds, budget, time)
                 {
                     Results = releaseResults,
                     ReadsReleases = true,
+                    SharedOutputs = trees.SharedOutputs,
                 };
                 return new(tree, options, trees.GitFolder, sourceBuilder, releaseBuilder, [.. applications]);
             }

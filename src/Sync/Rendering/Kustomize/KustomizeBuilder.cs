@@ -11,6 +11,8 @@ internal sealed class KustomizeBuilder(SourceTree tree, KustomizeProgram program
     /// <summary>True to keep the manifests that define Helm releases. Such a builder needs its own cache.</summary>
     public bool ReadsReleases { get; init; }
 
+    public SharedOutputs? SharedOutputs { get; init; }
+
     /// <exception cref="BuildException">The build failed.</exception>
     public ImmutableArray<BuiltManifest> Build(BuildInput input)
     {
@@ -67,20 +69,27 @@ internal sealed class KustomizeBuilder(SourceTree tree, KustomizeProgram program
         var scratchFolder = RealPath.Resolve(Directory.CreateTempSubdirectory("kustomize-").FullName);
         try
         {
-            var inputFolder = Path.Combine(scratchFolder, "repository");
-            var outputFile = Path.Combine(scratchFolder, "output.yaml");
-            input.WriteTo(inputFolder);
-            var exit = program.Run(Path.Combine(inputFolder, input.Root.Folder), outputFile, budget);
-            return exit switch
-            {
-                { Error: null } => new(BuildOutput.ReadNeededManifests(outputFile, tree, ReadsReleases), Error: null),
-                { IsAborted: true } => new([], exit.Error) { IsAborted = true },
-                _ => new([], BuildErrors.ToDisplayMessage(exit.Error, inputFolder, tree.IsRootUnknown)),
-            };
+            var outputs = SharedOutputs ?? new(scratchFolder);
+            var (exit, outputFile) = outputs.GetOrRun(input, file => Run(input, Path.Combine(scratchFolder, "repository"), file));
+            return exit.Error is null
+                ? new(BuildOutput.ReadNeededManifests(outputFile, tree, ReadsReleases), Error: null)
+                : new([], exit.Error) { IsAborted = exit.IsAborted };
         }
         finally
         {
             Directory.Delete(scratchFolder, recursive: true);
         }
+    }
+
+    private ProgramExit Run(BuildInput input, string inputFolder, string outputFile)
+    {
+        input.WriteTo(inputFolder);
+        var exit = program.Run(Path.Combine(inputFolder, input.Root.Folder), outputFile, budget);
+        return exit is { Error: { } error, IsAborted: false }
+            ? exit with
+            {
+                Error = BuildErrors.ToDisplayMessage(error, inputFolder, tree.IsRootUnknown),
+            }
+            : exit;
     }
 }
