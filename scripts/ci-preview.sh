@@ -83,8 +83,24 @@ list_errors() {
     }' -- "$path" <"$work/validation"
 }
 
+# Tests whether the change only edits Grafana's JSON files, which cannot add an error to a manifest.
+edits_only_dashboards() {
+  local file files start
+  start=$(git merge-base "$base" HEAD) || return
+  mapfile -d '' files < <(git diff -z --name-only --no-renames "$start" HEAD)
+  [[ ${#files[@]} -gt 0 && -z $(git --no-optional-locks status --porcelain) ]] || return
+  for file in "${files[@]}"; do
+    [[ $file = *.json ]] && is_dashboard "$start:$file" && is_dashboard "HEAD:$file" || return
+  done
+}
+
+is_dashboard() {
+  git cat-file blob "$1" 2>/dev/null | perl -e 'local $/; $_ = <STDIN>; exit !(/\A\s*\{/ && /"panels"\s*:\s*\[/ && !/"(apiVersion|kind)"/)'
+}
+
 # Fails only for errors that the base commit does not have.
 validate() {
+  if edits_only_dashboards; then echo "Skipped validate, because only dashboards have changed." >&2 && return; fi
   list_errors >"$work/errors" || return 2
   [ -s "$work/errors" ] || return 0
   cp -RP . "$work/base" && git -C "$work/base" clean -d --force --quiet || return 2

@@ -142,6 +142,20 @@ public sealed class CiScriptTests : CiJob
         await RunJobAsync("github", expectedCode: 0, isFork: true);
     }
 
+    [Theory]
+    [InlineData("""{"panels": [], "title": "new"}""", "", 0)]
+    [InlineData("""{"panels": [], "title": "new"}""", InvalidCluster, 4)]
+    [InlineData("""{"apiVersion": "gitops-operator.dev/v1alpha1", "kind": "EtcdCluster", "panels": []}""", "", 4)]
+    public async Task Validation_is_skipped_only_if_nothing_but_dashboards_changes(string dashboard, string manifest, int expectedCode)
+    {
+        CommitToBase(("rules/dashboard.json", """{"panels": []}"""), ("rules/etcd.yaml", ""));
+        Repository.Commit("Edit", ("rules/dashboard.json", dashboard), ("rules/etcd.yaml", manifest));
+
+        var log = await RunJobAsync("gitlab", expectedCode);
+
+        Assert.Equal(expectedCode == 0, log.Contains("Skipped validate", StringComparison.Ordinal));
+    }
+
     [Fact]
     public async Task Neighbors_and_old_errors_pass_but_a_new_error_fails()
     {
