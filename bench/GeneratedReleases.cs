@@ -7,7 +7,7 @@ internal static class GeneratedReleases
 {
     public const int Count = 100;
     public const string Folder = "clusters/production";
-    public const string LargeChart = "large";
+    public const string LargeChart = "kube-prometheus-stack";
     public const string SmallChart = "small";
     public const string OldVersion = "1.0.0";
     public const string NewVersion = "2.0.0";
@@ -24,18 +24,27 @@ internal static class GeneratedReleases
         """;
 
     public static (string Path, string? Content)[] CreateFiles(string chartRepository) =>
-        [
-            (
-                $"{Folder}/charts.yaml",
-                $$"""
-                apiVersion: source.toolkit.fluxcd.io/v1
-                kind: HelmRepository
-                metadata: {name: charts, namespace: flux-system}
-                spec: {interval: 1h, url: "{{chartRepository}}"}
-                """
-            ),
-            .. Enumerable.Range(0, Count).SelectMany(CreateApplication),
-        ];
+        [($"{Folder}/charts.yaml", FormatRepository(chartRepository)), .. Enumerable.Range(0, Count).SelectMany(CreateApplication)];
+
+    public static string FormatRepository(string url) =>
+        $$"""
+            apiVersion: source.toolkit.fluxcd.io/v1
+            kind: HelmRepository
+            metadata: {name: charts, namespace: flux-system}
+            spec: {interval: 1h, url: "{{url}}"}
+            """;
+
+    public static string FormatKustomization(string name, string path) =>
+        $$"""
+            apiVersion: kustomize.toolkit.fluxcd.io/v1
+            kind: Kustomization
+            metadata: {name: {{name}}, namespace: flux-system}
+            spec:
+              interval: 10m
+              path: ./{{path}}
+              prune: true
+              sourceRef: {kind: GitRepository, name: flux-system}
+            """;
 
     /// <summary>Release 0 uses the large chart, and all others use the small chart.</summary>
     public static (string Path, string? Content) CreateRelease(int index, string version) =>
@@ -52,7 +61,8 @@ internal static class GeneratedReleases
                   chart: {{(index == 0 ? LargeChart : SmallChart)}}
                   version: {{version}}
                   sourceRef: {kind: HelmRepository, name: charts, namespace: flux-system}
-              values: {threshold: 5}
+              values:
+                threshold: 5
             """
         );
 
@@ -71,7 +81,11 @@ internal static class GeneratedReleases
         {
             ["values.yaml"] = "threshold: 1\nsettings:\n" + Repeat(settings, item => $"  setting{item}: {{enabled: true, port: {item}}}\n"),
             ["templates/_helpers.tpl"] = Metadata,
+            ["templates/custom-rules.yaml"] =
+                FormatHead("monitoring.coreos.com/v1", "PrometheusRule", "custom")
+                + "spec: {groups: {{ .Values.ruleGroups | default list | toJson }} }\n",
         };
+        Add(name == LargeChart ? 1 : 0, "templates/server", FormatServer);
         Add(rules, "templates/rules", FormatRules);
         Add(dashboards, "templates/dashboard", FormatDashboard);
         Add(crds, "crds/crd", FormatCrd);
@@ -88,19 +102,7 @@ internal static class GeneratedReleases
 
     private static (string Path, string? Content)[] CreateApplication(int index) =>
         [
-            (
-                $"{Folder}/app-{index}.yaml",
-                $$"""
-                apiVersion: kustomize.toolkit.fluxcd.io/v1
-                kind: Kustomization
-                metadata: {name: app-{{index}}, namespace: flux-system}
-                spec:
-                  interval: 10m
-                  path: ./apps/app-{{index}}
-                  prune: true
-                  sourceRef: {kind: GitRepository, name: flux-system}
-                """
-            ),
+            ($"{Folder}/app-{index}.yaml", FormatKustomization($"app-{index}", $"apps/app-{index}")),
             ($"apps/app-{index}/kustomization.yaml", $"namespace: app-{index}\nresources: [release.yaml, service.yaml]\n"),
             CreateRelease(index, OldVersion),
             CreateService(index, port: 80),
@@ -115,6 +117,9 @@ internal static class GeneratedReleases
               {{- include "metadata" . | nindent 2 }}
 
             """;
+
+    private static string FormatServer(int index) =>
+        FormatHead("monitoring.coreos.com/v1", "Prometheus", $"server-{index}") + "spec: {ruleSelector: {}, ruleNamespaceSelector: {}}\n";
 
     private static string FormatRules(int group) =>
         FormatHead("monitoring.coreos.com/v1", "PrometheusRule", $"rules-{group}")

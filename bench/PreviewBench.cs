@@ -12,7 +12,7 @@ internal static class PreviewBench
     private const int Minutes = 7 * 24 * 60;
     private const int Rounds = 3;
 
-    private static readonly DateTimeOffset End = BackfilledPrometheus.Start.AddMinutes(Minutes + 60);
+    public static readonly DateTimeOffset End = BackfilledPrometheus.Start.AddMinutes(Minutes + 60);
 
     public static async Task RunAsync()
     {
@@ -25,12 +25,7 @@ internal static class PreviewBench
         );
         foreach (var count in (int[])[20, 200])
         {
-            await using var server = await BackfilledPrometheus.StartAsync(
-                Binaries.FindLatest("prometheus"),
-                GenerateSeries(count),
-                "{}",
-                CancellationToken.None
-            );
+            await using var server = await StartPrometheusAsync(count);
             string[] preview =
             [
                 OperatorProcess.Executable,
@@ -57,6 +52,9 @@ internal static class PreviewBench
             );
         }
     }
+
+    public static Task<BackfilledPrometheus> StartPrometheusAsync(int seriesCount) =>
+        BackfilledPrometheus.StartAsync(Binaries.FindLatest("prometheus"), GenerateSeries(seriesCount), "{}", CancellationToken.None);
 
     private static async Task<(double Seconds, long Bytes)> MeasureAsync(string[] command, int exitCode, BackfilledPrometheus server)
     {

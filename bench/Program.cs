@@ -35,7 +35,7 @@ if (args is [GitServerProcess.Command, var root])
     ("validate", ValidateBench.RunAsync),
     ("plan", PlanBench.RunAsync),
     ("preview", PreviewBench.RunAsync),
-    ("unrelated", UnrelatedCommitBench.RunAsync),
+    ("ci", CiJobBench.RunAsync),
     ("alerts", AlertImpactBench.RunAsync),
     ("overlay", OverlayBench.RunAsync),
     ("helm", HelmBench.RunAsync),
