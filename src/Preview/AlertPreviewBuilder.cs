@@ -76,7 +76,8 @@ public sealed class AlertPreviewBuilder(
     )
     {
         var routesByDestination = new Dictionary<AlertDestination, List<RouteChange>>();
-        foreach (var (destination, _) in ruleChanges.SelectMany(change => change.Before.Deliveries.Concat(change.After.Deliveries)))
+        var deliveries = ruleChanges.SelectMany(change => change.Before.Deliveries.Concat(change.After.Deliveries));
+        foreach (var destination in deliveries.Select(delivery => delivery.Destination).Distinct())
         {
             routesByDestination[destination] = await _routers.ReadRoutesForDestinationAsync(destination, cancellationToken);
         }

@@ -1,10 +1,9 @@
 namespace GitOpsOperator.Preview;
 
-/// <summary>Reads the routes of managed clusters. Each cluster and each Service is read at most once.</summary>
+/// <summary>Reads the routes of managed clusters. Each cluster is read at most once.</summary>
 internal sealed class ClusterRouters(IReadOnlyList<(PreviewedCluster Cluster, IAlertRouter Router)> routers)
 {
     private readonly Dictionary<ClusterKey, RouteChange> _routeChangesByCluster = [];
-    private readonly Dictionary<AlertDestination, List<RouteChange>> _routeChangesByDestination = [];
 
     public async Task<Dictionary<ClusterKey, RouteChange>> ReadChangedRoutesAsync(CancellationToken cancellationToken)
     {
@@ -23,11 +22,6 @@ internal sealed class ClusterRouters(IReadOnlyList<(PreviewedCluster Cluster, IA
 
     public async Task<List<RouteChange>> ReadRoutesForDestinationAsync(AlertDestination destination, CancellationToken cancellationToken)
     {
-        if (_routeChangesByDestination.TryGetValue(destination, out var cachedRouteChanges))
-        {
-            return cachedRouteChanges;
-        }
-
         var routeChanges = new List<RouteChange>();
         foreach (var (cluster, router) in routers)
         {
@@ -37,14 +31,8 @@ internal sealed class ClusterRouters(IReadOnlyList<(PreviewedCluster Cluster, IA
             }
         }
 
-        if (routeChanges.Count == 0)
-        {
-            var unknownReason = $"the receivers behind {destination} are unknown, because these manifests do not define them";
-            routeChanges.Add(new RouteChange(Before: null, After: null, unknownReason));
-        }
-
-        _routeChangesByDestination[destination] = routeChanges;
-        return routeChanges;
+        var unknownReason = $"the receivers behind {destination} are unknown, because these manifests do not define them";
+        return routeChanges.Count > 0 ? routeChanges : [new(Before: null, After: null, unknownReason)];
     }
 
     private async Task<RouteChange> ReadRouteChangeAsync(PreviewedCluster cluster, IAlertRouter router, CancellationToken cancellationToken)

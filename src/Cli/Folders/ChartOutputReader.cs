@@ -20,7 +20,6 @@ internal static class ChartOutputReader
         );
         return new("the chart's output", Name: "", @namespace, new(file.Path, Line: 1, Column: 1))
         {
-            Chart = "",
             After = new(Version: "", [.. ListObjects(documents, @namespace)]),
             BeforeFailure = "the plan assumes that they remain in Kubernetes",
         };

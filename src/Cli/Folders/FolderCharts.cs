@@ -1,5 +1,6 @@
 using GitOpsOperator.Cli.Planning;
 using GitOpsOperator.Operator.Planning.Charts;
+using GitOpsOperator.Specs.Checkouts;
 using GitOpsOperator.Sync.Rendering;
 
 namespace GitOpsOperator.Cli.Folders;
@@ -21,41 +22,44 @@ internal sealed class FolderCharts(LocalFolder localFolder, SourceFile? chartOut
     )
     {
         var manifests = folder.Manifests.Select(item => item.Manifest).ToList();
-        var review = chartOutput is null
-            ? await ReadCheckoutAsync(folder, status, session, cancellationToken)
-            : new([ChartOutputReader.Read(chartOutput, manifests, SkippedChecks)], []);
-        foreach (var manifest in review.Releases.IsEmpty ? [] : manifests)
+        var change = RenderedChange.Empty with { After = CheckoutVersion.FromClusters(manifests) };
+        change = chartOutput is null
+            ? await AddReleasesAsync(change, folder.Location, status, session, cancellationToken)
+            : change with
+            {
+                Releases = [ChartOutputReader.Read(chartOutput, manifests, SkippedChecks)],
+            };
+        List<ChartEffect> effects = [];
+        foreach (var manifest in change.Releases.Count == 0 ? [] : manifests)
         {
             if (session.DomainsByName[manifest.Key.Domain] is IChartConsumer consumer)
             {
-                review = review with
-                {
-                    Effects = review.Effects.Add(await consumer.PredictAsync(manifest, review.Releases, cancellationToken)),
-                };
+                effects.Add(await consumer.PredictAsync(manifest, change.Releases, cancellationToken));
             }
         }
 
-        return review;
+        return new(change, [.. effects]);
     }
 
     /// <summary>Compares the checkout with the commit at which it left the operator's revision.</summary>
-    private async Task<ChartReview> ReadCheckoutAsync(
-        FolderManifests folder,
+    private async Task<RenderedChange> AddReleasesAsync(
+        RenderedChange change,
+        FolderLocation? location,
         OperatorStatusDto? status,
         LiveClusterSession session,
         CancellationToken cancellationToken
     )
     {
-        var followsChart = folder.Manifests.Any(item => item.Manifest.AwaitsSpec);
-        if (folder.Location?.Repositories is not [var repository] || localFolder.CheckoutRoot is not { } root)
+        var followsChart = change.After.Manifests.Manifests.Any(manifest => manifest.AwaitsSpec);
+        if (location?.Repositories is not [var repository] || localFolder.CheckoutRoot is not { } root)
         {
             const string Reason = "the folder is not in a clone of one configured repository. Use --chart-output";
-            return ChartReview.None with { SearchError = followsChart ? Reason : null };
+            return change with { ReleaseError = followsChart ? Reason : null };
         }
 
         if (!followsChart && repository.Helm is null)
         {
-            return ChartReview.None;
+            return change;
         }
 
         var baseRef = status?.Repositories?.FirstOrDefault(report => report.Name == repository.Name)?.Revision
@@ -65,11 +69,11 @@ internal sealed class FolderCharts(LocalFolder localFolder, SourceFile? chartOut
         using var charts = repository.OpenCharts(RepositoryCharts.UserCacheFolder, session.Capabilities, TimeProvider.System);
         try
         {
-            return new(await charts.ReadAsync(revisions, offlineReason: null, cancellationToken), []);
+            return change with { Releases = await charts.ReadAsync(revisions, offlineReason: null, cancellationToken) };
         }
         catch (IOException error)
         {
-            return ChartReview.None with { SearchError = error.Message.TrimEnd('.') };
+            return change with { ReleaseError = error.Message.TrimEnd('.') };
         }
     }
 }

@@ -38,45 +38,28 @@ internal sealed record LocalManifests(ImmutableArray<SourceFile> Files, Immutabl
             return ValidateEachFileInItsRepository(kinds, configuration, location);
         }
 
-        var validation = ValidateWithoutLocation(kinds, configuration);
-        if (!configuration.AppliedObjects.Enabled)
-        {
-            return validation;
-        }
-
-        var applied = new ValidatedFolder(
-            ParseDesiredState(new(kinds, policy: configuration.AppliedPolicy)),
-            [AppliedSource.Name],
-            IsGuessed: false
-        );
-        return configuration.Repositories.Count == 0 || CountErrors(applied) < CountErrors(validation) ? applied : validation;
+        return ValidateWithEachSource(kinds, configuration).MinBy(CountErrors)
+            ?? new(ParseWithRepositoryRestrictions(kinds, configuration, repository: null), RepositoryNames: [], IsGuessed: false);
     }
 
     private static int CountErrors(ValidatedFolder folder) =>
         folder.State.Findings.Count(finding => finding.Severity == FindingSeverity.Error);
 
-    private ValidatedFolder ValidateWithoutLocation(ImmutableArray<ManifestKind> kinds, OperatorConfiguration configuration)
+    private IEnumerable<ValidatedFolder> ValidateWithEachSource(ImmutableArray<ManifestKind> kinds, OperatorConfiguration configuration)
     {
-        if (configuration.Repositories.Count > 1)
-        {
-            return ValidateWithBestFittingRepository(kinds, configuration);
-        }
-
-        var repository = configuration.Repositories.SingleOrDefault();
-        ImmutableArray<string> repositoryNames = repository is null ? [] : [repository.Name];
-        return new(ParseWithRepositoryRestrictions(kinds, configuration, repository), repositoryNames, IsGuessed: false);
-    }
-
-    private ValidatedFolder ValidateWithBestFittingRepository(ImmutableArray<ManifestKind> kinds, OperatorConfiguration configuration)
-    {
-        var candidateValidations = new List<ValidatedFolder>();
+        var isGuessed = configuration.Repositories.Count > 1;
         foreach (var repository in configuration.Repositories)
         {
-            var reader = new ManifestReader(kinds, policy: configuration.GetPolicy(repository));
-            candidateValidations.Add(new(ParseDesiredState(reader), [repository.Name], IsGuessed: true));
+            var state = isGuessed
+                ? ParseDesiredState(new(kinds, policy: configuration.GetPolicy(repository)))
+                : ParseWithRepositoryRestrictions(kinds, configuration, repository);
+            yield return new(state, [repository.Name], isGuessed);
         }
 
-        return candidateValidations.MinBy(CountErrors)!;
+        if (configuration.AppliedObjects.Enabled)
+        {
+            yield return new(ParseDesiredState(new(kinds, policy: configuration.AppliedPolicy)), [AppliedSource.Name], IsGuessed: false);
+        }
     }
 
     private ValidatedFolder ValidateEachFileInItsRepository(

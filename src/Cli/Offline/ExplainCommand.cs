@@ -72,7 +72,7 @@ internal sealed class ExplainCommand(string clusterName, ParseResult parsed, Ter
         }
     }
 
-    private async Task<OfflineExplanation> ExplainManifestAsync(
+    private async Task<ManifestExplanation> ExplainManifestAsync(
         ImmutableArray<IDomainModule> modules,
         LocalFolder folder,
         CancellationToken cancellationToken
@@ -99,7 +99,7 @@ internal sealed class ExplainCommand(string clusterName, ParseResult parsed, Ter
             return new($"{explanation.Text}\n\n{routing}", explanation.IsUsable);
         }
 
-        return new(explanation.Text, explanation.IsUsable);
+        return explanation;
     }
 
     private ClusterManifest GetRequestedManifest(DesiredState desiredState, string folderPath)
@@ -171,6 +171,4 @@ internal sealed class ExplainCommand(string clusterName, ParseResult parsed, Ter
 
     private bool MatchesClusterName(ClusterKey key) =>
         clusterName == $"{key.Domain}/{key.Name}" || clusterName == $"{key.Domain}/{key.Namespace}/{key.Name}";
-
-    private sealed record OfflineExplanation(string Text, bool IsUsable);
 }

@@ -4,6 +4,7 @@ using GitOpsOperator.Operator.State;
 using GitOpsOperator.Reconcile.Objects.References;
 using GitOpsOperator.Reconcile.Objects.Writing;
 using GitOpsOperator.Specs.Charts;
+using GitOpsOperator.Specs.Checkouts;
 using GitOpsOperator.Specs.Kubernetes;
 using GitOpsOperator.Specs.Reading;
 using GitOpsOperator.Specs.Yaml;
@@ -50,11 +51,9 @@ internal sealed class AppliedPlan(LocalManifests input, string? namespaceOption,
         var namespaces = releases.SelectMany(release => release.After!.Objects).Select(item => item.Namespace).DefaultIfEmpty(@namespace);
         await using var session = await LiveClusterSession.BeginAsync(configuration, terminal, cancellationToken, namespaces);
         var helm = await HelmDeletions.FindAsync(input, releases, @namespace, session.Applied, cancellationToken);
-        var change = new AppliedChange(
-            [.. releases, .. helm.Deletions],
-            ProposedObjects.None.With(input.Prerequisites.Select(item => item.WithDefaultNamespace(@namespace))),
-            DescribeError
-        )
+        var rendered = RenderedChange.Empty with { Releases = [.. releases, .. helm.Deletions] };
+        var prerequisites = ProposedObjects.None.With(input.Prerequisites.Select(item => item.WithDefaultNamespace(@namespace)));
+        var change = new AppliedChange(rendered, prerequisites, DescribeError)
         {
             FindManager = FindManager,
             RepositoryReports =
@@ -107,14 +106,7 @@ internal sealed class AppliedPlan(LocalManifests input, string? namespaceOption,
                 if (document is { IsComplete: true, Root: { } root })
                 {
                     var output = new ChartRendering(Version: "", [.. ChartObject.ListInDocument(root, @namespace)]);
-                    releases.Add(
-                        new(file.Path, Name: "", @namespace, root.Location)
-                        {
-                            Chart = "",
-                            Before = ChartRendering.Empty,
-                            After = output,
-                        }
-                    );
+                    releases.Add(new(file.Path, Name: "", @namespace, root.Location) { Before = ChartRendering.Empty, After = output });
                 }
             }
         }

@@ -7,6 +7,7 @@ using GitOpsOperator.Operator.State;
 using GitOpsOperator.Reconcile.Objects.References;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Reviews;
+using GitOpsOperator.Specs.Checkouts;
 using GitOpsOperator.Sync.Git;
 using GitOpsOperator.Sync.Rendering;
 
@@ -168,19 +169,16 @@ internal sealed class FolderPlan(LocalFolder localFolder, CommandResult result, 
             .. mayMissRemovals ? ["whether manifests were removed from the folder. The operator does not respond"] : (string[])[],
             .. syncCheck.DescribeSkippedChecks(folderToPlan, configuration.Limits.ClustersChangedAtOnce),
             .. charts.SkippedChecks,
-            .. chartReview.NotChecked,
             .. from item in folderToPlan.Manifests
             where ChangeSet.IsServer(item.Cluster) && ManifestReferences.ListEditedObjects(item.Manifest, objects).Any()
             select $"whether the folder changes a Secret or ConfigMap of {item.Cluster}: {FolderOnlyReason}",
         ];
-        var unplannedChanges = ChangeSet.FromDiagnostics(
-            [.. folder.Findings, .. outcome.ConflictErrors, .. chartReview.Findings],
-            skippedChecks
-        ) with
+        var diagnostics = chartReview.AddTo(ChangeSet.FromDiagnostics([.. folder.Findings, .. outcome.ConflictErrors], skippedChecks));
+        var unplannedChanges = diagnostics with
         {
             TotalClusterCount = unplannedClusters.Length,
             Clusters = unplannedClusters,
-            Releases = charts.HasOutput ? [] : [.. chartReview.ListReleases()],
+            Releases = charts.HasOutput ? [] : diagnostics.Releases,
         };
         var liveResults = new LiveResults(session, result, simulatedLoss);
         if (simulatedLoss is not null)
@@ -193,7 +191,7 @@ internal sealed class FolderPlan(LocalFolder localFolder, CommandResult result, 
         }
 
         // The alert preview also needs the servers that the folder does not define.
-        var noApply = new AppliedChange(Releases: [], ProposedObjects.None, AppliedPlan.DescribeError) { GitClusters = clusters };
+        var noApply = new AppliedChange(RenderedChange.Empty, ProposedObjects.None, AppliedPlan.DescribeError) { GitClusters = clusters };
         ChangeSet[] changeSets =
         [
             unplannedChanges,

@@ -65,7 +65,6 @@ internal sealed partial record HelmDeletions(List<ReleaseChange> Deletions, List
         );
         return new(path, GetRelease(item)!, Namespace: "", new(path, Line: 1, Column: 1))
         {
-            Chart = "",
             Before = new(Version: "", [new(item.Key.Namespace, root)]),
             After = ChartRendering.Empty,
         };

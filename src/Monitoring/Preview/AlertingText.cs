@@ -1,4 +1,3 @@
-using GitOpsOperator.Monitoring.Preview.Unread;
 using GitOpsOperator.Specs.Checkouts;
 using GitOpsOperator.Specs.Text;
 
@@ -38,12 +37,6 @@ public static partial class AlertingText
         file.HasYamlName && file.Text.AsSpan().TrimStart() is ['{', ..] && HasDashboard(file.Text) && !file.Text.Contains("\"apiVersion\"");
 
     public static bool HasDashboard(string text) => DashboardRegex().IsMatch(text);
-
-    /// <summary>Returns true for a program, its data and its tests, but not for a Pulumi program or the variables of a chart.</summary>
-    public static bool IsCode(CheckoutFile file) =>
-        (CodeRegex().IsMatch(file.Path) || file.Text.StartsWith("#!", StringComparison.Ordinal))
-        && !(file.HasYamlName && HoldsVariables(file))
-        && !OpaqueText.Installs(file, file.Text);
 
     /// <summary>Finds the syntax of Helm and Jinja, which differs from the templates that Prometheus and Alertmanager expand.</summary>
     public static bool IsTemplate(string text) => TemplateRegex().IsMatch(text);
@@ -107,18 +100,4 @@ public static partial class AlertingText
             + "|alert|monitor|observab|scrape|job_name"
     )]
     private static partial Regex WordRegex();
-
-    /// <summary>In a folder of environments, <c>test</c> is an environment.</summary>
-    [GeneratedRegex(
-        """
-            \A(?!.*(?:Chart\.(?:lock|yaml)|jsonnetfile|\.tfvars)) .*
-            (?: \.(?:[cm]?[jt]sx?|s?css|less|vue|svelte|go|mod|sum|pyi?|ipynb|rb|rs|java|kts?|gradle|scala|groovy|clj|[cf]s|\w+proj|sln
-                  |props|php|[ch](?:pp|c)?|swift|m|dart|exs?|erl|hs|lua|pl|r|zig|nix|sql|proto|graphql|(?:ba|z)?sh|ps1|bat|mk|cmake|bazel
-                  |bzl|lock|json[c5]?|xml|toml|properties|txt|csv|po|snap|rego|just|Dockerfile)\z
-              | (?<![^/])(?:(?:Docker|Container|Gem|Rake|Jenkins|Task|[Jj]ust|Proc)file|LICENSE|NOTICE|OWNERS|VERSION|BUILD)[^/]*\z
-              | (?<![^/])(?<!(?:env\w*|clusters?|overlays|stages|inventor\w+)/)(?:tests?|testdata|\.taskfiles)/ )
-            """,
-        RegexOptions.IgnorePatternWhitespace
-    )]
-    private static partial Regex CodeRegex();
 }

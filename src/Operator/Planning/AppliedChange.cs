@@ -1,17 +1,16 @@
 using GitOpsOperator.Reconcile.Objects.References;
 using GitOpsOperator.Specs.Charts;
+using GitOpsOperator.Specs.Checkouts;
 
 namespace GitOpsOperator.Operator.Planning;
 
 /// <summary>The objects that kubectl, Helm, Flux or Argo CD is about to apply or delete.</summary>
 /// <param name="Objects">The prerequisites of the same change.</param>
 /// <param name="DescribeError">Returns the message for an error that affects only one cluster, or null if the error is fatal.</param>
-internal sealed record AppliedChange(
-    IReadOnlyList<ReleaseChange> Releases,
-    ProposedObjects Objects,
-    Func<ClusterKey, Exception, string?> DescribeError
-)
+internal sealed record AppliedChange(RenderedChange Rendered, ProposedObjects Objects, Func<ClusterKey, Exception, string?> DescribeError)
 {
+    public List<ReleaseChange> Releases { get; } = [.. Rendered.Releases, .. Rendered.Kustomizations];
+
     /// <summary>The repository whose pull request makes the change. Null for a user's own files.</summary>
     public RepositoryScope? Repository { get; init; }
 

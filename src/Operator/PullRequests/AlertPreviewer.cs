@@ -51,21 +51,12 @@ internal sealed partial class AlertPreviewer(
         }
     }
 
-    private List<(PreviewedCluster, TDomain)> PairWithDomain<TDomain>(IEnumerable<PreviewedCluster> clusters)
-    {
-        List<(PreviewedCluster, TDomain)> clustersWithDomain = [];
-        foreach (var cluster in clusters)
-        {
-            if (FindDomain(cluster.Key) is TDomain domain)
-            {
-                clustersWithDomain.Add((cluster, domain));
-            }
-        }
-
-        return clustersWithDomain;
-    }
-
-    private IClusterDomain? FindDomain(ClusterKey cluster) => domains.FirstOrDefault(domain => domain.Domain == cluster.Domain);
+    private List<(PreviewedCluster, TDomain)> PairWithDomain<TDomain>(IEnumerable<PreviewedCluster> clusters) =>
+        [
+            .. from cluster in clusters
+            from domain in domains.Where(domain => domain.Domain == cluster.Key.Domain).OfType<TDomain>()
+            select (cluster, domain),
+        ];
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "cannot compute the alert preview")]
     private partial void LogFailed(Exception error);

@@ -4,6 +4,7 @@ using GitOpsOperator.Operator.PullRequests.Changes;
 using GitOpsOperator.Reconcile.Objects.References;
 using GitOpsOperator.Reconcile.Reviews;
 using GitOpsOperator.Specs.Charts;
+using GitOpsOperator.Specs.Checkouts;
 using GitOpsOperator.Specs.Kubernetes;
 
 namespace GitOpsOperator.Operator.PullRequests;
@@ -26,7 +27,8 @@ internal sealed class AppliedReviewer(
     /// <summary>If the configured path is the whole repository, all manifests outside of charts belong to Git.</summary>
     public ImmutableArray<ReleaseChange> ListKustomizations(Proposal proposal)
     {
-        var (gitClusters, removedClusters) = (ListGitClusters(proposal), ListRemovedClusters(proposal));
+        var gitClusters = ListGitClusters(proposal, proposals.ReadManifests(proposal.Target).Keys);
+        var removedClusters = ListRemovedClusters(proposal);
         bool IsClaim(ChartObject item) => item.Root["metadata"]["annotations"][AppliedSource.Annotation].Text == AppliedSource.Applied;
         bool IsApplied(ChartObject item) =>
             FindCluster(item) is { } cluster && (!gitClusters.Contains(cluster) || (removedClusters.Contains(cluster) && IsClaim(item)));
@@ -36,7 +38,7 @@ internal sealed class AppliedReviewer(
         }
         catch (IOException error)
         {
-            var sources = new ReleaseChange("Kustomizations and Applications", Name: "", Namespace: "", Location: default) { Chart = "" };
+            var sources = new ReleaseChange("Kustomizations and Applications", Name: "", Namespace: "", Location: default);
             return [sources with { Before = ChartRendering.Empty, AfterFailure = error.Message.TrimEnd('.'), IsKustomization = true }];
         }
     }
@@ -44,14 +46,14 @@ internal sealed class AppliedReviewer(
     /// <param name="describeError">Returns the message for an error that affects only one cluster, or null if the error is fatal.</param>
     public async Task<ChangeSet> ReadChangesAsync(
         Proposal proposal,
-        ChartReview chartReview,
+        RenderedChange rendered,
         bool canUseLiveState,
         Func<ClusterKey, Exception, string?> describeError,
         CancellationToken cancellationToken
     )
     {
         // The alert preview of a server in Git also needs the applied servers.
-        List<ReleaseChange> releases = [.. chartReview.Releases, .. chartReview.Kustomizations];
+        List<ReleaseChange> releases = [.. rendered.Releases, .. rendered.Kustomizations];
         var mayAffectObjects = proposal.Changes.Any(change =>
             change.Change == ManifestChangeKind.Removed || ChangeSet.IsServer(change.Cluster)
         );
@@ -60,15 +62,15 @@ internal sealed class AppliedReviewer(
             return ChangeSet.FromDiagnostics([], []);
         }
 
-        var change = new AppliedChange(releases, ListPrerequisites(proposal, releases), describeError)
+        var change = new AppliedChange(rendered, ListPrerequisites(proposal, releases), describeError)
         {
             Repository = repository,
-            GitClusters = ListGitClusters(proposal),
+            GitClusters = ListGitClusters(proposal, rendered.Before.Manifests.Manifests.Select(manifest => manifest.Key)),
             RemovedFromGit = ListRemovedClusters(proposal),
         };
         var changeSet = canUseLiveState ? await readAsync!(change, cancellationToken) : ReadOffline(change);
         var failures =
-            from source in chartReview.Kustomizations
+            from source in rendered.Kustomizations
             where source.After is null
             select $"the applied clusters of {source.Source}: {source.AfterFailure}";
         return changeSet with { SkippedChecks = changeSet.SkippedChecks.AddRange(failures) };
@@ -76,13 +78,13 @@ internal sealed class AppliedReviewer(
 
     private ChangeSet ReadOffline(AppliedChange change)
     {
-        var clusters = ObjectChange
-            .ListByRelease(change.Releases)
+        // Each release is compared alone, so that an object that moves counts as changed.
+        var clusters = change
+            .Releases.SelectMany(release => ObjectChange.List([release]))
             .DistinctBy(objects => objects.Latest.Key)
             .Select(objects => new ClusterChange(new(FindCluster(objects.Latest)!.Value, ManifestChangeKind.Changed, Fields: [])))
             .ToImmutableArray();
-        var helmReleases = change.Releases.Where(release => !release.IsKustomization);
-        var skippedChecks = helmReleases.Select(release => $"whether {release.Source} changes or deletes an applied cluster");
+        var skippedChecks = change.Rendered.Releases.Select(release => $"whether {release.Source} changes or deletes an applied cluster");
         return ChangeSet.FromDiagnostics([], skippedChecks) with { TotalClusterCount = clusters.Length, Clusters = clusters };
     }
 
@@ -107,9 +109,9 @@ internal sealed class AppliedReviewer(
         };
     }
 
-    private HashSet<ClusterKey> ListGitClusters(Proposal proposal) =>
+    private static HashSet<ClusterKey> ListGitClusters(Proposal proposal, IEnumerable<ClusterKey> targetClusters) =>
         [
-            .. proposals.ReadManifests(proposal.Target).Keys,
+            .. targetClusters,
             .. proposal.Changes.Select(change => change.Cluster),
             .. proposal.InvalidClusters,
             .. proposal.Findings.Select(finding => finding.Subject).OfType<ClusterKey>(),

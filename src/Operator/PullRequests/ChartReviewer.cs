@@ -2,10 +2,11 @@ using System.Runtime.CompilerServices;
 using GitOpsOperator.Operator.Planning.Charts;
 using GitOpsOperator.Operator.PullRequests.Changes;
 using GitOpsOperator.Operator.Repositories;
+using GitOpsOperator.Specs.Checkouts;
 
 namespace GitOpsOperator.Operator.PullRequests;
 
-/// <summary>Finds the Helm releases that a pull request changes, and the clusters that read their objects.</summary>
+/// <summary>Renders the change of a pull request, and finds the clusters that read the objects of its Helm releases.</summary>
 internal sealed class ChartReviewer(
     RepositoryCharts charts,
     Proposals proposals,
@@ -31,18 +32,18 @@ internal sealed class ChartReviewer(
         CancellationToken cancellationToken
     )
     {
-        var manifests = proposal.Blocker is null ? proposals.ListMergedManifests(proposal) : [];
-        var review = await ReadReleasesAsync(proposal, manifests, offlineReason, cancellationToken);
-        if (review.SearchError is { } searchError)
+        var change = proposal.Blocker is null ? await RenderAsync(proposal, offlineReason, cancellationToken) : RenderedChange.Empty;
+        var manifests = change.After.Manifests.Manifests;
+        if (change.ReleaseError is { } searchError)
         {
             var followers = manifests.Where(manifest => manifest.AwaitsSpec);
             var reason = $"cannot tell whether its Helm release changes: {searchError}";
-            return review with { Effects = [.. followers.Select(manifest => new ChartEffect(manifest) { Error = reason })] };
+            return new(change, [.. followers.Select(manifest => new ChartEffect(manifest) { Error = reason })]);
         }
 
-        if (review.Releases.IsEmpty || offlineReason is not null)
+        if (change.Releases.Count == 0 || offlineReason is not null)
         {
-            return review with { Effects = [.. manifests.Select(manifest => ChartEffect.Guess(manifest, review.Releases))] };
+            return new(change, [.. manifests.Select(manifest => ChartEffect.Guess(manifest, change.Releases))]);
         }
 
         var conflicts = clusters.FindOwnedByOthers(manifests);
@@ -52,7 +53,7 @@ internal sealed class ChartReviewer(
         {
             try
             {
-                effects.Add(await clusters.PredictChartEffectAsync(manifest, review.Releases, cancellationToken));
+                effects.Add(await clusters.PredictChartEffectAsync(manifest, change.Releases, cancellationToken));
             }
             catch (Exception error) when (describeError(manifest.Key, error) is { } message)
             {
@@ -60,10 +61,7 @@ internal sealed class ChartReviewer(
             }
         }
 
-        return review with
-        {
-            Effects = [.. effects],
-        };
+        return new(change, [.. effects]);
     }
 
     /// <summary>
@@ -88,48 +86,48 @@ internal sealed class ChartReviewer(
         }
     }
 
-    private async Task<ChartReview> ReadReleasesAsync(
-        Proposal proposal,
-        List<ClusterManifest> manifests,
-        string? offlineReason,
-        CancellationToken cancellationToken
-    )
+    private async Task<RenderedChange> RenderAsync(Proposal proposal, string? offlineReason, CancellationToken cancellationToken)
     {
-        var maySupplyAppliedClusters = applied is { IsEnabled: true } && proposal.Blocker is null;
-        if (
-            !maySupplyAppliedClusters
-            && !proposal.MayAffectOnlySelectedResources
-            && !manifests.Exists(manifest => charts.IsEnabled || manifest.AwaitsSpec)
-        )
+        var manifests = proposals.ListMergedManifests(proposal);
+        var mayUseReleases =
+            applied is { IsEnabled: true }
+            || proposal.MayAffectOnlySelectedResources
+            || manifests.Exists(manifest => charts.IsEnabled || manifest.AwaitsSpec);
+        var change = mayUseReleases ? await ReadReleasesAsync(proposal, offlineReason, cancellationToken) : RenderedChange.Empty;
+        return change with
         {
-            return ChartReview.None;
-        }
+            Before = CheckoutVersion.FromClusters(proposals.ReadManifests(proposal.Target).Values),
+            After = CheckoutVersion.FromClusters(manifests),
+            GitChanges = proposal.UnreadPaths.ToImmutableSortedSet(StringComparer.Ordinal),
+        };
+    }
 
+    /// <summary>The result has no manifests, because a cached one would keep them in memory.</summary>
+    private async Task<RenderedChange> ReadReleasesAsync(Proposal proposal, string? offlineReason, CancellationToken cancellationToken)
+    {
         var isCached = _releasesByProposal.TryGetValue(proposal.Identity, out var cached) && cached.OfflineReason == offlineReason;
         if (isCached && !(cached!.ExpiresAt <= time.GetUtcNow()))
         {
-            return cached.Review;
+            return cached.Change;
         }
 
-        ChartReview review;
+        var change = RenderedChange.Empty;
         try
         {
-            review = new(await charts.ReadAsync(proposals.PairRevisions(proposal), offlineReason, cancellationToken), Effects: []);
+            change = change with { Releases = await charts.ReadAsync(proposals.PairRevisions(proposal), offlineReason, cancellationToken) };
         }
         catch (Exception error) when (error is IOException or OverBudgetException)
         {
-            review = ChartReview.None with { SearchError = error.Message.TrimEnd('.') };
+            change = change with { ReleaseError = error.Message.TrimEnd('.') };
         }
 
-        review = review with { Kustomizations = maySupplyAppliedClusters ? applied!.ListKustomizations(proposal) : [] };
-        var hasFailed = review.SearchError is not null || review.Kustomizations.Any(source => source.After is null);
-        var canChange = hasFailed || (charts.IsEnabled && offlineReason is null && !review.Releases.IsEmpty);
-        _releasesByProposal.AddOrUpdate(
-            proposal.Identity,
-            new(review, offlineReason, canChange ? time.GetUtcNow() + ReleaseLifetime : null)
-        );
-        return review;
+        change = change with { Kustomizations = applied is { IsEnabled: true } ? applied.ListKustomizations(proposal) : [] };
+        var hasFailed = change.ReleaseError is not null || change.Kustomizations.Any(source => source.After is null);
+        var canChange = hasFailed || (charts.IsEnabled && offlineReason is null && change.Releases.Count > 0);
+        DateTimeOffset? expiresAt = canChange ? time.GetUtcNow() + ReleaseLifetime : null;
+        _releasesByProposal.AddOrUpdate(proposal.Identity, new(change, offlineReason, expiresAt));
+        return change;
     }
 
-    private sealed record CachedReleases(ChartReview Review, string? OfflineReason, DateTimeOffset? ExpiresAt);
+    private sealed record CachedReleases(RenderedChange Change, string? OfflineReason, DateTimeOffset? ExpiresAt);
 }

@@ -8,7 +8,7 @@ using GitOpsOperator.Reconcile.Decisions;
 using GitOpsOperator.Reconcile.Objects.References;
 using GitOpsOperator.Reconcile.Objects.Writing;
 using GitOpsOperator.Reconcile.Reviews;
-using GitOpsOperator.Specs.Charts;
+using GitOpsOperator.Specs.Checkouts;
 using GitOpsOperator.Specs.Text;
 
 namespace GitOpsOperator.Operator.PullRequests;
@@ -45,8 +45,9 @@ internal sealed partial class Reviewer(
         var outcome = RevisionEvaluation.Evaluate(CreateInput(proposal) with { Conflicts = conflicts });
         var rollout = await waveReviewer.ForecastRolloutAsync(proposal, isLive, cancellationToken);
         var charts = chartReviewer is null
-            ? ChartReview.None
+            ? new(RenderedChange.Empty, Effects: [])
             : await chartReviewer.ReviewAsync(proposal, options.OfflineReason, DescribeError, cancellationToken);
+        var rendered = charts.Change;
 
         // Chart changes bypass waves and the bulk change limit, so only the plans include them.
         var changes = ProposedChanges.AddChartEffects(
@@ -61,32 +62,24 @@ internal sealed partial class Reviewer(
             TotalClusterCount = proposal.TotalClusters,
             Clusters = clusterChanges,
             Planner = new(clusters.PlanAsync, DescribeError),
-            ListUnchangedManifests = () => ExceptForeign(proposals.ListMergedManifests(proposal)),
+            ListUnchangedManifests = () => ExceptForeign(rendered.After.Manifests.Manifests),
             UnreadClusters = proposal.InvalidClusters,
-            Releases = [.. charts.ListReleases()],
-            Findings = ListFindings(proposal, outcome).AddRange(charts.Findings),
-            SkippedChecks = [.. charts.NotChecked, .. ListSkippedChecks(proposal, clusterChanges, admitted.AbsenceReason, isLive)],
+            Findings = ListFindings(proposal, outcome),
+            SkippedChecks = [.. ListSkippedChecks(proposal, clusterChanges, admitted.AbsenceReason, isLive)],
         };
-        ChangeSet[] changeSets = [gitChanges];
+        ChangeSet[] changeSets = [charts.AddTo(gitChanges)];
         if (chartReviewer?.Applied is { } applied)
         {
             // A removed manifest leaves no orphan if an object takes over its cluster.
-            var appliedChanges = await applied.ReadChangesAsync(proposal, charts, isLive, DescribeError, cancellationToken);
+            var appliedChanges = await applied.ReadChangesAsync(proposal, rendered, isLive, DescribeError, cancellationToken);
             var appliedClusters = appliedChanges.Clusters.Select(change => change.Review.Cluster).ToHashSet();
             var remainingChanges = clusterChanges.RemoveAll(change => appliedClusters.Contains(change.Review.Cluster));
             var remainingCount = proposal.TotalClusters - (clusterChanges.Length - remainingChanges.Length);
-            changeSets = [gitChanges with { Clusters = remainingChanges, TotalClusterCount = remainingCount }, appliedChanges];
+            changeSets = [changeSets[0] with { Clusters = remainingChanges, TotalClusterCount = remainingCount }, appliedChanges];
         }
 
-        var unreadPaths = proposal.UnreadPaths.RemoveAll(path => charts.Releases.Any(release => IsInput(path, release)));
-        var merge = new MergeFacts(
-            proposal with
-            {
-                UnreadPaths = unreadPaths,
-            },
-            outcome.BulkRefusal?.Reason ?? rollout.BlockedReason,
-            rollout.Lines
-        );
+        var reportedProposal = proposal with { UnreadPaths = [.. rendered.UnconsumedPaths] };
+        var merge = new MergeFacts(reportedProposal, outcome.BulkRefusal?.Reason ?? rollout.BlockedReason, rollout.Lines);
         return new(proposal, await builder.BuildAsync(changeSets, merge, options with { Account = clusters.Account }, cancellationToken));
     }
 
@@ -129,9 +122,6 @@ internal sealed partial class Reviewer(
     private static bool MovesToGit(ProposedChange change) =>
         change.Change == ManifestChangeKind.Added
         && change.Manifest?.Annotations.GetValueOrDefault(AppliedSource.Annotation) == AppliedSource.Git;
-
-    private static bool IsInput(string path, ReleaseChange release) =>
-        release.Inputs.Append(release.Location.Path).Any(input => $"{path}/".StartsWith($"{input}/", StringComparison.Ordinal));
 
     private static ImmutableArray<Finding> ListFindings(Proposal proposal, RevisionOutcome outcome)
     {

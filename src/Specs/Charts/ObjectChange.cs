@@ -35,10 +35,6 @@ public sealed record ObjectChange(ReleaseChange Release, ChartObject? Before, Ch
         return [.. changes.Values.Where(change => change.Before != change.After)];
     }
 
-    /// <summary>Compares each release alone, so an object that moves is both deleted and added.</summary>
-    public static IEnumerable<ObjectChange> ListByRelease(IEnumerable<ReleaseChange> releases) =>
-        releases.SelectMany(release => List([release]));
-
     public bool IsKept =>
         After is null && Release.IsInstalledByHelm && Before!.Root["metadata"]["annotations"][ResourcePolicy].Text == "keep";
 

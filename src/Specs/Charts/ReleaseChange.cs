@@ -12,8 +12,8 @@ public sealed record ReleaseChange(string Source, string Name, string Namespace,
     /// <summary>The item of <see cref="NotChecked"/> that marks a changed input, whereas the other items can be unchanged.</summary>
     public const string UnreadValuesChange = "the change to the values that are secret or not in Git";
 
-    /// <summary>The chart's name, or the last part of its path.</summary>
-    public required string Chart { get; init; }
+    /// <summary>The chart's name, or the last part of its path. Empty if the objects do not come from a known chart.</summary>
+    public string Chart { get; init; } = "";
 
     /// <summary>The name of the HelmRelease or Application, without its kind and namespace.</summary>
     public string SourceName => Source.Split(' ', '/')[^1];

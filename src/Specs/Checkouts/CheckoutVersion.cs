@@ -27,6 +27,13 @@ public sealed record CheckoutVersion(DesiredState Manifests, ImmutableSortedDict
     /// <summary>The reason why no manifest could be rendered, or null.</summary>
     public Finding? BuildError { get; init; }
 
+    /// <summary>A review needs only the manifests of clusters, which contain the resources that they select.</summary>
+    public static CheckoutVersion FromClusters(IEnumerable<ClusterManifest> manifests) =>
+        Empty with
+        {
+            Manifests = new([.. manifests], []),
+        };
+
     /// <summary>Returns true if a build that failed or was skipped may read the file.</summary>
     public bool MayBeUnbuiltInput(string path) => BuildError is not null || SkippedSources.Any(source => IsNextTo(source, path));
 

@@ -23,6 +23,12 @@ public sealed record RenderedChange(CheckoutVersion Before, CheckoutVersion Afte
 
     public IEnumerable<ReleaseChange> AllReleases => Releases.Concat(OmittedReleases);
 
+    /// <summary>Why the releases could not be searched, or null.</summary>
+    public string? ReleaseError { get; init; }
+
+    /// <summary>The Kustomizations and Applications outside a repository's configured path whose applied objects change.</summary>
+    public IReadOnlyList<ReleaseChange> Kustomizations { get; init; } = [];
+
     /// <summary>The changed files that are the source of no resource and of no release.</summary>
     public IEnumerable<string> UnconsumedPaths =>
         ChangedPaths

@@ -18,6 +18,12 @@ internal sealed partial record OpaqueText(string Path, string Text, bool IsInsta
         where isInstaller || CallsHelm(text) || AlertingText.MentionsServer(text)
         select new OpaqueText(file.Path, text, isInstaller);
 
+    /// <summary>Returns true for a program, its data and its tests, but not for a Pulumi program or the variables of a chart.</summary>
+    public static bool IsCode(CheckoutFile file) =>
+        (CodeRegex().IsMatch(file.Path) || file.Text.StartsWith("#!", StringComparison.Ordinal))
+        && !(file.HasYamlName && AlertingText.HoldsVariables(file))
+        && !Installs(file, file.Text);
+
     public static bool IsTerraform(CheckoutFile file) => System.IO.Path.GetExtension(file.Name) is ".tf" or ".tfvars" or ".hcl";
 
     public static bool Installs(CheckoutFile file, string block) =>
@@ -48,4 +54,18 @@ internal sealed partial record OpaqueText(string Path, string Text, bool IsInsta
 
     [GeneratedRegex(@"\b(?<helm>helm) +(?:install|upgrade|template)\b(?:.*\\\r?\n)*.*|\./[\w./-]+:/[\w./-]+")]
     private static partial Regex CommandOrMountRegex();
+
+    /// <summary>In a folder of environments, <c>test</c> is an environment.</summary>
+    [GeneratedRegex(
+        """
+            \A(?!.*(?:Chart\.(?:lock|yaml)|jsonnetfile|\.tfvars)) .*
+            (?: \.(?:[cm]?[jt]sx?|s?css|less|vue|svelte|go|mod|sum|pyi?|ipynb|rb|rs|java|kts?|gradle|scala|groovy|clj|[cf]s|\w+proj|sln
+                  |props|php|[ch](?:pp|c)?|swift|m|dart|exs?|erl|hs|lua|pl|r|zig|nix|sql|proto|graphql|(?:ba|z)?sh|ps1|bat|mk|cmake|bazel
+                  |bzl|lock|json[c5]?|xml|toml|properties|txt|csv|po|snap|rego|just|Dockerfile)\z
+              | (?<![^/])(?:(?:Docker|Container|Gem|Rake|Jenkins|Task|[Jj]ust|Proc)file|LICENSE|NOTICE|OWNERS|VERSION|BUILD)[^/]*\z
+              | (?<![^/])(?<!(?:env\w*|clusters?|overlays|stages|inventor\w+)/)(?:tests?|testdata|\.taskfiles)/ )
+            """,
+        RegexOptions.IgnorePatternWhitespace
+    )]
+    private static partial Regex CodeRegex();
 }

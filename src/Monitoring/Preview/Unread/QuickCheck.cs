@@ -49,7 +49,7 @@ public static class QuickCheck
                 && versions.TrueForAll(IsPlainManifest)
                 && ValueEdits.ListLostDiscoveryFields(versions) is []
                 && !((string[])["replacements:", "vars:"]).Any(kustomizations.Contains)
-            : (OpaqueText.IsTerraform(versions[0]) || versions.TrueForAll(AlertingText.IsCode))
+            : (OpaqueText.IsTerraform(versions[0]) || versions.TrueForAll(OpaqueText.IsCode))
                 && !kustomizations.Contains(versions[0].Name, StringComparison.Ordinal);
 
     private static bool IsEmailTemplate(CheckoutFile file) =>

@@ -77,7 +77,7 @@ internal sealed partial class RelevanceGuess(RenderedChange checkout, CheckoutRe
 
     private IEnumerable<FileValue> SelectRelevant(UnreadDocument document)
     {
-        var isCode = document.Kind is null && IsCode(document.File);
+        var isCode = document.Kind is null && OpaqueText.IsCode(document.File);
         var isUsed = isCode ? CreateCodeTest(document.File) : CreateTest(document);
         var values = document.Values.Select(value => !isCode && FeedsServer(document, value) ? value with { IsAlerting = true } : value);
         return values.Where(value => value.IsAlerting || isUsed(value)).Concat(ListGenerators(document)).Concat(ListContainers(document));
@@ -200,7 +200,7 @@ internal sealed partial class RelevanceGuess(RenderedChange checkout, CheckoutRe
 
     /// <summary>Lists what decides whether and how Compose runs its existing servers and exporters. Their versions do not count.</summary>
     private IEnumerable<FileValue> ListContainers(UnreadDocument document) =>
-        from value in IsCode(document.File) ? [] : document.Values
+        from value in OpaqueText.IsCode(document.File) ? [] : document.Values
         where value.Keys is ["services", _, "image" or "command" or "entrypoint" or "profiles", ..]
         from oldRoot in checkout.Before.Files.GetValueOrDefault(document.File.Path)?.Roots ?? []
         let oldService = oldRoot.FindField("services").FindField(value.Keys[1])

@@ -79,20 +79,24 @@ internal sealed class AppliedPrediction(
     /// <summary>An object that is already applied takes over its cluster as soon as the manifest leaves Git.</summary>
     private async Task<AppliedEffect?> PredictTakeoverAsync(ClusterKey key, CancellationToken cancellationToken)
     {
+        static bool IsClaim(CustomObject live) => live.GetAnnotation(AppliedSource.Annotation) == AppliedSource.Applied;
+        var effect = await ReadLiveObjectAsync(key, (kind, live) => IsClaim(live) && IsForThisOperator(kind, live), cancellationToken);
+        return effect is null ? null : effect with { Review = effect.Review with { Move = "moves to its applied object" } };
+    }
+
+    /// <summary>Returns null if the cluster has no valid object that meets the condition.</summary>
+    private async Task<AppliedEffect?> ReadLiveObjectAsync(
+        ClusterKey key,
+        Func<ManifestKind, CustomObject, bool> condition,
+        CancellationToken cancellationToken
+    )
+    {
         var kind = configuration.AppliedKinds.FirstOrDefault(kind => kind.Domain == key.Domain);
         var live = kind is null ? null : await AppliedObjectReader.FindAsync(client, kind, key, cancellationToken);
-        var isClaimed = live?.GetAnnotation(AppliedSource.Annotation) == AppliedSource.Applied && IsForThisOperator(kind!, live);
-        if (isClaimed && AppliedManifest.Read(kind!, live!, _policy) is { Manifest: { } manifest } applied)
-        {
-            var review = new ClusterReview(key, ManifestChangeKind.Changed, Fields: [])
-            {
-                ChartManifest = manifest,
-                Move = "moves to its applied object",
-            };
-            return new(review) { Object = applied };
-        }
-
-        return null;
+        return
+            live is not null && condition(kind!, live) && AppliedManifest.Read(kind!, live, _policy) is { Manifest: { } manifest } applied
+            ? new(new(key, ManifestChangeKind.Changed, Fields: []) { ChartManifest = manifest }) { Object = applied }
+            : null;
     }
 
     /// <summary>A pull request sees only the applied servers that its repository may plan. A user's own command sees all servers.</summary>
@@ -113,27 +117,13 @@ internal sealed class AppliedPrediction(
     public async Task<List<AppliedEffect>> ReadUnchangedServersAsync(List<ClusterKey> servers, CancellationToken cancellationToken)
     {
         List<AppliedEffect> effects = [];
-        var appliedServers =
-            from key in servers
-            join kind in configuration.AppliedKinds on key.Domain equals kind.Domain
-            where FindOwner(key) == AppliedSource.Name
-            select (kind, key);
-        foreach (var (kind, key) in appliedServers)
+        foreach (var key in servers.Where(key => FindOwner(key) == AppliedSource.Name))
         {
             try
             {
-                var live = await AppliedObjectReader.FindAsync(client, kind, key, cancellationToken);
-                if (live is not null && AppliedManifest.Read(kind, live, _policy) is { Manifest: { } manifest } applied)
+                if (await ReadLiveObjectAsync(key, (_, _) => true, cancellationToken) is { } effect)
                 {
-                    var review = new ClusterReview(key, ManifestChangeKind.Changed, Fields: []) { ChartManifest = manifest };
-                    effects.Add(
-                        new(review)
-                        {
-                            Object = applied,
-                            Previous = manifest,
-                            IsUnchanged = true,
-                        }
-                    );
+                    effects.Add(effect with { Previous = effect.Review.ChartManifest, IsUnchanged = true });
                 }
             }
             catch (Exception error) when (change.DescribeError(key, error) is { } message)

@@ -1,26 +1,14 @@
 using GitOpsOperator.Monitoring.Preview;
 using GitOpsOperator.Reconcile.Reviews;
 using GitOpsOperator.Specs.Charts;
+using GitOpsOperator.Specs.Checkouts;
 using GitOpsOperator.Specs.Kubernetes;
 
 namespace GitOpsOperator.Operator.Planning.Charts;
 
-/// <summary>The changed Helm releases, and their effect on each cluster. Reviews and the <c>plan</c> command share this result.</summary>
-internal sealed record ChartReview(ImmutableArray<ReleaseChange> Releases, ImmutableArray<ChartEffect> Effects)
+/// <summary>The effect of a change's Helm releases on each cluster. Reviews and the <c>plan</c> command share this result.</summary>
+internal sealed record ChartReview(RenderedChange Change, ImmutableArray<ChartEffect> Effects)
 {
-    public static readonly ChartReview None = new([], []);
-
-    /// <summary>The Kustomizations and Applications outside the configured path whose applied objects change.</summary>
-    public ImmutableArray<ReleaseChange> Kustomizations { get; init; } = [];
-
-    /// <summary>Why the releases could not be searched, or null.</summary>
-    public string? SearchError { get; init; }
-
-    public IEnumerable<Finding> Findings => Effects.SelectMany(effect => effect.Findings);
-
-    public IEnumerable<string> NotChecked =>
-        Effects.SelectMany(effect => effect.NotChecked).Distinct().Concat(SearchError is null ? [] : [$"Helm releases: {SearchError}"]);
-
     /// <summary>The objects that pods may need. A Secret's values reach a plan only through the manifest's overlay.</summary>
     public IEnumerable<Prerequisite> Prerequisites =>
         from release in Effects.SelectMany(effect => effect.Suppliers).Distinct()
@@ -31,13 +19,18 @@ internal sealed record ChartReview(ImmutableArray<ReleaseChange> Releases, Immut
         from prerequisite in Prerequisite.Read($"{item.Root}")
         select prerequisite.WithDefaultNamespace(item.Namespace).WithoutValues();
 
-    /// <summary>Omits the releases of other environments.</summary>
-    public IEnumerable<ReleaseReview> ListReleases()
+    /// <summary>Adds the findings, the skipped checks and the releases, except those of other environments.</summary>
+    public ChangeSet AddTo(ChangeSet changes)
     {
         var suppliers = Effects.SelectMany(effect => effect.Suppliers).ToHashSet();
-        return Releases
-            .Where(release => !release.IsOutsidePath || suppliers.Contains(release))
-            .Select(release => Describe(release, suppliers.Contains(release)));
+        var releases = Change.Releases.Where(release => !release.IsOutsidePath || suppliers.Contains(release));
+        string[] searchErrors = Change.ReleaseError is { } error ? [$"Helm releases: {error}"] : [];
+        return changes with
+        {
+            Releases = [.. releases.Select(release => Describe(release, suppliers.Contains(release)))],
+            Findings = [.. changes.Findings, .. Effects.SelectMany(effect => effect.Findings)],
+            SkippedChecks = [.. Effects.SelectMany(effect => effect.NotChecked), .. searchErrors, .. changes.SkippedChecks],
+        };
     }
 
     public ChartEffect? Find(ClusterKey cluster) => Effects.FirstOrDefault(effect => effect.Manifest.Key == cluster);
