@@ -93,7 +93,7 @@ internal sealed class CiJobBench(TestRepository git, string chartsUrl, string pr
         [
             "env",
             $"PATH={folder}:{ToolPath}",
-            $"XDG_CACHE_HOME={folder}",
+            $"XDG_CACHE_HOME={folder}/cache",
             "LC_ALL=C",
             "CI_MERGE_REQUEST_DIFF_BASE_SHA=HEAD~1",
             .. ((string[])["SOURCE_PROJECT_ID", "PROJECT_ID", "IID"]).Select(name => $"CI_MERGE_REQUEST_{name}=1"),
