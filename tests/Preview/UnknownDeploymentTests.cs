@@ -31,8 +31,12 @@ public sealed class UnknownDeploymentTests : IAsyncLifetime
     [Theory]
     [InlineData(false, "templates/rule.yaml", "== 0", "== 1", true, "changed rules in templates/rule.yaml")]
     [InlineData(true, "templates/rule.yaml", "> 7", "> 8", true, "changed rules in templates/rule.yaml")]
-    [InlineData(false, "templates/_helpers.tpl", "one", "two", false, "templates/rule.yaml")]
-    [InlineData(false, "templates/service.yaml", "web", "http", false, "templates/monitor.yaml")]
+    [InlineData(false, "templates/rule.yaml", "== 0", "== 1", false, "== 0 → up")]
+    [InlineData(false, "templates/rule.yaml", "> 7", "> 8", false, "changed rules in templates/rule.yaml")]
+    [InlineData(false, "templates/_helpers.tpl", "one", "two", false, "== 0 → up")]
+    [InlineData(false, "templates/service.yaml", "web", "http", false, "selects no Service with the port web")]
+    [InlineData(true, "values.yaml", "enabled: True", "enabled: False", false, "TargetDown")]
+    [InlineData(false, "test/assert.yaml", "shop", "store", false, null)]
     [InlineData(true, "templates/service.yaml", "web", "http", false, "selects no Service with the port web")]
     [InlineData(true, "README.md.gotmpl", "Shop", "Store", false, null)]
     [InlineData(false, "templates/settings.yaml", "one", "two", false, null)]
@@ -55,6 +59,7 @@ public sealed class UnknownDeploymentTests : IAsyncLifetime
             ("chart/templates/rule.yaml", Gate(Rule("shop", "up{job=\"{{ include \"job\" . }}\"} == 0") + OptionalAlert)),
             ("chart/templates/monitor.yaml", Gate(Monitor())),
             ("chart/templates/service.yaml", Service),
+            ("chart/test/assert.yaml", "apiVersion: monitoring.coreos.com/v1\nkind: PrometheusRule\nmetadata: {name: shop}"),
             ("chart/templates/settings.yaml", ConfigMap("settings", "{a: one}")),
         ]);
 
@@ -64,6 +69,32 @@ public sealed class UnknownDeploymentTests : IAsyncLifetime
         Assert.Contains(expected ?? "No rule has changed.", output);
         Assert.DoesNotContain("cannot render", output);
         Assert.Equal(expected is null ? 0 : 1, code);
+    }
+
+    [Theory]
+    [InlineData("", "up == 0 → up == 1", false)]
+    [InlineData("{{ required \"no team\" .Values.team }}", "changed rules in rules/up.yaml", true)]
+    public async Task Optional_rule_file_of_a_chart_is_replayed_unless_it_needs_more_values(string guard, string expected, bool isSkipped)
+    {
+        const string Template = """
+            apiVersion: monitoring.coreos.com/v1
+            kind: PrometheusRule
+            metadata: {name: shop}
+            spec: {groups: [{name: shop, rules: [{{ .Files.Get "rules/up.yaml" }}]}]}
+            {{ end }}
+            """;
+        Commit([
+            .. ReleaseCheckout.LocalChart("chart", ""),
+            ("chart/values.yaml", "metrics: {enabled: false, rules: false}"),
+            ("chart/rules/up.yaml", "{alert: Down, expr: up == 0}"),
+            ("chart/templates/rule.yaml", $"{{{{ if and .Values.metrics.enabled .Values.metrics.rules }}}}{guard}\n{Template}"),
+        ]);
+
+        var (_, output) = await EditAsync("chart/rules/up.yaml", "== 0", "== 1", "--helm");
+
+        Assert.Contains(expected, output);
+        Assert.Equal(isSkipped, output.Contains("Not previewed", StringComparison.Ordinal));
+        Assert.Equal(!isSkipped, output.Contains("enables metrics.enabled, metrics.rules", StringComparison.Ordinal));
     }
 
     [Theory, InlineData("function"), InlineData("generator"), InlineData("plugin")]

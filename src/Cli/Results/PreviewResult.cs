@@ -148,7 +148,7 @@ internal sealed class PreviewResult(
     private IEnumerable<string> FormatReleases() =>
         RenderedReleases
             .Select(release => $"{FormatLink(release.Source, release.Location)}: {Escape(release.DescribeVersions())}")
-            .Concat(RenderedReleases.SelectMany(ReleaseText.ListRemarks).Select(Escape));
+            .Concat(RenderedReleases.SelectMany(ReleaseText.ListRemarks).Distinct().Select(Escape));
 
     private string FormatFileLink(string path)
     {

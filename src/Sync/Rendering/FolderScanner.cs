@@ -29,7 +29,7 @@ internal sealed class FolderScanner(SourceTree tree, Repository repository, stri
 
     public RevisionFiles ScanPlain(string path) => Read(path, ManifestReader.IsDocumentFile, _ => true);
 
-    public FolderScan ScanConfigured(string path) => ScanWithBuilds(path, IsYamlOrJson, _ => true);
+    public FolderScan ScanConfigured(string path) => ScanWithBuilds(path, IsYamlOrJson, MayBeDeployed);
 
     /// <summary>Lists the files that Flux includes when it generates a kustomization. Flux includes only YAML files.</summary>
     public FolderScan ScanForFlux(string folder) =>
@@ -58,7 +58,7 @@ internal sealed class FolderScanner(SourceTree tree, Repository repository, stri
             return false;
         }
 
-        var scan = Read(path, readsFile: CollectWithoutReading, readsFolder: _ => true);
+        var scan = Read(path, readsFile: CollectWithoutReading, readsFolder: MayBeDeployed);
         return scan is RevisionFiles.TooLarge ? null : files.FindAll(IsYamlOrJson);
     }
 
@@ -69,6 +69,10 @@ internal sealed class FolderScanner(SourceTree tree, Repository repository, stri
     }
 
     private static bool IsYamlOrJson(string file) => ManifestReader.IsDocumentFile(file) || ManifestReader.IsJsonFile(file);
+
+    /// <summary>The tests of a chart assert on partial manifests, which a preview must not reject.</summary>
+    private bool MayBeDeployed(string folder) =>
+        !(tree.IsPreview && TreePath.GetName(folder) is "test" or "tests" && HelmCharts.IsChart(tree.Find(TreePath.GetParent(folder))));
 
     private FolderScan ScanWithBuilds(string path, Func<string, bool> readsFile, Func<string, bool> readsFolder)
     {

@@ -12,6 +12,16 @@ internal static partial class ChartRules
 
     public static List<string> ListAlertNames(string text) => [.. AlertNamePattern().Matches(text).Select(match => match.Groups[1].Value)];
 
+    /// <summary>Lists the values in the conditions of the chart's own templates of rules and monitors.</summary>
+    public static IEnumerable<string> ListConditions(IReadOnlyDictionary<string, byte[]> files) =>
+        from file in files
+        where file.Key.StartsWith("templates/", StringComparison.Ordinal)
+        let text = Encoding.UTF8.GetString(file.Value)
+        where MayDefineAlerting(text)
+        from condition in ConditionPattern().Matches(text)
+        from value in ValuePattern().Matches(condition.Value)
+        select value.Groups[1].Value;
+
     /// <returns>For each path in the chart, a text that changes with the template and with the default values that it reads.</returns>
     /// <exception cref="ChartException">The archive of a subchart is invalid.</exception>
     public static Dictionary<string, string> Read(IReadOnlyDictionary<string, byte[]> files)
@@ -46,7 +56,7 @@ internal static partial class ChartRules
 
     [GeneratedRegex(
         @"\A(?<chart>(?>(?:charts/[^/]+/)*))(?:(?<archive>charts/[^/]+\.tgz)\z"
-            + @"|(?<source>(?!crds/|ci/|\w*tests/)[^/]+/.*(?<!\.md|\.txt|\.json))\z)"
+            + @"|(?<source>(?!crds/|ci/|test/|\w*tests/)[^/]+/.*(?<!\.md|\.txt|\.json))\z)"
     )]
     private static partial Regex PathPattern();
 
@@ -55,6 +65,9 @@ internal static partial class ChartRules
 
     [GeneratedRegex("""\balert"?: *["']?(\w+)""")]
     private static partial Regex AlertNamePattern();
+
+    [GeneratedRegex(@"\{\{-? *if (?![^}]*\bnot\b)[^}]*")]
+    private static partial Regex ConditionPattern();
 
     [GeneratedRegex(@"\.Values\.([\w.]+)")]
     private static partial Regex ValuePattern();

@@ -33,16 +33,19 @@ internal sealed partial class HelmProgram
 
     public int Runs => _program.Runs;
 
+    /// <param name="switches">The values to set to true, in addition to the release's own.</param>
     /// <exception cref="ChartException">Helm failed, or its output cannot be read.</exception>
     public async Task<HelmOutput> RenderAsync(
         ReleaseDefinition release,
         IReadOnlyDictionary<string, byte[]> chart,
+        List<string> switches,
         KubeCapabilities capabilities,
         BuildBudget budget,
         CancellationToken cancellationToken
     )
     {
         var (files, arguments) = Stage(release, chart, capabilities);
+        arguments.InsertRange(1, switches.Select(name => $"--set={name}=true"));
         var fileDigests = files.Select(file => file.Key + Convert.ToHexString(SHA256.HashData(file.Value))).Order(StringComparer.Ordinal);
         var digest = BuildInput.ComputeDigest([release.Digest, .. arguments, .. fileDigests]);
         if (FindCached(digest) is { } cachedOutput)

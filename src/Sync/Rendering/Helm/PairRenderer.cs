@@ -44,9 +44,16 @@ internal sealed class PairRenderer(
             );
         }
 
-        var results = await Task.WhenAll(Task.Run(() => RenderAsync(pair.Before)), Task.Run(() => RenderAsync(pair.After)));
-        var (before, after) = (results[0], results[1]);
-        _totalBudget.Charge(before.CpuTime + after.CpuTime);
+        var (before, after) = await RenderBothAsync(pair, switches: []);
+        List<string> enabledSwitches = [];
+        if ((before.Failure ?? after.Failure) is null && !change.MayInstallServers && ListDisabledSwitches(pair) is [_, ..] switches)
+        {
+            // An enabled template can require further values, in which case the default output remains.
+            if (await RenderBothAsync(pair, switches) is { Before.Failure: null, After.Failure: null } enabled)
+            {
+                (before, after, enabledSwitches) = (enabled.Before, enabled.After, switches);
+            }
+        }
 
         // Without the previous render, nothing is known about what a removal deletes.
         after = pair.After is null && before.Failure is not null ? before : after;
@@ -69,7 +76,7 @@ internal sealed class PairRenderer(
             IsUnreadApplication =
                 change.IsUnreadApplication && (pair.Latest.RemoteChart is not { } chart || store.ExplainRefusal(chart) is not null),
             UnreadTemplates = [.. ListUnreadTemplates(pair, before, after)],
-            NotChecked = [.. pair.Latest.NotChecked.Union(pair.Before?.NotChecked ?? []), .. ListCaveats(pair)],
+            NotChecked = [.. pair.Latest.NotChecked.Union(pair.Before?.NotChecked ?? []), .. ListCaveats(pair, enabledSwitches)],
         };
 
         // The Applications of a chart that fails are neither added nor removed.
@@ -77,6 +84,37 @@ internal sealed class PairRenderer(
         {
             DisabledTemplates = ListDisabledTemplates(pair, before.DigestsByTemplate, after.DigestsByTemplate),
         };
+    }
+
+    private async Task<(Result Before, Result After)> RenderBothAsync(ReleasePair pair, List<string> switches)
+    {
+        Task<Result> Start(ReleaseDefinition? release) => Task.Run(() => RenderAsync(release, switches));
+        var results = await Task.WhenAll(Start(pair.Before), Start(pair.After));
+        _totalBudget.Charge(results[0].CpuTime + results[1].CpuTime);
+        return (results[0], results[1]);
+    }
+
+    /// <summary>
+    /// Most charts of applications disable their rules and monitors by default. If the real values are unknown, a preview enables them. A
+    /// switch that is on in one version is left alone, so that a change of its default shows.
+    /// </summary>
+    private List<string> ListDisabledSwitches(ReleasePair pair)
+    {
+        if (!options.Identity.IsPreview || options.RootValues.Count > 0 || !pair.IsGuessed || pair.RendersApplications)
+        {
+            return [];
+        }
+
+        var charts = pair.Versions.Select(release => release.LocalChart?.Files).OfType<IReadOnlyDictionary<string, byte[]>>().ToList();
+        var names = charts.SelectMany(ChartRules.ListConditions).Distinct().Order(StringComparer.Ordinal).ToList();
+        var values = names.Count == 0 ? [] : charts.ConvertAll(files => ChartArchive.ReadYaml(files, "values.yaml"));
+        return
+        [
+            .. from name in names
+            let defaults = values.Select(root => root.GetText(name.Split('.')).ToLowerInvariant())
+            where defaults.Contains("false") && !defaults.Contains("true")
+            select name,
+        ];
     }
 
     /// <summary>If a version has no output, only its values show whether they add a monitor or a rule.</summary>
@@ -103,11 +141,17 @@ internal sealed class PairRenderer(
         var editsHelpers = pair.ListEditedFiles().Exists(IsHelper);
         var editsServices = !ListSpecs(oldOutput, "Service").SequenceEqual(ListSpecs(output, "Service"));
         var renderedAlerts = ListSpecs(output, "Rule").SelectMany(ChartRules.ListAlertNames).ToHashSet();
+
+        // A chart can keep its rules in files that a template includes.
+        var includers = newRules.Keys.Where(path => newRules[path].Contains(".Files", StringComparison.Ordinal)).ToList();
+        IEnumerable<string> ListOutputs(ILookup<string, string> digests, string path) =>
+            path.Contains("templates/", StringComparison.Ordinal) ? digests[path] : includers.SelectMany(template => digests[template]);
+
         bool MayHideChange(string path)
         {
             var text = newRules.GetValueOrDefault(path) ?? oldRules[path];
             var isInRepository = pair.Versions.Any(version => version.LocalChart?.PathsByName.ContainsKey(path) == true);
-            var isDisabled = isInRepository && !latest.Contains(path) && !IsHelper(path);
+            var isDisabled = isInRepository && !ListOutputs(latest, path).Any() && !IsHelper(path);
             if (oldRules.GetValueOrDefault(path) != newRules.GetValueOrDefault(path))
             {
                 return lacksValues || isDisabled || (isInRepository && !renderedAlerts.IsSupersetOf(ChartRules.ListAlertNames(text)));
@@ -118,7 +162,7 @@ internal sealed class PairRenderer(
         }
 
         return from path in oldRules.Keys.Union(newRules.Keys)
-            where old[path].SequenceEqual(latest[path]) && MayHideChange(path)
+            where ListOutputs(old, path).SequenceEqual(ListOutputs(latest, path)) && MayHideChange(path)
             where pair.Latest.LocalChart?.ApplicationTemplates.Contains(path) != true
             select DisplayText.EscapeAndShorten(path, 100);
     }
@@ -141,8 +185,13 @@ internal sealed class PairRenderer(
         return templates.FindAll(name => MayBeAffected(name) && before[name].SequenceEqual(after[name]));
     }
 
-    private static IEnumerable<string> ListCaveats(ReleasePair pair)
+    private static IEnumerable<string> ListCaveats(ReleasePair pair, List<string> switches)
     {
+        if (switches.Count > 0)
+        {
+            yield return $"the default output, because the preview enables {DisplayText.EscapeAndShorten(string.Join(", ", switches), 300)}";
+        }
+
         if (
             pair is { Before: { Obstacle: null } old, After: { Obstacle: null } latest }
             && !old.UnrenderedSettings.SequenceEqual(latest.UnrenderedSettings)
@@ -165,7 +214,7 @@ internal sealed class PairRenderer(
         }
     }
 
-    private async Task<Result> RenderAsync(ReleaseDefinition? release)
+    private async Task<Result> RenderAsync(ReleaseDefinition? release, List<string> switches)
     {
         if (release is null)
         {
@@ -187,7 +236,7 @@ internal sealed class PairRenderer(
                 throw new ChartException(obstacle);
             }
 
-            var output = await helm.RenderAsync(release, files, await capabilities.Value, budget, cancellationToken);
+            var output = await helm.RenderAsync(release, files, switches, await capabilities.Value, budget, cancellationToken);
             return new(
                 new(DisplayText.EscapeAndShorten(version, 200), output.Objects),
                 [.. output.Applications.Select(item => Adopt(item, release))]
