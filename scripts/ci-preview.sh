@@ -70,7 +70,8 @@ list_errors() {
     FINDING: for (@{$result->{findings}}) {
       my $file = -d $ARGV[0] ? "$ARGV[0]/$_->{path}" : $_->{path};
       for (my $folder = "./$file"; $folder =~ s{/[^/]*$}{};) { next FINDING if -e "$folder/Chart.yaml" }
-      if (!$_->{cluster} && -f $file && open(my $text, "<", $file)) { next if <$text> !~ /^\W*(apiVersion|kind)\W*:/m }
+      # The provisioning files of Grafana have a number as their apiVersion.
+      if (!$_->{cluster} && -f $file && open(my $text, "<", $file)) { next if <$text> !~ /^\W*(apiVersion(?!\W*\d)|kind)\W*:/m }
       my $problem = (($_->{field} && "$_->{field}: ") . "$_->{message} [$_->{rule}]") =~ s/[[:cntrl:]]/ /gr;
       $file =~ s/[[:cntrl:]]/ /g;
       my $message = "$file:$_->{line}:$_->{column}: $_->{severity}: $problem\n";

@@ -170,6 +170,7 @@ public sealed class CiScriptTests : CiJob
             ("rules/old.yaml", $"# Moves the error\n{InvalidCluster}"),
             ("rules/chart/templates/etcd.yaml", $"{{{{- if .Values.etcd }}}}\n{InvalidCluster}"),
             ("rules/alerts_test.yaml", "rule_files: [alerts.yaml]\ntests: []"),
+            ("rules/grafana.yaml", "apiVersion: 1\ndatasources: []"),
             ("rules/fixture.yaml", "broken: [")
         );
         await RunJobAsync("github", expectedCode: 0);

@@ -58,6 +58,9 @@ public sealed class UnreadChangeTests : IAsyncLifetime
     [InlineData("compose.yaml", Compose, "services:", "services:\n  node: {image: 'prom/node-exporter:v1'}")]
     [InlineData("Taskfile.yml", Tasks, "go test ./a", "go test ./a, go test ./b")]
     [InlineData("install.sh", Script, "./a", "./b")]
+    [InlineData("monitoring/loki.yml", "schema_config: {}\nlimits_config: {retention_period: 1d}", "1d", "2d")]
+    [InlineData("monitoring/sources.yml", "apiVersion: 1\ndatasources: [{name: Prometheus, editable: true}]", "true", "false")]
+    [InlineData("monitoring/boards.yml", "apiVersion: 1\nproviders: [{name: Old}]", "Old", "New")]
     [InlineData("test/exporter.yml", "metrics: [a]", "[a]", "[b]")]
     [InlineData("exporter/testdata/case.yml", "metrics: [a]", "[a]", "[b]")]
     public async Task Change_next_to_monitoring_is_no_change(string path, string text, string before, string after) =>

@@ -6,8 +6,10 @@ namespace GitOpsOperator.Monitoring.Preview.Unread;
 /// <summary>Guesses which of the values that no reader has compared can affect alerts.</summary>
 internal sealed partial class RelevanceGuess(RenderedChange checkout, CheckoutReport report)
 {
-    /// <summary>These keys identify rule files and the configuration of Prometheus, Compose, OpenAPI, MkDocs and pnpm.</summary>
-    private static readonly string[] FormatKeys = "groups scrape_configs services openapi swagger site_name lockfileVersion".Split(' ');
+    /// <summary>The keys of rule files, and of the configuration of Prometheus, Loki, Grafana, Compose, OpenAPI, MkDocs and pnpm.</summary>
+    private static readonly string[] FormatKeys =
+        "groups scrape_configs schema_config datasources services openapi swagger site_name lockfileVersion".Split(' ');
+
     private static readonly string[] ChartKeys = ["chart", "helm", "values"];
 
     private List<CheckoutFile> Files =>
@@ -124,7 +126,10 @@ internal sealed partial class RelevanceGuess(RenderedChange checkout, CheckoutRe
             return _ => mayRenderAlerts;
         }
 
-        var hasKnownFormat = FormatKeys.Any(key => root.FindField(key) is not null) || root.FindField("receivers") is YamlMapping;
+        var hasKnownFormat =
+            FormatKeys.Any(key => root.FindField(key) is not null)
+            || root.FindField("receivers") is YamlMapping
+            || (root.FindText("apiVersion") is "1" && root.FindField("providers") is not null);
         return document switch
         {
             _ when file.IsKustomization && root.FindField("spec") is null => value => IsUnbuiltSetting(file, value),

@@ -189,7 +189,8 @@ internal sealed class PairRenderer(
     {
         if (switches.Count > 0)
         {
-            yield return $"the default output, because the preview enables {DisplayText.EscapeAndShorten(string.Join(", ", switches), 300)}";
+            var names = DisplayText.EscapeAndShorten(string.Join(", ", switches), 300);
+            yield return $"the default output, because the preview enables {names}";
         }
 
         if (
