@@ -89,6 +89,8 @@ public static class ChartNotes
 
     private static bool IsServer(ChartObject item) => IsMonitoringKind(item, ServerKinds);
 
+    private static bool HasNoReplicas(ChartObject server) => server.Root["spec"]["replicas"].ScalarText is "0";
+
     private static bool IsMonitoringKind(ChartObject item, string[] kinds) =>
         kinds.Contains(item.Kind) && item.ApiVersion.StartsWith("monitoring.coreos.com/", StringComparison.Ordinal);
 
@@ -103,6 +105,11 @@ public static class ChartNotes
                 : ", so the alerts that read those metrics can stop firing";
             yield return new($"{name} is removed", effect);
             yield break;
+        }
+
+        if (IsServer(before) && !HasNoReplicas(before) && HasNoReplicas(after))
+        {
+            yield return new($"{name} is scaled to zero", ", so the alerts of each stopped server stop");
         }
 
         foreach (var (component, oldVersion, newVersion) in IsServer(before) ? CompareVersions(before, after) : [])

@@ -236,6 +236,9 @@ public sealed class RenderedReleaseTests : IAsyncLifetime
     [Theory]
     [InlineData("version: v3.1.0", "version: v3.2.0", null)]
     [InlineData("thanos: {image: 'thanos:1'}", "thanos: {image: 'thanos:2@sha256:a'}", "Thanos sidecar 1 → 2 is a major upgrade")]
+    [InlineData("retention: 1d", "replicas: 0", "is scaled to zero")]
+    [InlineData("replicas: 0", "replicas: 1", null)]
+    [InlineData("replicas: 2", "replicas: 1", null)]
     [InlineData("configSecret: a", "configSecret: b", "changes configSecret")]
     [InlineData("image: 'a.example:5000/prometheus:v3'", "image: 'b.example/prometheus:v3', retention: 1d", null)]
     public void Notes_report_the_versions_and_alerting_settings_of_servers(string before, string after, string? expected)
