@@ -7,6 +7,7 @@ internal static partial class SourceFolders
     private static readonly string[] LayeredFolders =
     [
         "Sync",
+        "Reconcile.Members",
         "Monitoring.Live",
         "Domains.Valkey.Live",
         "Domains.Valkey.Steps",

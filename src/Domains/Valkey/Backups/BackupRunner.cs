@@ -20,7 +20,6 @@ internal sealed class BackupRunner(DomainServices services, KubernetesView view,
     private static readonly TimeSpan StartLimit = TimeSpan.FromSeconds(5);
 
     private readonly OperatorImageResolver _images = new(services.Kubernetes, options.Image);
-    private readonly OwnedObjects _objects = new(services.Kubernetes, view, services.Leadership, services.Time);
 
     /// <summary>The errors of attempts that have created no pod, until the next step records them.</summary>
     private readonly ConcurrentDictionary<ClusterKey, string> _startErrorByCluster = new();
@@ -78,9 +77,8 @@ internal sealed class BackupRunner(DomainServices services, KubernetesView view,
                 }
 
                 break;
-            case DeleteBackupPod(var uid):
-                var key = new ObjectKey(live.Cluster.Namespace, live.Names.BackupPod);
-                await _objects.DeleteAsync(_objects.Kinds.Pods, key, desired.Owner, uid, cancellationToken);
+            case DeleteBackupPod:
+                await new StepExecution(services, view, desired, live).SendAsync(step.ListWrites(live), cancellationToken);
                 break;
             case RecordBackup:
                 return await new StepExecution(services, view, desired, live).RunAsync(step, cancellationToken);
@@ -121,12 +119,12 @@ internal sealed class BackupRunner(DomainServices services, KubernetesView view,
             }
 
             var rendering = new BackupRendering(desired, live.Record!);
-            await ToolPods.CreateOrExpandClaimAsync(_objects, rendering.RenderClaim(), timeout.Token);
-            await _objects.ApplyAsync(
-                _objects.Kinds.Pods,
-                rendering.PlaceBesideClaimUser(rendering.RenderPod(live.Slots[step.Index], memberPodSpec, step.Attempt, image), live),
-                timeout.Token
-            );
+            var pod = rendering.PlaceBesideClaimUser(rendering.RenderPod(live.Slots[step.Index], memberPodSpec, step.Attempt, image), live);
+            var execution = new StepExecution(services, view, desired, live)
+            {
+                RenderBackupObject = id => id is StartBackup.Pod ? pod : rendering.RenderClaim(),
+            };
+            await execution.SendAsync(step.ListWrites(live), timeout.Token);
             return null;
         }
         catch (Exception error) when (error is KubernetesCallException or ForeignObjectException)

@@ -22,7 +22,7 @@ internal enum ObjectType
 
 /// <summary>Identifies an object that the operator renders for a cluster.</summary>
 /// <param name="Index">The member's index for a StatefulSet, and 0 for all other objects.</param>
-internal readonly record struct ObjectId(ObjectType Type, int Index = 0)
+internal readonly record struct ObjectId(ObjectType Type, int Index = 0) : IObjectId
 {
     public static readonly ObjectId AdditionalService = new(ObjectType.AdditionalService);
     public static readonly ObjectId ReplicaService = new(ObjectType.ReplicaService);

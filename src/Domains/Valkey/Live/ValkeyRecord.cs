@@ -8,7 +8,7 @@ using GitOpsOperator.Reconcile.Reviews;
 namespace GitOpsOperator.Domains.Valkey.Live;
 
 /// <summary>The state that the operator stores in a ConfigMap. The record changes before the roles and the Service do.</summary>
-internal sealed record ValkeyRecord
+internal sealed record ValkeyRecord : IClusterRecord
 {
     public const string Key = "record.json";
 

@@ -45,12 +45,12 @@ internal sealed record StepHistory(ValkeySpec? Spec)
             return history with { RewriteStartByRunId = history.RewriteStartByRunId.SetItem(GetRunId(rewrite.Index), startedAt) };
         }
 
-        if (failure is { Write: Write.HandOver handover })
+        if (failure is { Write: ValkeyWrite.HandOver handover })
         {
             return history with { FailedHandovers = history.FailedHandovers.Add((handover.Target, failure.Reason, time.GetTimestamp())) };
         }
 
-        if (failure is { IsRejected: true, Write: Write.ToServer rejectedWrite })
+        if (failure is { IsRejected: true, Write: ValkeyWrite rejectedWrite })
         {
             return history with
             {

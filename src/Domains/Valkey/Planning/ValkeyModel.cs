@@ -1,3 +1,5 @@
+using GitOpsOperator.Domains.Valkey.Steps.Backups;
+
 namespace GitOpsOperator.Domains.Valkey.Planning;
 
 /// <summary>Predicts the observation after a write or a wait, if nothing fails.</summary>
@@ -9,11 +11,14 @@ internal static class ValkeyModel
     public static ValkeyLive PredictAfterWrite(ValkeyLive live, Write write) =>
         write switch
         {
-            Write.Store(var record) when record.Spec != live.Record?.Spec => PredictAcceptedSpec(live, record),
-            Write.Store(var record) => live with { Record = record },
-            Write.Apply({ Type: ObjectType.StatefulSet, Index: var index }) when live.Slots[index] is { Pod: null, IsOverdue: true } =>
-                PredictAfterWrite(live.WithMember(index, member => member with { IsOverdue = false }), write),
-            Write.Apply(var id) => WithoutDrift(live, id.GetTarget(live.Names)) with
+            Write.Store(ValkeyRecord record) when record.Spec != live.Record?.Spec => PredictAcceptedSpec(live, record),
+            Write.Store(ValkeyRecord record) => live with { Record = record },
+            Write.Apply(ObjectId { Type: ObjectType.StatefulSet, Index: var index })
+                when live.Slots[index] is { Pod: null, IsOverdue: true } => PredictAfterWrite(
+                live.WithMember(index, member => member with { IsOverdue = false }),
+                write
+            ),
+            Write.Apply(ObjectId id) => WithoutDrift(live, id.GetTarget(live.Names)) with
             {
                 Objects = live.Objects.SetItem(id, id.ComputeHash(live.Record!)),
                 Certificate = id.Type == ObjectType.Certificate ? null : live.Certificate,
@@ -25,42 +30,44 @@ internal static class ValkeyModel
                     Pod = member.Pod! with { Hash = kept.DesiredHash, TemplateMemoryLimit = live.Record!.Spec.FormatMemoryLimit() },
                 }
             ),
-            Write.RouteReads(var index, var isIncluded, _) => live.WithMember(index, member =>
+            Write.SetRoleLabel(var index, _, _, var role) => live.WithMember(index, member =>
                 member with
                 {
-                    Pod = member.Pod! with { ServesReads = isIncluded },
+                    Pod = member.Pod! with { ServesReads = role is not null },
                 }
             ),
             Write.Revert(var target) => WithoutDrift(live, target),
-            Write.Delete(var id) when IsStranded(live, id) => live with { Terminating = live.Terminating.Add(id) },
-            Write.Delete(var id) => live with { Objects = live.Objects.Remove(id) },
-            Write.Route => PredictRoutedServices(live with { Routed = live.Primary.Index }),
-            Write.DeletePod(var index) when live.Slots[index].Pod is { IsStranded: true } pod => live.WithMember(index, member =>
+            Write.Delete(var kind, var name, _) => PredictDeletion(live, kind, name),
+            Write.Apply(RoutedService(var id)) => PredictAfterWrite(live with { Routed = live.Primary.Index }, new Write.Apply(id)),
+            Write.DeletePod { Index: var index } when live.Slots[index].Pod is { IsStranded: true } pod => live.WithMember(index, member =>
                 member with
                 {
                     Pod = pod with { IsTerminating = true },
                 }
             ),
-            Write.DeletePod(var index) => WithoutDrift(live, $"Pod/{live.Names.GetPod(index)}")
+            Write.DeletePod { Index: var index } => WithoutDrift(live, $"Pod/{live.Names.GetPod(index)}")
                 .WithMember(index, member => new(index)
                     {
                         Claim = member.Claim,
                         StoresTlsLink = member.Server is { HasTlsLink: true },
                         StoresOtherUsers = member.StoresOtherUsers,
                     }),
-            Write.DeleteClaim(var index) => live.WithMember(index, member => member with { Claim = null }),
-            Write.ExpandClaim(var index, var size) => live.WithMember(index, member => PredictExpandedClaim(member, size)),
+            Write.ExpandClaim(var index, _, _, var size) => live.WithMember(index, member => PredictExpandedClaim(member, size)),
             // A new primary neither repairs nor breaks the link of a stalled replica.
-            Write.SetRole(var index, { } follows) when follows != index && live.Slots[index].StaysUnhealthy => live.WithMember(
+            ValkeyWrite.SetRole(var index, { } follows) when follows != index && live.Slots[index].StaysUnhealthy => live.WithMember(
                 index,
                 member => member with { Server = member.Server! with { Follows = follows } }
             ),
-            Write.ToServer command => (live with { IsSettled = false }).WithMember(command.Index, member =>
+            ValkeyWrite command => (live with { IsSettled = false }).WithMember(command.Index, member =>
                 member with
                 {
                     Server = PredictAfterWrite(member.Server!, command, live),
                 }
             ),
+
+            // Plans omit backups.
+            Write.ProvideClaim or Write.Apply(StartBackup.Pod) or Write.Announce or Write.UseSecret => live,
+            _ => throw new NotSupportedException($"The model cannot predict {write}"),
         };
 
     /// <summary>Returns the same instance if nothing would change without the operator.</summary>
@@ -79,11 +86,24 @@ internal static class ValkeyModel
         return live.IsSettled && slots.SequenceEqual(live.Slots) ? live : live with { Slots = slots, IsSettled = true };
     }
 
-    private static ValkeyLive PredictRoutedServices(ValkeyLive live)
+    private static ValkeyLive PredictDeletion(ValkeyLive live, string kind, string name)
     {
-        var routedLive = PredictAfterWrite(live, new Write.Apply(new(ObjectType.ClientService)));
-        var id = ObjectId.AdditionalService;
-        return live.Objects.ContainsKey(id) ? PredictAfterWrite(routedLive, new Write.Apply(id)) : routedLive;
+        if (kind == V1PersistentVolumeClaim.KubeKind)
+        {
+            var owner = live.Slots.First(member => live.Names.GetClaim(member.Index) == name);
+            return live.WithMember(owner.Index, member => member with { Claim = null });
+        }
+
+        var ids = live.Objects.Keys.Where(id => id.Kind == kind && id.GetName(live.Names) == name).ToList();
+        return ids.Exists(id => IsStranded(live, id))
+            ? live with
+            {
+                Terminating = live.Terminating.AddRange(ids),
+            }
+            : live with
+            {
+                Objects = live.Objects.RemoveRange(ids),
+            };
     }
 
     /// <summary>Discards the failures that concern the previous spec, as <see cref="StepHistory"/> and the next observation do.</summary>
@@ -118,10 +138,10 @@ internal static class ValkeyModel
             Server = member.Server is { } server && changesUsers ? server with { HasOtherPermissions = true } : member.Server,
         };
 
-    private static ServerState PredictAfterWrite(ServerState server, Write.ToServer write, ValkeyLive live) =>
+    private static ServerState PredictAfterWrite(ServerState server, ValkeyWrite write, ValkeyLive live) =>
         write switch
         {
-            Write.SetRole { Follows: var follows } => server with
+            ValkeyWrite.SetRole { Follows: var follows } => server with
             {
                 Follows = follows,
                 AwaitsFirstReplica = false,
@@ -131,8 +151,8 @@ internal static class ValkeyModel
                 HasTlsLink = live.CanLinkOverTls(write.Index, follows),
                 IsFenced = live.Record!.IsFenced,
             },
-            Write.SetFence { IsFenced: var isFenced } => server with { IsFenced = isFenced, RequiresSeveralReplicas = false },
-            Write.SetSettings { Settings: var settings } => server with
+            ValkeyWrite.SetFence { IsFenced: var isFenced } => server with { IsFenced = isFenced, RequiresSeveralReplicas = false },
+            ValkeyWrite.SetSettings { Settings: var settings } => server with
             {
                 Settings = settings,
                 Edits = [],
@@ -142,11 +162,11 @@ internal static class ValkeyModel
                     && settings.RankEvictionPolicy() <= oldSettings.RankEvictionPolicy(),
                 LacksCurrentFiles = server is { LacksCurrentFiles: true, HasRewriteError: true },
             },
-            Write.HandOver { Target: var target } => server with { Follows = target, IsLinked = true, Silence = TimeSpan.Zero },
-            Write.SetAccess => server with { HasOutdatedPasswords = false, HasOtherPermissions = false },
-            Write.AbortHandover => server with { IsHandingOver = false, Follows = null },
-            Write.RewriteFiles => server with { MemoryToLoad = 0, HasRewriteError = false, LacksCurrentFiles = false },
-            Write.Disconnect => server with { HasStrandedClients = false },
+            ValkeyWrite.HandOver { Target: var target } => server with { Follows = target, IsLinked = true, Silence = TimeSpan.Zero },
+            ValkeyWrite.SetAccess => server with { HasOutdatedPasswords = false, HasOtherPermissions = false },
+            ValkeyWrite.AbortHandover => server with { IsHandingOver = false, Follows = null },
+            ValkeyWrite.RewriteFiles => server with { MemoryToLoad = 0, HasRewriteError = false, LacksCurrentFiles = false },
+            ValkeyWrite.Disconnect => server with { HasStrandedClients = false },
             _ => server,
         };
 

@@ -102,7 +102,7 @@ internal static class ValkeyPlanner
                 var backup = decision is Decision<ValkeyStep>.Act ? null : FindBackup(live, decision);
                 return backup ?? (decision is null ? null : (decision, "repair"));
             },
-            ListWrites = (live, step) => ValkeyWrites.List(desired, live, step),
+            ListWrites = (live, step) => new ValkeyDryRun(desired, live).List(step.ListWrites(live)),
             FindReplacement = (live, step) => ValkeyReplacements.Find(desired, live, step),
             FindProposedPod = live => ValkeyReplacements.FindProposedPod(desired, live, view),
             FindViolation = (live, step) => FindViolation(desired, live, step),

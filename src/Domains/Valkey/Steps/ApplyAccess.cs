@@ -34,7 +34,7 @@ internal sealed record ApplyAccess(int Index) : ValkeyStep
         };
     }
 
-    public override ImmutableArray<Write> ListWrites(ValkeyLive live) => [new Write.SetAccess(Index)];
+    public override ImmutableArray<Write> ListWrites(ValkeyLive live) => [new ValkeyWrite.SetAccess(Index)];
 
     private static string DescribeReplacedPassword(ValkeyUser user) =>
         $"the password of user {user.Name} changed without a rotation, so clients with the previous one cannot reconnect. "

@@ -23,7 +23,7 @@ internal sealed record ApplySettings(int Index, bool IsOnlyFixed = false) : Valk
     public override ImmutableArray<Write> ListWrites(ValkeyLive live)
     {
         var record = live.Record!;
-        var settingsWrite = new Write.SetSettings(Index, GetNewSettings(live));
+        var settingsWrite = new ValkeyWrite.SetSettings(Index, GetNewSettings(live));
         var usesApproval = record.IsApplied && Index == record.Primary && live.WouldLackMemory(settingsWrite.Settings);
         return usesApproval ? [settingsWrite, new Write.Store(record with { AppliedCount = record.AppliedCount + 1 })] : [settingsWrite];
     }

@@ -14,7 +14,7 @@ internal sealed record AttachReplica(int Index) : ValkeyStep
 
     public override ImmutableArray<Write> ListWrites(ValkeyLive live) =>
         [
-            new Write.SetRole(Index, live.Primary.Index),
-            new Write.Disconnect(Index, KeepsReaders: live.Slots[Index].Pod is { ServesReads: true }),
+            new ValkeyWrite.SetRole(Index, live.Primary.Index),
+            new ValkeyWrite.Disconnect(Index, KeepsReaders: live.Slots[Index].Pod is { ServesReads: true }),
         ];
 }

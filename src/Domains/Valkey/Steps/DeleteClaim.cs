@@ -19,5 +19,6 @@ internal sealed record DeleteClaim(int Index, bool LosesData) : ValkeyStep
             : description;
     }
 
-    public override ImmutableArray<Write> ListWrites(ValkeyLive live) => [new Write.DeleteClaim(Index)];
+    public override ImmutableArray<Write> ListWrites(ValkeyLive live) =>
+        [new Write.Delete(V1PersistentVolumeClaim.KubeKind, live.Names.GetClaim(Index), live.Slots[Index].Claim!.Uid)];
 }

@@ -41,5 +41,5 @@ internal sealed record DeleteObject(ObjectId Id, bool EndsService) : ValkeyStep
         };
     }
 
-    public override ImmutableArray<Write> ListWrites(ValkeyLive live) => [new Write.Delete(Id)];
+    public override ImmutableArray<Write> ListWrites(ValkeyLive live) => [new Write.Delete(Id.Kind, Id.GetName(live.Names))];
 }

@@ -27,7 +27,9 @@ internal sealed record DetachReplicas(int Candidate) : ValkeyStep
     public override ImmutableArray<Write> ListWrites(ValkeyLive live)
     {
         Write[] disputeEvidence = live.HasTwoPrimaryProcesses ? [new Write.Store(live.Record! with { IsDisputed = true })] : [];
-        var detachments = live.Replicas.Where(NeedsDetachment).Select(member => new Write.SetRole(member.Index, Follows: member.Index));
+        var detachments = live
+            .Replicas.Where(NeedsDetachment)
+            .Select(member => new ValkeyWrite.SetRole(member.Index, Follows: member.Index));
         return [.. disputeEvidence, .. detachments];
     }
 

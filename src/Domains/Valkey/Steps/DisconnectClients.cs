@@ -13,6 +13,6 @@ internal sealed record DisconnectClients : ValkeyStep
         [
             .. from member in live.Replicas
             where member.Server is { HasStrandedClients: true }
-            select new Write.Disconnect(member.Index, KeepsReaders: member.Pod is { ServesReads: true }),
+            select new ValkeyWrite.Disconnect(member.Index, KeepsReaders: member.Pod is { ServesReads: true }),
         ];
 }

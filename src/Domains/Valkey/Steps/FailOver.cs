@@ -20,9 +20,15 @@ internal sealed record FailOver(int Index) : ValkeyStep
     /// <summary>The first writes change nothing. They fail early if the member or the Service cannot be updated.</summary>
     public override ImmutableArray<Write> ListWrites(ValkeyLive live)
     {
-        Write[] serviceWriteCheck = live.Routed == live.Primary.Index ? [new Write.Apply(new(ObjectType.ClientService))] : [];
+        Write[] serviceWriteCheck = live.Routed == live.Primary.Index ? [new Write.Apply(new ObjectId(ObjectType.ClientService))] : [];
         var detachments = HasLiveLinks(live) ? ListRivalDetachments(live) : ListConfirmedDetachments(live);
-        return [new Write.SetFence(Index, live.Record!.IsFenced), .. serviceWriteCheck, .. detachments, .. Promotion.ListWrites(live)];
+        return
+        [
+            new ValkeyWrite.SetFence(Index, live.Record!.IsFenced),
+            .. serviceWriteCheck,
+            .. detachments,
+            .. Promotion.ListWrites(live),
+        ];
     }
 
     /// <summary>Afterwards, a process that has outlived its pod reaches at most the new primary, which gets its last writes.</summary>
@@ -30,7 +36,7 @@ internal sealed record FailOver(int Index) : ValkeyStep
         live
             .Replicas.Where(member => member.Index != Index && member.Server is { HasContact: true })
             .Where(member => member.Server!.Follows != Index || live.FollowsOrphanedPrimary(member))
-            .Select(member => new Write.SetRole(member.Index, Follows: member.Index));
+            .Select(member => new ValkeyWrite.SetRole(member.Index, Follows: member.Index));
 
     /// <summary>
     /// Detached replicas depend on the operator, so the promotion follows without another observation. If a replica has received writes in
@@ -39,6 +45,6 @@ internal sealed record FailOver(int Index) : ValkeyStep
     private IEnumerable<Write> ListConfirmedDetachments(ValkeyLive live)
     {
         var detachments = new DetachReplicas(Index).ListWrites(live);
-        return [.. detachments, .. detachments.OfType<Write.SetRole>().Select(write => new Write.ConfirmOffset(write.Index))];
+        return [.. detachments, .. detachments.OfType<ValkeyWrite.SetRole>().Select(write => new ValkeyWrite.ConfirmOffset(write.Index))];
     }
 }

@@ -35,7 +35,7 @@ internal sealed record FinishRestore(int Index) : ValkeyStep
         [
             .. from member in live.Members
             where member.Server is { IsPrimary: true, IsLoading: false }
-            select new Write.SetRole(member.Index, Follows: member.Index) { IsOptional = true },
+            select new ValkeyWrite.SetRole(member.Index, Follows: member.Index) { IsOptional = true },
             .. new Promote(Index).ListWrites(WithLoaderAsPrimary(live)),
         ];
 }

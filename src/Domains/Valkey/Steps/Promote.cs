@@ -60,7 +60,7 @@ internal sealed record Promote(int Index, bool IsFailover = false) : ValkeyStep
         // A full or read-only volume must not prevent the repair of the Service.
         if (!IsFailover && Index == live.Primary.Index && live is { HasPrimary: true, Record.Operation: null })
         {
-            return [new Write.Route()];
+            return [.. RoutedService.ListWrites(live)];
         }
 
         var promotion = new Operation.Promotion(live.Slots[Index].Server!.RunId) { IsFailover = IsFailover, Routed = live.Routed };
@@ -72,13 +72,13 @@ internal sealed record Promote(int Index, bool IsFailover = false) : ValkeyStep
         };
 
         var otherMembers = live.Members.Where(member => member.Index != Index).ToList();
-        Write Attach(MemberLive member) => new Write.SetRole(member.Index, Index) { IsOptional = true };
+        Write Attach(MemberLive member) => new ValkeyWrite.SetRole(member.Index, Index) { IsOptional = true };
         return
         [
-            .. RouteReads.ListWritesBeforePromotion(live.Slots[Index], isUrgent: true),
+            .. RouteReads.ListWritesBeforePromotion(live, Index, isUrgent: true),
             new Write.Store(record),
-            new Write.SetRole(Index, Follows: null),
-            new Write.Route(),
+            new ValkeyWrite.SetRole(Index, Follows: null),
+            .. RoutedService.ListWrites(live),
             // With a replica, clients can write even if the operator fails now.
             .. otherMembers.Where(member => member.Server is { IsLoading: false, IsPrimary: false }).Select(Attach),
             new Write.Store(record with { Operation = null }),
@@ -86,7 +86,7 @@ internal sealed record Promote(int Index, bool IsFailover = false) : ValkeyStep
             // A loading server accepts no role, and its clients would wait for it.
             .. from member in otherMembers
             where member.Server is { IsLoading: true, IsPrimary: true }
-            select new Write.Disconnect(member.Index) { IsOptional = true },
+            select new ValkeyWrite.Disconnect(member.Index) { IsOptional = true },
         ];
     }
 }

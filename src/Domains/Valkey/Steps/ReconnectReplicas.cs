@@ -14,7 +14,7 @@ internal sealed record ReconnectReplicas : ValkeyStep
             .. from member in live.Replicas
             where member.Server is { } server && server.Follows == live.Primary.Index && AwaitsOldAddress(live, server)
             from follows in (int[])[member.Index, live.Primary.Index]
-            select new Write.SetRole(member.Index, follows),
+            select new ValkeyWrite.SetRole(member.Index, follows),
         ];
 
     /// <summary>

@@ -16,7 +16,8 @@ internal sealed record RemoveReplica(int Index) : ValkeyStep
         // A replica that the failover rules no longer know must not keep the primary writable.
         var member = live.Slots[Index];
         var isReplicating = member.Server is { IsLinked: true } or { IsCopying: true };
-        ImmutableArray<Write> detachment = isReplicating && !member.IsUnfitForPromotion ? [new Write.SetRole(Index, Follows: Index)] : [];
+        ImmutableArray<Write> detachment =
+            isReplicating && !member.IsUnfitForPromotion ? [new ValkeyWrite.SetRole(Index, Follows: Index)] : [];
         return [.. detachment, new Write.Store(live.Record! with { Size = Index })];
     }
 }

@@ -51,6 +51,13 @@ internal sealed record RestartMember(int Index) : ValkeyStep
             _ => "to restore its pod",
         };
 
-    public override ImmutableArray<Write> ListWrites(ValkeyLive live) =>
-        [new Write.Apply(ObjectId.ForMember(Index)), new Write.DeletePod(Index)];
+    public override ImmutableArray<Write> ListWrites(ValkeyLive live)
+    {
+        var (statefulSet, pod) = (ObjectId.ForMember(Index), live.Slots[Index].Pod!);
+        return
+        [
+            new Write.Apply(statefulSet),
+            new Write.DeletePod(Index, live.Names.GetPod(Index), pod.Uid, statefulSet, Evicts: pod.IsReady),
+        ];
+    }
 }

@@ -10,5 +10,5 @@ internal sealed record RewriteFiles(int Index) : ValkeyStep
                 liveBefore.Slots[Index].Server is { HasRewriteError: false } && new RestartMember(Index).Describe(liveBefore).IsDisruptive,
         };
 
-    public override ImmutableArray<Write> ListWrites(ValkeyLive live) => [new Write.RewriteFiles(Index)];
+    public override ImmutableArray<Write> ListWrites(ValkeyLive live) => [new ValkeyWrite.RewriteFiles(Index)];
 }

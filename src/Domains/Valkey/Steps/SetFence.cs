@@ -20,7 +20,7 @@ internal sealed record SetFence(bool IsFenced) : ValkeyStep
             .Members.Where(member => member.Server is { IsLoading: false })
             .Where(member => IsFenced || member.Server!.IsFenced)
             .OrderByDescending(member => member == live.Primary)
-            .Select(member => new Write.SetFence(member.Index, IsFenced));
+            .Select(member => new ValkeyWrite.SetFence(member.Index, IsFenced));
 
         // The record never claims a fence that a member lacks.
         return IsFenced ? [.. serverWrites, recordWrite] : [recordWrite, .. serverWrites];

@@ -5,5 +5,5 @@ internal sealed record StartImport(ImportSource Source) : ValkeyStep
     public override StepDescription Describe(ValkeyLive liveBefore) =>
         DescribeHarmless(liveBefore, 0, $"replicate {Source} to {liveBefore.Names.GetMember(0)}");
 
-    public override ImmutableArray<Write> ListWrites(ValkeyLive live) => [new Write.SetRole(0, ServerState.ImportedServer)];
+    public override ImmutableArray<Write> ListWrites(ValkeyLive live) => [new ValkeyWrite.SetRole(0, ServerState.ImportedServer)];
 }

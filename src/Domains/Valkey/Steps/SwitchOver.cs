@@ -26,14 +26,14 @@ internal sealed record SwitchOver(int Index) : ValkeyStep
         return
         [
             // These writes change nothing. They fail before the handover if a member or the Service cannot be updated.
-            new Write.Route(),
-            new Write.SetFence(oldPrimaryIndex, record.IsFenced),
-            new Write.SetFence(Index, record.IsFenced),
-            .. RouteReads.ListWritesBeforePromotion(live.Slots[Index], isUrgent: !live.IsHealthy(live.Primary)),
+            .. RoutedService.ListWrites(live),
+            new ValkeyWrite.SetFence(oldPrimaryIndex, record.IsFenced),
+            new ValkeyWrite.SetFence(Index, record.IsFenced),
+            .. RouteReads.ListWritesBeforePromotion(live, Index, isUrgent: !live.IsHealthy(live.Primary)),
             new Write.Store(record with { Operation = new Operation.Switchover(live.Primary.Server!.RunId) }),
-            new Write.HandOver(oldPrimaryIndex, Index),
-            new Write.SetRole(Index, Follows: null),
-            new Write.SetRole(oldPrimaryIndex, Follows: Index),
+            new ValkeyWrite.HandOver(oldPrimaryIndex, Index),
+            new ValkeyWrite.SetRole(Index, Follows: null),
+            new ValkeyWrite.SetRole(oldPrimaryIndex, Follows: Index),
             // From here on, the previous primary cannot restart as a primary.
             new Write.Store(
                 nextRecord with
@@ -41,8 +41,8 @@ internal sealed record SwitchOver(int Index) : ValkeyStep
                     Operation = new Operation.Promotion(live.Slots[Index].Server!.RunId) { Routed = oldPrimaryIndex },
                 }
             ),
-            new Write.Route(),
-            new Write.Disconnect(oldPrimaryIndex),
+            .. RoutedService.ListWrites(live),
+            new ValkeyWrite.Disconnect(oldPrimaryIndex),
             new Write.Store(nextRecord),
         ];
     }

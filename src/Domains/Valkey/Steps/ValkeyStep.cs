@@ -7,6 +7,7 @@ internal abstract record ValkeyStep : IStep<ValkeyLive>
 {
     public abstract StepDescription Describe(ValkeyLive liveBefore);
 
+    /// <summary>Lists the step's writes in order. There is no default, so that no step can skip the dry run by omission.</summary>
     public abstract ImmutableArray<Write> ListWrites(ValkeyLive live);
 
     bool IStep<ValkeyLive>.BypassesChangeControl => this is WriteRecord { IsEvidence: true };

@@ -21,6 +21,27 @@ public sealed partial class OwnedObjects(IKubernetes client, KubernetesView view
 
     public KubernetesView View => view;
 
+    internal IKubernetes Client => client;
+
+    internal ILeadership Leadership => leadership;
+
+    internal TimeProvider Time => time;
+
+    /// <inheritdoc cref="ApplyAsync{T}"/>
+    public Task ApplyAsync(IKubernetesObject<V1ObjectMeta> desired, CancellationToken cancellationToken) =>
+        desired switch
+        {
+            V1StatefulSet statefulSet => ApplyAsync(Kinds.StatefulSets, statefulSet, cancellationToken),
+            V1Pod pod => ApplyAsync(Kinds.Pods, pod, cancellationToken),
+            V1PersistentVolumeClaim claim => ApplyAsync(Kinds.Claims, claim, cancellationToken),
+            V1ConfigMap configMap => ApplyAsync(Kinds.ConfigMaps, configMap, cancellationToken),
+            V1Secret secret => ApplyAsync(Kinds.Secrets, secret, cancellationToken),
+            V1Service service => ApplyAsync(Kinds.Services, service, cancellationToken),
+            V1NetworkPolicy policy => ApplyAsync(Kinds.NetworkPolicies, policy, cancellationToken),
+            V1PodDisruptionBudget budget => ApplyAsync(Kinds.DisruptionBudgets, budget, cancellationToken),
+            _ => throw new NotSupportedException($"Cannot apply objects of kind {desired.Kind}"),
+        };
+
     /// <summary>
     /// Applies an object with server-side apply and takes over conflicting fields from other field managers. The update of an existing
     /// object is conditional on the resource version that this method read. Changes that admission makes are recorded on the object.

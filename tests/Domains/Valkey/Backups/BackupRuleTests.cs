@@ -249,7 +249,7 @@ public sealed class BackupRuleTests
             var start = Assert.IsType<BackupAction.Start>(DecideAction(pod: null));
             var pod = new BackupPod("pod", start.At, start.Settings) { Error = error, Result = error is null ? new(file, null) : null };
             var step = new RecordBackup(Assert.IsType<BackupAction.Record>(DecideAction(pod)).History);
-            live = live with { Record = Assert.IsType<Write.Store>(Assert.Single(step.ListWrites(live))).Record };
+            live = live with { Record = (ValkeyRecord)Assert.IsType<Write.Store>(Assert.Single(step.ListWrites(live))).Record };
         }
     }
 

@@ -81,7 +81,10 @@ public sealed class ExternalChangeTests
     {
         var live = Healthy with { Routed = routed };
 
-        Assert.Equal([new Write.Route()], Assert.Single(Simulate(Desire(), live).Actions).ListWrites(live));
+        Assert.Equal(
+            [new Write.Apply(new RoutedService(new ObjectId(ObjectType.ClientService))) { SkipsDryRun = true }],
+            Assert.Single(Simulate(Desire(), live).Actions).ListWrites(live)
+        );
     }
 
     [Fact]

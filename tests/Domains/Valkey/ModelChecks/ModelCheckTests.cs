@@ -183,7 +183,7 @@ public sealed class ModelCheckTests(ITestOutputHelper output)
         var path = new Stack<object>();
         for (var visit = last; visit is not null; visit = visit.Parent)
         {
-            path.Push(visit.Action is Write.Store(var record) ? ("store", record.Primary, record.Operation) : visit.Action);
+            path.Push(visit.Action is Write.Store(ValkeyRecord record) ? ("store", record.Primary, record.Operation) : visit.Action);
         }
 
         output.WriteLine(string.Join(" > ", path));

@@ -53,15 +53,15 @@ internal sealed class ModeledOperator(Safeguard removed, ValkeyRefusal? refusal)
         write switch
         {
             _ when world.RefusesWrites && refusal!.Refuses(write) => null,
-            Write.ExpandClaim or Write.Apply({ Type: ObjectType.DisruptionBudget }) => world with { HasOutdatedObject = false },
+            Write.ExpandClaim or Write.Apply(ObjectId { Type: ObjectType.DisruptionBudget }) => world with { HasOutdatedObject = false },
             Write.Store => world with { Record = _recordNumbers[write] },
-            Write.Route => Route(world, FindPrimary(world)),
+            Write.Apply(RoutedService) => Route(world, FindPrimary(world)),
             Write.Apply => world,
-            Write.DeletePod(var index) => world.With(index, world[index] with { IsOutdated = false }).Kill(index),
-            Write.ToServer(var index) when world[index] is { IsReachable: false } or { HasRestarted: true } => null,
-            Write.SetRole(var index, _) when world[index].IsLoading => null,
-            Write.ConfirmOffset(var index) => world[index].HasAdvanced && removed != Safeguard.OffsetConfirmation ? null : world,
-            Write.SetRole(var index, var follows) => world
+            Write.DeletePod { Index: var index } => world.With(index, world[index] with { IsOutdated = false }).Kill(index),
+            ValkeyWrite(var index) when world[index] is { IsReachable: false } or { HasRestarted: true } => null,
+            ValkeyWrite.SetRole(var index, _) when world[index].IsLoading => null,
+            ValkeyWrite.ConfirmOffset(var index) => world[index].HasAdvanced && removed != Safeguard.OffsetConfirmation ? null : world,
+            ValkeyWrite.SetRole(var index, var follows) => world
                 .With(
                     index,
                     world[index] with
@@ -71,7 +71,7 @@ internal sealed class ModeledOperator(Safeguard removed, ValkeyRefusal? refusal)
                     }
                 )
                 .SetRole(index, follows),
-            Write.SetFence(var index, var isFenced) => world.With(
+            ValkeyWrite.SetFence(var index, var isFenced) => world.With(
                 index,
                 world[index] with
                 {
@@ -79,8 +79,8 @@ internal sealed class ModeledOperator(Safeguard removed, ValkeyRefusal? refusal)
                     StoredRole = world[index].Follows,
                 }
             ),
-            Write.Disconnect(var index) => world.With(index, world[index] with { HasClients = false }),
-            Write.HandOver(var index, var target) => world[target].IsLinked
+            ValkeyWrite.Disconnect(var index) => world.With(index, world[index] with { HasClients = false }),
+            ValkeyWrite.HandOver(var index, var target) => world[target].IsLinked
                 ? world.Synchronize(target)?.SetRole(target, null).SetRole(index, target).Synchronize(index)
                 : null,
             _ => throw new NotSupportedException($"{write}"),
@@ -127,7 +127,7 @@ internal sealed class ModeledOperator(Safeguard removed, ValkeyRefusal? refusal)
         var writes = ((digest is null ? decision : DecideFor(Desired.Approve(digest))) as Decision<ValkeyStep>.Act)?.Step.ListWrites(live)
             ?? [];
         var sent = writes.Where(write =>
-            removed != Safeguard.RecordChangesFirst || write is not Write.Store { Record.Operation: not null }
+            removed != Safeguard.RecordChangesFirst || write is not Write.Store(ValkeyRecord { Operation: not null })
         );
         return _decisions[key] = new(
             sent.Reverse().Aggregate(0, Prepend),
@@ -149,7 +149,7 @@ internal sealed class ModeledOperator(Safeguard removed, ValkeyRefusal? refusal)
         if (_pendingNumbers.TryAdd((write, rest), _pending.Count))
         {
             _pending.Add((write, rest));
-            if (write is Write.Store(var record))
+            if (write is Write.Store(ValkeyRecord record))
             {
                 _records.AddRange(_records.Contains(record) ? [] : [record]);
                 _recordNumbers[write] = _records.IndexOf(record);

@@ -34,10 +34,10 @@ internal sealed record ValkeyRefusal(RefusedWrite Kind, bool IsPredicted, bool S
     public bool Refuses(Write write) =>
         write switch
         {
-            Write.Apply(var id) => id.Kind == $"{Kind}",
+            Write.Apply(ObjectId id) => id.Kind == $"{Kind}",
             Write.ExpandClaim => Kind == RefusedWrite.PersistentVolumeClaim,
             Write.DeletePod => Kind == RefusedWrite.Pod,
-            Write.Route => Kind == RefusedWrite.Service,
+            Write.Apply(RoutedService) => Kind == RefusedWrite.Service,
             Write.Store => Kind == RefusedWrite.ConfigMap,
             _ => false,
         };
@@ -86,7 +86,7 @@ internal sealed record ValkeyRefusal(RefusedWrite Kind, bool IsPredicted, bool S
     }
 
     private bool FailsWithoutEffect(IEnumerable<Write> writes) =>
-        writes.TakeWhile(write => write is Write.Apply || Refuses(write)).Any(Refuses);
+        writes.TakeWhile(write => write is Write.Apply(ObjectId) || Refuses(write)).Any(Refuses);
 
     private string? FindRuleOfAllowedStep(ValkeyDesired desired, ValkeyLive live)
     {

@@ -417,7 +417,10 @@ public sealed class DegradedClusterTests
             .WithServer(1, server => server with { HasStrandedClients = true })
             .WithServer(2, server => server with { HasStrandedClients = true });
 
-        Assert.Equal([new Write.Disconnect(1), new Write.Disconnect(2)], Assert.Single(Simulate(Desired, live).Actions).ListWrites(live));
+        Assert.Equal(
+            [new ValkeyWrite.Disconnect(1), new ValkeyWrite.Disconnect(2)],
+            Assert.Single(Simulate(Desired, live).Actions).ListWrites(live)
+        );
     }
 
     private static ValkeyLive Accept(ValkeyDesired desired) =>

@@ -52,7 +52,7 @@ public sealed class DisputeTests
 
         Assert.DoesNotContain(shrink.Actions, step => step is SetFence or RemoveReplica);
         Assert.Equal(new FailOver(0), Simulate(Desire().Approve(alternative), waiting.End).Actions[0]);
-        Assert.Contains(new Write.SetRole(1, 1), new FailOver(0).ListWrites(live));
+        Assert.Contains(new ValkeyWrite.SetRole(1, 1), new FailOver(0).ListWrites(live));
     }
 
     [Theory]
@@ -178,7 +178,7 @@ public sealed class DisputeTests
         var live = RunUntil<SwitchOver>(upgrade, Healthy);
         var writes = new SwitchOver(1).ListWrites(live);
         var interrupted = writes
-            .TakeWhile(write => write is not Write.Store { Record.Primary: 1 })
+            .TakeWhile(write => write is not Write.Store(ValkeyRecord { Primary: 1 }))
             .Aggregate(live, ValkeyModel.PredictAfterWrite);
 
         Assert.True(upgrade.Decide(interrupted with { FailedStep = nameof(SwitchOver) }) is Decision<ValkeyStep>.Act(Promote));

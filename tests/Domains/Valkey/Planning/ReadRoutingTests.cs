@@ -49,9 +49,9 @@ public sealed class ReadRoutingTests
         var writes = new FailOver(2).ListWrites(live);
 
         Assert.All(ListStates(Reading, live), AssertNoPrimaryIsSelected);
-        Assert.Contains(new Write.RouteReads(2, IsIncluded: false) { IsOptional = true }, writes);
-        Assert.Equal([2], writes.OfType<Write.Disconnect>().Select(write => write.Index));
-        Assert.Contains(new Write.Disconnect(1, KeepsReaders: true), new AttachReplica(1).ListWrites(live));
+        Assert.Contains(new Write.SetRoleLabel(2, "Pod", live.Names.GetPod(2), Role: null) { IsOptional = true }, writes);
+        Assert.Equal([2], writes.OfType<ValkeyWrite.Disconnect>().Select(write => write.Index));
+        Assert.Contains(new ValkeyWrite.Disconnect(1, KeepsReaders: true), new AttachReplica(1).ListWrites(live));
     }
 
     [Fact]
@@ -62,7 +62,7 @@ public sealed class ReadRoutingTests
             .WithServer(1, server => server with { HasStrandedClients = true });
 
         Assert.Equal([new DisconnectClients(), new RouteReads(1, IsIncluded: true)], Simulate(Reading, live).Actions);
-        Assert.Equal([new Write.Disconnect(1, KeepsReaders: false)], new DisconnectClients().ListWrites(live));
+        Assert.Equal([new ValkeyWrite.Disconnect(1, KeepsReaders: false)], new DisconnectClients().ListWrites(live));
     }
 
     [Fact]

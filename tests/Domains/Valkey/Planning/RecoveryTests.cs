@@ -14,7 +14,7 @@ public sealed class RecoveryTests
     public void Failover_is_reported_wherever_it_is_interrupted()
     {
         var failed = RunUntil<FailOver>(Desired, LosePrimary(Healthy));
-        var required = new FailOver(2).ListWrites(failed).TakeWhile(write => write is not Write.ToServer { IsOptional: true }).ToList();
+        var required = new FailOver(2).ListWrites(failed).TakeWhile(write => write is not ValkeyWrite { IsOptional: true }).ToList();
 
         Assert.All(Enumerable.Range(3, required.Count - 3), count =>
         {
@@ -29,7 +29,7 @@ public sealed class RecoveryTests
         var (time, upgrade) = (new ManualClock(), Desire("version: 9.1.1"));
         var live = RunUntil<SwitchOver>(upgrade, Healthy);
         var history = Enumerable
-            .Repeat(new StepFailure("too slow", new Write.HandOver(0, 1)), 3)
+            .Repeat(new StepFailure("too slow", new ValkeyWrite.HandOver(0, 1)), 3)
             .Aggregate(new StepHistory(Spec: null), (next, failure) => next.WithStepResult(live, new SwitchOver(1), failure, time));
 
         Assert.Equal(ValkeyBlockers.HandoverFailed, upgrade.Decide(history.ApplyTo(live, time)).Blocker?.Kind);
@@ -120,7 +120,7 @@ public sealed class RecoveryTests
         var history = new StepHistory(Spec: null).WithStepResult(
             expanded,
             new RewriteFiles(1),
-            new("no fork", new Write.RewriteFiles(1)),
+            new("no fork", new ValkeyWrite.RewriteFiles(1)),
             TimeProvider.System
         );
 

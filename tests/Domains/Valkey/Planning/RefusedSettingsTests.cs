@@ -31,6 +31,9 @@ public sealed class RefusedSettingsTests
     private static ValkeyLive Reject()
     {
         var live = ValkeyModel.PredictAfterWait(RunUntil<ApplySettings>(Broken, Converge(Desire())));
-        return live with { Refusals = [Refusal.ForWrite(ValkeyWrites.List(Broken, live, new ApplySettings(0)).Single(), Rejection)] };
+        return live with
+        {
+            Refusals = [Refusal.ForWrite(ValkeyPlanner.Create(Broken).ListWrites(live, new ApplySettings(0)).Single(), Rejection)],
+        };
     }
 }

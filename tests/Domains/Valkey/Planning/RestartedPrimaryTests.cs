@@ -58,7 +58,10 @@ public sealed class RestartedPrimaryTests
     {
         var live = LosePrimary(Healthy);
 
-        var writes = Simulate(Desire(), live).Actions[0].ListWrites(live).Select(write => write.GetType().Name);
+        var writes = Simulate(Desire(), live)
+            .Actions[0]
+            .ListWrites(live)
+            .Select(write => write is Write.Apply(RoutedService) ? "Route" : write.GetType().Name);
 
         Assert.Equal(
             "SetFence Apply SetRole SetRole ConfirmOffset ConfirmOffset Store SetRole Route SetRole Store",

@@ -17,7 +17,7 @@ public sealed class SuccessorTests
         var live = LosePrimary(Healthy).WithServer(2, server => server with { RunId = "read-only", Offset = offset, Keys = 6 });
         live = RunUntil<FailOver>(Desired, live);
         var time = new ManualClock();
-        var failure = new StepFailure("cannot store", new Write.SetFence(2, IsFenced: true));
+        var failure = new StepFailure("cannot store", new ValkeyWrite.SetFence(2, IsFenced: true));
         var unreachable = new StepHistory(Spec: null).WithStepResult(live, new FailOver(2), failure, time);
         var rejected = unreachable.WithStepResult(live, new FailOver(2), failure with { IsRejected = true }, time);
         var blocker = Desired.Decide(rejected.ApplyTo(live, time)).Blocker;
@@ -168,7 +168,7 @@ public sealed class SuccessorTests
         foreach (var target in Enumerable.Range(1, 3))
         {
             Assert.Equal(new Decision<ValkeyStep>.Act(new SwitchOver(target)), upgrade.Decide(history.ApplyTo(live, time)));
-            history = history.WithStepResult(live, new SwitchOver(target), new("slow", new Write.HandOver(0, target)), time);
+            history = history.WithStepResult(live, new SwitchOver(target), new("slow", new ValkeyWrite.HandOver(0, target)), time);
         }
     }
 }

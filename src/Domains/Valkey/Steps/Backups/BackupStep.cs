@@ -1,7 +1,4 @@
 namespace GitOpsOperator.Domains.Valkey.Steps.Backups;
 
 /// <summary>A step of a backup. It is not part of a change, so plans omit it and the status ignores it.</summary>
-internal abstract record BackupStep : ValkeyStep
-{
-    public override ImmutableArray<Write> ListWrites(ValkeyLive live) => [];
-}
+internal abstract record BackupStep : ValkeyStep;

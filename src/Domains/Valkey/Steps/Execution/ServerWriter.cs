@@ -29,34 +29,34 @@ internal sealed class ServerWriter(DomainServices services, ServerQueries querie
         }
     }
 
-    public async Task SendAsync(Write.ToServer write, ValkeyRecord record, CancellationToken cancellationToken)
+    public async Task SendAsync(ValkeyWrite write, ValkeyRecord record, CancellationToken cancellationToken)
     {
         await ConnectAsync([write.Index], cancellationToken);
         var server = _connectionByIndex[write.Index];
         var sending = write switch
         {
-            Write.SetRole { Follows: ServerState.ImportedServer } => StartImportAsync(
+            ValkeyWrite.SetRole { Follows: ServerState.ImportedServer } => StartImportAsync(
                 server,
                 ((Operation.Bootstrap)record.Operation!).Import!,
                 cancellationToken
             ),
-            Write.SetRole setRole => server.SendTransactionAsync(CreateRoleTransaction(setRole, record), cancellationToken),
-            Write.SetFence { IsFenced: var isFenced } => server.SendTransactionAsync(
+            ValkeyWrite.SetRole setRole => server.SendTransactionAsync(CreateRoleTransaction(setRole, record), cancellationToken),
+            ValkeyWrite.SetFence { IsFenced: var isFenced } => server.SendTransactionAsync(
                 [CreateFenceCommand(isFenced), RewriteConfigCommand],
                 cancellationToken
             ),
 
-            Write.ConfirmOffset => ConfirmOffsetAsync(write.Index, cancellationToken),
-            Write.SetSettings { Settings: var settings } => SetSettingsAsync(write.Index, settings, cancellationToken),
-            Write.SetAccess => SetUsersAsync(live.Slots[write.Index], record.Spec, cancellationToken),
-            Write.HandOver { Target: var targetIndex } => HandOverAsync(write.Index, targetIndex, cancellationToken),
-            Write.RewriteFiles => server.SendAsync(["BGREWRITEAOF"], cancellationToken),
-            Write.AbortHandover => server.SendAsync(["FAILOVER", "ABORT"], cancellationToken),
-            Write.Disconnect { KeepsReaders: true } => server.SendTransactionAsync(
+            ValkeyWrite.ConfirmOffset => ConfirmOffsetAsync(write.Index, cancellationToken),
+            ValkeyWrite.SetSettings { Settings: var settings } => SetSettingsAsync(write.Index, settings, cancellationToken),
+            ValkeyWrite.SetAccess => SetUsersAsync(live.Slots[write.Index], record.Spec, cancellationToken),
+            ValkeyWrite.HandOver { Target: var targetIndex } => HandOverAsync(write.Index, targetIndex, cancellationToken),
+            ValkeyWrite.RewriteFiles => server.SendAsync(["BGREWRITEAOF"], cancellationToken),
+            ValkeyWrite.AbortHandover => server.SendAsync(["FAILOVER", "ABORT"], cancellationToken),
+            ValkeyWrite.Disconnect { KeepsReaders: true } => server.SendTransactionAsync(
                 [.. live.Slots[write.Index].Server!.WriterIds.Select(id => new[] { "CLIENT", "KILL", "ID", id })],
                 cancellationToken
             ),
-            Write.Disconnect => server.SendTransactionAsync(
+            ValkeyWrite.Disconnect => server.SendTransactionAsync(
                 [.. live.Slots[write.Index].Server!.Users!.Applications.Select(user => new[] { "CLIENT", "KILL", "USER", user })],
                 cancellationToken
             ),
@@ -181,7 +181,7 @@ internal sealed class ServerWriter(DomainServices services, ServerQueries querie
         }
     }
 
-    private string[][] CreateRoleTransaction(Write.SetRole write, ValkeyRecord record) =>
+    private string[][] CreateRoleTransaction(ValkeyWrite.SetRole write, ValkeyRecord record) =>
         [
             CreateCredentialsCommand(ValkeyNames.InternalUser, queries.Secrets.InternalPassword),
             CreateFenceCommand(record.IsFenced),
