@@ -1,4 +1,3 @@
-using GitOpsOperator.Drift.Ledger;
 using GitOpsOperator.Drift.Owners;
 using GitOpsOperator.Monitoring.Health;
 using GitOpsOperator.Monitoring.Live.Observing;
@@ -28,7 +27,12 @@ public abstract class ServerDomain<TDesired, TLive, TContext>(
     ManifestKind kind,
     KubernetesView view,
     ImmutableArray<(ManifestKind Kind, string Plural)> selectable
-) : ClusterDomain<TDesired, TLive, ServerStep>(services, view), IChartConsumer
+)
+    : ClusterDomain<TDesired, TLive, ServerStep>(kind.Domain, services, view),
+        IReferenceWatcher<TDesired>,
+        IPlanAnalyzer<TDesired, TLive>,
+        IStateExplainer<TDesired, TLive>,
+        IBackgroundWorker
     where TDesired : ServersDesired
     where TLive : ServersLive
     where TContext : ServerComparison
@@ -39,9 +43,9 @@ public abstract class ServerDomain<TDesired, TLive, TContext>(
     private ArgoAnnotator? _annotator;
     private ServerExecutor? _executor;
 
-    public sealed override ViewAge? StaleView => base.StaleView ?? Selectable.AgeIfStale;
+    public ViewAge? StaleReferences => Selectable.AgeIfStale;
 
-    public override ImmutableArray<Func<CancellationToken, Task>> BackgroundTasks => [Annotator.RunAsync];
+    public virtual ImmutableArray<Func<CancellationToken, Task>> BackgroundTasks => [Annotator.RunAsync];
 
     /// <summary>The Kubernetes resources that manifests can select, such as monitors.</summary>
     protected ClusterObjects Selectable { get; } = new(services.Cache, selectable, view.NotifyAll);
@@ -63,7 +67,7 @@ public abstract class ServerDomain<TDesired, TLive, TContext>(
     /// Returns true if the spec differs from the spec that the operator last applied. Selected resources, such as monitors, are not
     /// compared, because the operator does not store their previous manifests. Changing them also does not restart pods.
     /// </summary>
-    public sealed override bool DiffersFromAcceptedSpec(ClusterManifest manifest)
+    protected sealed override bool DiffersFromAcceptedSpec(ClusterManifest manifest)
     {
         if (manifest.AwaitsSpec && IsStoredSpecFromCluster(manifest.Key))
         {
@@ -81,6 +85,7 @@ public abstract class ServerDomain<TDesired, TLive, TContext>(
             && appliedHash != ServerObjects.ComputeDesiredHash(CreateDesired(manifest, new(Repository: "", Commit: "")));
     }
 
+    /// <inheritdoc cref="IChartConsumer.PredictAsync"/>
     public async Task<ChartEffect> PredictAsync(
         ClusterManifest manifest,
         IReadOnlyList<ReleaseChange> releases,
@@ -160,11 +165,11 @@ public abstract class ServerDomain<TDesired, TLive, TContext>(
         return _statusWriter.WriteAsync(desired, comparison, report, cancellationToken);
     }
 
-    protected sealed override void ExpireReferences() => Referenced.Clear();
+    public void ExpireReferences() => Referenced.Clear();
 
     protected sealed override void ResetCluster(ClusterKey cluster) => _statusWriter.RemoveCluster(cluster);
 
-    protected sealed override IDisposable WatchReferences(TDesired desired) => Selectable.Watch(SelectsFromCluster(desired));
+    public IDisposable WatchReferences(TDesired desired) => Selectable.Watch(SelectsFromCluster(desired));
 
     protected sealed override async Task<TLive> ObserveAsync(TDesired desired, CancellationToken cancellationToken)
     {
@@ -255,7 +260,7 @@ public abstract class ServerDomain<TDesired, TLive, TContext>(
     protected abstract ProgramFlags? FindFlags(string containerName);
 
     /// <summary>Compares whole containers, because <c>spec.containers</c> can replace the arguments and add variables.</summary>
-    protected override PlanForecast AddDetails(TDesired desired, TLive live, PlanForecast plan)
+    public virtual PlanForecast AddDetails(TDesired desired, TLive live, PlanForecast plan)
     {
         IList<V1Container> Render(TDesired version) =>
             CreateRendering(Compare(version, live)).RenderStatefulSet(shard: 0, replicas: 1).Spec.Template.Spec.Containers;
@@ -329,32 +334,19 @@ public abstract class ServerDomain<TDesired, TLive, TContext>(
     /// <param name="note">The reason why the chosen step is incomplete, or null if there is no incomplete step.</param>
     protected abstract ClusterReport CreateReport(TDesired desired, TLive live, Decision<ServerStep> decision, string? note);
 
-    protected sealed override string Explain(TDesired desired, TLive live, Predicate<string> omitsWarning) =>
+    public string Explain(TDesired desired, TLive live, Predicate<string> omitsWarning) =>
         string.Join(
             '\n',
             [
                 .. SelectionExplanation.FormatLines(live.Outcome with { Notes = live.Outcome.Notes.RemoveAll(omitsWarning) }),
                 .. new ClusterHealth(desired, live, HealthCheck.All).ExplainProblems(),
                 .. ExplainConfiguration(desired, live),
-                "",
-                base.Explain(desired, live, omitsWarning),
+                "\n",
             ]
         );
 
     /// <summary>Returns the lines that <c>explain</c> shows between the selected resources and the plan.</summary>
     protected virtual IEnumerable<string> ExplainConfiguration(TDesired desired, TLive live) => [];
-
-    protected sealed override ImmutableArray<DriftEntry> ExplainDrift(TDesired desired, ImmutableArray<DriftEntry> entries)
-    {
-        var pausedAction = desired.Paused ? "no action while spec.paused is true" : null;
-        return ClusterReport.ExplainDrift(entries, desired.RepositoryMode, pausedAction);
-    }
-
-    protected sealed override IEnumerable<string> ListUnresponsiveMembers(TLive live) =>
-        from shard in live.Shards
-        from replica in shard.Replicas
-        where replica is { Running: true, Terminating: false, Server: null, Address: not null }
-        select replica.PodName ?? live.Names.GetPodName(shard.Index, replica.Ordinal);
 
     private StoredManifest? ReadStoredManifest(ClusterKey cluster) =>
         StoredManifest.Read(FindStateSecret(cluster), cluster, Services.Owner);

@@ -1,4 +1,3 @@
-using GitOpsOperator.Drift.Ledger;
 using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Reconcile.Tests;
@@ -7,7 +6,9 @@ namespace GitOpsOperator.Reconcile.Tests;
 /// A fake domain with one cluster, whose state is a number. Each test supplies the functions that observe, plan and change the cluster.
 /// </summary>
 internal sealed class NumberDomain(DomainServices services)
-    : ClusterDomain<NumberDesired, NumberLive, NumberStep>(services, new KubernetesView(services.Cache))
+    : ClusterDomain<NumberDesired, NumberLive, NumberStep>(Cluster.Domain, services, new KubernetesView(services.Cache)),
+        ITimedObserver<NumberDesired, NumberLive>,
+        IPlanAnalyzer<NumberDesired, NumberLive>
 {
     public static readonly ClusterKey Cluster = new("test", "default", "world");
 
@@ -39,8 +40,6 @@ internal sealed class NumberDomain(DomainServices services)
     /// <summary>Called before each plan is computed.</summary>
     public Action BeforePlan { get; init; } = () => { };
 
-    public Func<PlanForecast?> PlanRevert { get; init; } = () => null;
-
     /// <summary>Adds the fault analysis to a plan.</summary>
     public Func<PlanForecast, PlanForecast> Analyze { get; init; } = plan => plan;
 
@@ -50,7 +49,7 @@ internal sealed class NumberDomain(DomainServices services)
     /// <summary>Replaces the plan that repeats the last decision.</summary>
     public Func<NumberLive, Planner<NumberLive, NumberStep>, PlanForecast>? Simulate { get; init; }
 
-    public override string Domain => Cluster.Domain;
+    public ClusterRuntime<NumberDesired, NumberLive, NumberStep> Runtime => field ??= new(this);
 
     public static ClusterManifest Document(string desired, string? labels = null) =>
         labels is null
@@ -66,7 +65,7 @@ internal sealed class NumberDomain(DomainServices services)
 
     public void Change() => View.GetChangeSignal(Cluster.Namespace, Cluster.Name).Notify();
 
-    public override bool DiffersFromAcceptedSpec(ClusterManifest manifest) => false;
+    protected internal override bool DiffersFromAcceptedSpec(ClusterManifest manifest) => false;
 
     protected internal override NumberDesired? LoadAcceptedDesired(ClusterKey cluster, ManifestRevision manifestRevision) =>
         Recorded is null ? null : new(Recorded, "accepted");
@@ -85,12 +84,14 @@ internal sealed class NumberDomain(DomainServices services)
         };
 
     protected internal override async Task<NumberLive> ObserveAsync(NumberDesired desired, CancellationToken cancellationToken) =>
-        new(await Observe(desired.Value, cancellationToken));
+        new(await Observe(desired.Value, cancellationToken)) { Due = Due };
 
     protected internal override NumberLive WithRestrictions(NumberDesired desired, NumberLive live) =>
         live.Policy is null ? live : live with { Number = Mark(live.Number), Policy = null };
 
-    protected internal override async Task<NumberLive> ObserveForPlanAsync(
+    public NumberLive AssumeStable(NumberLive live) => live;
+
+    public async Task<NumberLive> ObserveForPlanAsync(
         NumberDesired desired,
         NumberLive? lastObserved,
         CancellationToken cancellationToken
@@ -115,8 +116,6 @@ internal sealed class NumberDomain(DomainServices services)
         CancellationToken cancellationToken
     ) => Execute(step.Sentence, cancellationToken);
 
-    protected internal override TimeSpan? GetNextTimeout(NumberLive live) => Due(live.Number);
-
     protected internal override ClusterReport Report(NumberDesired desired, NumberLive live, Decision<NumberStep> decision, string? note) =>
         new()
         {
@@ -139,9 +138,6 @@ internal sealed class NumberDomain(DomainServices services)
                 ),
             ],
         };
-
-    protected internal override ImmutableArray<DriftEntry> ExplainDrift(NumberDesired desired, ImmutableArray<DriftEntry> entries) =>
-        entries;
 
     /// <summary>The plan repeats the last decision, because tests count the calls to <see cref="Next"/>.</summary>
     protected internal override PlanForecast Plan(NumberDesired desired, NumberLive live)
@@ -167,11 +163,9 @@ internal sealed class NumberDomain(DomainServices services)
         NumberLive observed,
         NumberLive end,
         CancellationToken cancellationToken
-    ) => Task.FromResult(PlanRevert());
+    ) => Task.FromResult<PlanForecast?>(null);
 
-    protected internal override PlanForecast AddDetails(NumberDesired desired, NumberLive live, PlanForecast plan) => Analyze(plan);
-
-    protected internal override object GetDecisionFacts(NumberDesired desired, NumberLive live, Decision<NumberStep> decision) => live;
+    public PlanForecast AddDetails(NumberDesired desired, NumberLive live, PlanForecast plan) => Analyze(plan);
 
     private sealed record NumberManifest(string Value)
         : ClusterManifest(
@@ -192,6 +186,10 @@ internal sealed record NumberDesired(string Value, string Commit) : IDesired
 
 internal sealed record NumberLive(int Number) : LiveState
 {
+    public Func<int, TimeSpan?> Due { get; init; } = _ => null;
+
+    public override TimeSpan? GetNextTimeout() => Due(Number);
+
     public override IEnumerable<string> ListDownMembers() => [];
 }
 

@@ -20,6 +20,7 @@ using GitOpsOperator.Reconcile.Decisions;
 using GitOpsOperator.Reconcile.Engine.Contract;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Status;
+using GitOpsOperator.Specs.Charts;
 using GitOpsOperator.Specs.Findings;
 using k8s;
 using k8s.Models;
@@ -27,7 +28,10 @@ using k8s.Models;
 namespace GitOpsOperator.Domains.Alertmanager;
 
 /// <summary>Manages Alertmanager clusters by connecting the watches, the observer, the planner and the step executor.</summary>
-public sealed class AlertmanagerDomain : ServerDomain<AlertmanagerDesired, AlertmanagerLive, AlertmanagerComparison>, IAlertRouter
+public sealed class AlertmanagerDomain
+    : ServerDomain<AlertmanagerDesired, AlertmanagerLive, AlertmanagerComparison>,
+        IRecordedDomain<AlertmanagerDesired, AlertmanagerLive, ServerStep>,
+        IDisposable
 {
     private readonly AlertmanagerEndpoints _endpoints;
     private readonly HealthObserver _health;
@@ -53,8 +57,6 @@ public sealed class AlertmanagerDomain : ServerDomain<AlertmanagerDesired, Alert
         Output = new(View, ConfigurationFiles.ConfigurationKey, SensitiveConfigValues.MaskInMessage);
     }
 
-    public override string Domain => AlertmanagerKind.Instance.Domain;
-
     protected override ServerObserver<AlertmanagerLive> Observer { get; }
 
     protected override ProcessOutput Output { get; }
@@ -65,24 +67,10 @@ public sealed class AlertmanagerDomain : ServerDomain<AlertmanagerDesired, Alert
     protected override IEnumerable<string> ExplainConfiguration(AlertmanagerDesired desired, AlertmanagerLive live) =>
         RouteText.Write(LiveRoutes.ReadProposedRootRoute(live), desired.Manifest);
 
-    public async Task<AlertRouterState> ReadRoutesAsync(
-        ClusterManifest manifest,
-        ManifestOverlay? objects,
-        CancellationToken cancellationToken
-    )
-    {
-        var (_, live) = await ObserveProposalAsync(manifest, objects, cancellationToken);
-        return LiveRoutes.ReadRouterState(live, _amtool.FindProgram(((AlertmanagerManifest)manifest).Version), Services.Time);
-    }
-
-    public Task<bool> ReceivesAsync(ClusterManifest manifest, AlertDestination destination, CancellationToken cancellationToken) =>
-        _routes.IsSelectedByServiceAsync((AlertmanagerManifest)manifest, destination, cancellationToken);
-
-    public override ValueTask DisposeAsync()
+    public void Dispose()
     {
         _endpoints.Dispose();
         _amtool.Dispose();
-        return base.DisposeAsync();
     }
 
     protected override AlertmanagerDesired CreateDesired(ClusterManifest manifest, ManifestRevision manifestRevision) =>
@@ -179,7 +167,7 @@ public sealed class AlertmanagerDomain : ServerDomain<AlertmanagerDesired, Alert
     protected override PlanForecast Plan(AlertmanagerDesired desired, AlertmanagerLive live) =>
         AlertmanagerForecast.ForecastPlan(desired.WithLiveState(live), live);
 
-    protected override PlanForecast AddDetails(AlertmanagerDesired desired, AlertmanagerLive live, PlanForecast plan)
+    public override PlanForecast AddDetails(AlertmanagerDesired desired, AlertmanagerLive live, PlanForecast plan)
     {
         var previous = plan.Steps.IsEmpty || plan.DeletesCluster ? null : FindPreviousSpec(desired);
         var risks =
@@ -191,6 +179,36 @@ public sealed class AlertmanagerDomain : ServerDomain<AlertmanagerDesired, Alert
     protected override ProgramFlags? FindFlags(string containerName) =>
         containerName == "alertmanager" ? AdditionalArgsValidator.Flags : null;
 
-    protected override object GetDecisionFacts(AlertmanagerDesired desired, AlertmanagerLive live, Decision<ServerStep> decision) =>
+    public object GetDecisionFacts(AlertmanagerDesired desired, AlertmanagerLive live, Decision<ServerStep> decision) =>
         AlertmanagerForecast.CaptureFacts(desired.WithLiveState(live), live, decision);
+
+    /// <summary>Adds the operator's queries about routes and Helm releases to the engine's runtime.</summary>
+    internal sealed class Runtime(AlertmanagerDomain domain)
+        : ClusterRuntime<AlertmanagerDesired, AlertmanagerLive, ServerStep>(domain),
+            IAlertRouter,
+            IChartConsumer
+    {
+        public async Task<AlertRouterState> ReadRoutesAsync(
+            ClusterManifest manifest,
+            ManifestOverlay? objects,
+            CancellationToken cancellationToken
+        )
+        {
+            var (_, live) = await ObserveProposalAsync(manifest, objects, cancellationToken);
+            return LiveRoutes.ReadRouterState(
+                live,
+                domain._amtool.FindProgram(((AlertmanagerManifest)manifest).Version),
+                domain.Services.Time
+            );
+        }
+
+        public Task<bool> ReceivesAsync(ClusterManifest manifest, AlertDestination destination, CancellationToken cancellationToken) =>
+            domain._routes.IsSelectedByServiceAsync((AlertmanagerManifest)manifest, destination, cancellationToken);
+
+        public Task<ChartEffect> PredictAsync(
+            ClusterManifest manifest,
+            IReadOnlyList<ReleaseChange> releases,
+            CancellationToken cancellationToken
+        ) => domain.PredictAsync(manifest, releases, cancellationToken);
+    }
 }

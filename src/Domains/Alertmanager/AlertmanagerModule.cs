@@ -39,7 +39,8 @@ public sealed class AlertmanagerModule : IDomainModule
     public async Task LoadToolsFromPathAsync(CancellationToken cancellationToken) =>
         _options.AmtoolOnPath = await StandaloneTool.FindAsync("amtool", location: null, _options.Amtool, cancellationToken);
 
-    public IClusterDomain CreateDomain(ManifestKind clusterKind, DomainServices services) => new AlertmanagerDomain(services, _options);
+    public IClusterDomain CreateDomain(ManifestKind clusterKind, DomainServices services) =>
+        new AlertmanagerDomain.Runtime(new(services, _options));
 
     public static ICheckoutReader<RouteChange> CreateCheckoutReader() => new CheckoutRoutes(new AlertmanagerOptions().Amtool);
 }

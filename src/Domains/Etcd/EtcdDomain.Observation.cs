@@ -1,12 +1,13 @@
 using GitOpsOperator.Domains.Etcd.Drifts;
 using GitOpsOperator.Domains.Etcd.Planning.Recovery;
 using GitOpsOperator.Reconcile.Commands;
+using GitOpsOperator.Reconcile.Engine.Contract;
 using GitOpsOperator.Reconcile.Members;
 using GitOpsOperator.Reconcile.Objects.Drifts;
 
 namespace GitOpsOperator.Domains.Etcd;
 
-public sealed partial class EtcdDomain
+public sealed partial class EtcdDomain : ITimedObserver<EtcdDesired, EtcdLive>
 {
     protected override async Task<EtcdLive> ObserveAsync(EtcdDesired desired, CancellationToken cancellationToken)
     {
@@ -53,7 +54,11 @@ public sealed partial class EtcdDomain
     {
         // The drift detection reads requested restarts, and finds further pods to restart.
         var withRequestedRestarts = MarkDueRestarts(desired, live);
-        var withDrifts = await AddDriftsAndRestoreSourceAsync(desired, withRequestedRestarts, cancellationToken);
+        var withDrifts = withRequestedRestarts with
+        {
+            Drifts = await _driftDetection.DetectAsync(desired, withRequestedRestarts, cancellationToken),
+            SnapshotInOtherCluster = _recordReader.FindSnapshotInOtherCluster(live, desired.Spec.Restore),
+        };
         return MarkDueRestarts(desired, withDrifts);
     }
 
@@ -92,14 +97,9 @@ public sealed partial class EtcdDomain
         }
     }
 
-    /// <summary>
-    /// Observes the cluster in order to compute a plan. Reuses the reconcile loop's observation if one exists.
-    /// </summary>
-    protected override async Task<EtcdLive> ObserveForPlanAsync(
-        EtcdDesired desired,
-        EtcdLive? lastObserved,
-        CancellationToken cancellationToken
-    ) =>
+    public EtcdLive AssumeStable(EtcdLive live) => live with { IsSettled = true };
+
+    public async Task<EtcdLive> ObserveForPlanAsync(EtcdDesired desired, EtcdLive? lastObserved, CancellationToken cancellationToken) =>
         lastObserved is null
             ? await ObserveAfterElectionAsync(desired, cancellationToken)
             : await AddManifestFactsAsync(desired, lastObserved, cancellationToken);
@@ -125,11 +125,4 @@ public sealed partial class EtcdDomain
         EtcdDrift.CanCompare(live)
             ? new EtcdExpectedObjects(desired.GetEffectiveTarget(live), live, RenderCache.For(desired).Hashes).List()
             : new(live.Cluster, []);
-
-    private async Task<EtcdLive> AddDriftsAndRestoreSourceAsync(EtcdDesired desired, EtcdLive live, CancellationToken cancellationToken) =>
-        live with
-        {
-            Drifts = await _driftDetection.DetectAsync(desired, live, cancellationToken),
-            SnapshotInOtherCluster = _recordReader.FindSnapshotInOtherCluster(live, desired.Spec.Restore),
-        };
 }

@@ -2,11 +2,12 @@ using GitOpsOperator.Domains.Etcd.Faults;
 using GitOpsOperator.Domains.Etcd.Planning.Forecasting;
 using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Reconcile.Commands;
+using GitOpsOperator.Reconcile.Engine.Contract;
 using GitOpsOperator.Reconcile.Plans;
 
 namespace GitOpsOperator.Domains.Etcd;
 
-public sealed partial class EtcdDomain
+public sealed partial class EtcdDomain : IPlanAnalyzer<EtcdDesired, EtcdLive>
 {
     /// <summary>Replaces the fault analysis of plans in simulations, which compute too many plans to analyze each one.</summary>
     internal Func<EtcdDesired, EtcdLive, PlanForecast, PlanForecast>? FaultAnalysisOverride { get; set; }
@@ -26,10 +27,10 @@ public sealed partial class EtcdDomain
         CancellationToken cancellationToken
     ) => Task.FromResult(EtcdForecast.ComputeRevert(desired, observed, end));
 
-    protected override PlanForecast AddDetails(EtcdDesired desired, EtcdLive live, PlanForecast plan) =>
+    public PlanForecast AddDetails(EtcdDesired desired, EtcdLive live, PlanForecast plan) =>
         FaultAnalysisOverride?.Invoke(desired, live, plan) ?? _faultChecks.AddFaultAnalysis(desired, live, plan, EtcdHashes.Rendered);
 
-    protected override async Task<ImmutableArray<PlanForecast>> PlanAfterLossAsync(
+    public async Task<ImmutableArray<PlanForecast>> PlanAfterLossAsync(
         Loss loss,
         EtcdDesired desired,
         EtcdLive live,

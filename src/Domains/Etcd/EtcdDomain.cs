@@ -6,7 +6,6 @@ using GitOpsOperator.Domains.Etcd.Planning;
 using GitOpsOperator.Domains.Etcd.Reporting;
 using GitOpsOperator.Domains.Etcd.Spec.Pods;
 using GitOpsOperator.Drift.Cache;
-using GitOpsOperator.Drift.Ledger;
 using GitOpsOperator.Reconcile.Connecting;
 using GitOpsOperator.Reconcile.Decisions;
 using GitOpsOperator.Reconcile.Engine.Contract;
@@ -18,7 +17,13 @@ using Microsoft.Extensions.Logging;
 namespace GitOpsOperator.Domains.Etcd;
 
 /// <summary>Manages etcd clusters by combining the Kubernetes watches, the observer, the planner and the executor.</summary>
-public sealed partial class EtcdDomain : ClusterDomain<EtcdDesired, EtcdLive, EtcdStep>
+public sealed partial class EtcdDomain
+    : ClusterDomain<EtcdDesired, EtcdLive, EtcdStep>,
+        ICertificateRenewer<EtcdDesired, EtcdLive, EtcdStep>,
+        IStateExplainer<EtcdDesired, EtcdLive>,
+        IRecordedDomain<EtcdDesired, EtcdLive, EtcdStep>,
+        IBackgroundWorker,
+        IDisposable
 {
     private readonly EtcdEndpoints _endpoints;
     private readonly EtcdObserver _observer;
@@ -47,10 +52,7 @@ public sealed partial class EtcdDomain : ClusterDomain<EtcdDesired, EtcdLive, Et
             options.Image
         ) => _defaults = EtcdDefaults.Latest with { AssignsUserIds = options.AssignUserIds };
 
-    internal EtcdDomain(DomainServices services, KubernetesView view, EtcdEndpoints endpoints)
-        : this(services, view, endpoints, RecordWriters.GenerateName()) { }
-
-    private EtcdDomain(DomainServices services, KubernetesView view, EtcdEndpoints endpoints, string writer, string? image = null)
+    private EtcdDomain(DomainServices services, KubernetesView view, EtcdEndpoints endpoints, string writer, string? image)
         : this(
             services,
             view,
@@ -85,8 +87,10 @@ public sealed partial class EtcdDomain : ClusterDomain<EtcdDesired, EtcdLive, Et
         ) { }
 
     internal EtcdDomain(DomainServices services, KubernetesView view, EtcdEndpoints endpoints, EtcdObserver observer, EtcdExecutor executor)
-        : base(services, view)
+        : base(EtcdLabels.Application, services, view)
     {
+        // The record has no application label.
+        OtherApplications = [null, EtcdLabels.ToolApplication];
         _endpoints = endpoints;
         _observer = observer;
         _recordReader = new(view, services.Owner);
@@ -96,12 +100,7 @@ public sealed partial class EtcdDomain : ClusterDomain<EtcdDesired, EtcdLive, Et
         _nodes = new(services.Kubernetes, canReadNodes: !services.Cache.IsNamespaced);
     }
 
-    public override string Domain => "etcd";
-
-    /// <summary>The record has no such label.</summary>
-    protected override bool IsOwnApplication(string? label) => label is null or EtcdLabels.Application or EtcdLabels.ToolApplication;
-
-    public override ImmutableArray<Func<CancellationToken, Task>> BackgroundTasks => [ProtectFromPruningAsync];
+    public ImmutableArray<Func<CancellationToken, Task>> BackgroundTasks => [ProtectFromPruningAsync];
 
     private Task ProtectFromPruningAsync(CancellationToken cancellationToken) =>
         new PruneProtector(
@@ -113,73 +112,27 @@ public sealed partial class EtcdDomain : ClusterDomain<EtcdDesired, EtcdLive, Et
             Services.Loggers.CreateLogger<PruneProtector>()
         ).RunAsync(Services.Leadership, cancellationToken);
 
-    public override bool DiffersFromAcceptedSpec(ClusterManifest manifest) =>
+    protected override bool DiffersFromAcceptedSpec(ClusterManifest manifest) =>
         _recordReader.FindRecord(manifest.Key) is { Accepted: not null } record && !record.IsAlreadyApplied((EtcdClusterManifest)manifest);
 
-    protected override string Explain(EtcdDesired desired, EtcdLive live, Predicate<string> omitsWarning) =>
+    public bool ReplacesPlan => true;
+
+    public string Explain(EtcdDesired desired, EtcdLive live, Predicate<string> omitsWarning) =>
         EtcdExplanation.Write(desired, live, DescribeUnresponsiveMembers(live));
 
-    protected override EtcdLive AssumeStable(EtcdLive live) => live with { IsSettled = true };
+    public void Dispose() => _endpoints.Dispose();
 
-    public override ValueTask DisposeAsync()
+    public async Task<EtcdLive?> ObserveCertificatesAsync(EtcdDesired accepted, CancellationToken cancellationToken) =>
+        accepted.Spec.Tls is null ? null : await ObserveAsync(accepted, cancellationToken);
+
+    public ImmutableArray<CertificateReport> ListCertificates(EtcdDesired accepted, EtcdLive live) =>
+        Report(accepted, live, new Decision<EtcdStep>.Converged(), note: null).Certificates;
+
+    /// <summary>Treats the cluster as suspended, so that no other step precedes the renewal.</summary>
+    public EtcdStep? DecideRenewal(EtcdDesired accepted, EtcdLive live)
     {
-        _endpoints.Dispose();
-        return base.DisposeAsync();
-    }
-
-    /// <summary>
-    /// Renews the cluster's certificates according to the manifest that the operator last accepted. This method treats the cluster as
-    /// suspended, so the operator changes only the certificates.
-    /// </summary>
-    public override async Task<ImmutableArray<CertificateReport>> RenewCertificatesAsync(
-        ClusterKey cluster,
-        CancellationToken cancellationToken
-    )
-    {
-        var acceptedState = LoadAcceptedDesired(cluster, new ManifestRevision(Repository: "", Commit: ""));
-        if (acceptedState?.Spec.Tls is null)
-        {
-            return [];
-        }
-
-        var suspendedSpec = acceptedState.Spec with { Suspend = true };
-        var desired = acceptedState with { Source = acceptedState.Source with { Spec = suspendedSpec } };
-        while (true)
-        {
-            var observedAt = Services.Time.GetTimestamp();
-            var live = await ObserveAsync(desired, cancellationToken);
-            var decision = CreatePlanner(desired, live).Next(live).Decision;
-            var hasMadeProgress = await TryRenewCertificateAsync(desired, live, observedAt, decision, cancellationToken);
-            if (!hasMadeProgress)
-            {
-                ResetCluster(cluster);
-                return EtcdReport.Create(desired, live, decision, note: null).Certificates;
-            }
-        }
-    }
-
-    /// <returns>False if the decision renews no certificate, or if the renewal is not permitted or not possible yet.</returns>
-    private async Task<bool> TryRenewCertificateAsync(
-        EtcdDesired desired,
-        EtcdLive live,
-        long observedAt,
-        Decision<EtcdStep> decision,
-        CancellationToken cancellationToken
-    )
-    {
-        if (decision is not Decision<EtcdStep>.Act { Step: EtcdStep.IssueCertificate renewal })
-        {
-            return false;
-        }
-
-        var denial = Services.ChangeControl.ReserveSlotOrDeny(new(desired.Cluster, Disruptive: false, Urgent: false));
-        if (denial is not null)
-        {
-            return false;
-        }
-
-        var outcome = await ExecuteAsync(desired, live, observedAt, renewal, cancellationToken);
-        return outcome is not StepOutcome.NotYet;
+        var suspended = accepted with { Source = accepted.Source with { Spec = accepted.Spec with { Suspend = true } } };
+        return (CreatePlanner(suspended, live).Next(live).Decision as Decision<EtcdStep>.Act)?.Step as EtcdStep.IssueCertificate;
     }
 
     protected override Planner<EtcdLive, EtcdStep> CreatePlanner(EtcdDesired desired, EtcdLive observed) =>
@@ -203,15 +156,6 @@ public sealed partial class EtcdDomain : ClusterDomain<EtcdDesired, EtcdLive, Et
             return new StepOutcome.NotYet(exception.Message);
         }
     }
-
-    protected override IEnumerable<string> ListUnresponsiveMembers(EtcdLive live) =>
-        live
-            .Members.Where(member => MemberHealth.IsUnresponsive(member) && member.Pod is { Phase: PodPhase.Running })
-            .Select(member => new EtcdNames(live.Cluster).GetMemberName(member.Index));
-
-    protected override TimeSpan? GetNextTimeout(EtcdLive live) => live.SettlesIn;
-
-    protected override bool NeedsPolling(EtcdLive live) => live.IsHalfFull;
 
     protected override ClusterReport Report(EtcdDesired desired, EtcdLive live, Decision<EtcdStep> decision, string? note) =>
         EtcdReport.Create(desired, live, decision, note);
@@ -258,11 +202,7 @@ public sealed partial class EtcdDomain : ClusterDomain<EtcdDesired, EtcdLive, Et
         };
     }
 
-    protected override ImmutableArray<DriftEntry> ExplainDrift(EtcdDesired desired, ImmutableArray<DriftEntry> entries) =>
-        EtcdReport.ExplainDrift(desired, entries);
-
-    protected override object GetDecisionFacts(EtcdDesired desired, EtcdLive live, Decision<EtcdStep> decision) =>
-        new EtcdFacts(desired, live);
+    public object GetDecisionFacts(EtcdDesired desired, EtcdLive live, Decision<EtcdStep> decision) => new EtcdFacts(desired, live);
 
     protected override void ResetCluster(ClusterKey cluster)
     {

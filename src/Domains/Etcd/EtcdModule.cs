@@ -42,5 +42,6 @@ public sealed class EtcdModule : IDomainModule
 
     public void PrepareSerializers() => EtcdRecordJson.PrepareSerializer();
 
-    public IClusterDomain CreateDomain(ManifestKind clusterKind, DomainServices services) => new EtcdDomain(services, _options);
+    public IClusterDomain CreateDomain(ManifestKind clusterKind, DomainServices services) =>
+        new ClusterRuntime<EtcdDesired, EtcdLive, EtcdStep>(new EtcdDomain(services, _options));
 }

@@ -20,12 +20,16 @@ using GitOpsOperator.Reconcile.Decisions;
 using GitOpsOperator.Reconcile.Engine.Contract;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Status;
+using GitOpsOperator.Specs.Charts;
 using GitOpsOperator.Specs.Findings;
 using Microsoft.Extensions.Logging;
 
 namespace GitOpsOperator.Domains.Prometheus;
 
-public sealed class PrometheusDomain : ServerDomain<PrometheusDesired, PrometheusLive, PrometheusComparison>, IAlertSource
+public sealed class PrometheusDomain
+    : ServerDomain<PrometheusDesired, PrometheusLive, PrometheusComparison>,
+        IRecordedDomain<PrometheusDesired, PrometheusLive, ServerStep>,
+        IDisposable
 {
     private readonly PrometheusMode _mode;
     private readonly PrometheusEndpoints _endpoints;
@@ -51,8 +55,8 @@ public sealed class PrometheusDomain : ServerDomain<PrometheusDesired, Prometheu
             options.ObjectsFromCluster ? [.. MonitoringKind.InCluster.Select(kind => ((ManifestKind)kind, kind.Resource))] : []
         )
     {
-        Domain = clusterKind.Domain;
         _mode = clusterKind == MonitoringKind.PrometheusAgent ? PrometheusMode.Agent : PrometheusMode.Server;
+        Application = _mode.Application;
         _endpoints = new(services.Time, _mode.IsAgent, services.Connections);
         _health = new(_endpoints, _mode.IsAgent, services.Time);
         _promtool = new(options.Promtool, options.PromtoolOnPath);
@@ -82,35 +86,20 @@ public sealed class PrometheusDomain : ServerDomain<PrometheusDesired, Prometheu
         );
     }
 
-    public override string Domain { get; }
-
     protected override ServerObserver<PrometheusLive> Observer { get; }
 
     protected override ProcessOutput Output { get; }
-
-    protected override string Application => _mode.Application;
 
     public override ImmutableArray<Func<CancellationToken, Task>> BackgroundTasks =>
         _kubeletService is null
             ? [.. base.BackgroundTasks, _bindingWriter.RunAsync]
             : [.. base.BackgroundTasks, _bindingWriter.RunAsync, _kubeletService.RunAsync];
 
-    public async Task<AlertSourceState> ReadRulesAsync(
-        ClusterManifest manifest,
-        ManifestOverlay? objects,
-        CancellationToken cancellationToken
-    )
-    {
-        var (desired, live) = await ObserveProposalAsync(manifest, objects, cancellationToken);
-        return _liveRules.ReadSourceState(desired.Manifest, live);
-    }
-
-    public override ValueTask DisposeAsync()
+    public void Dispose()
     {
         _endpoints.Dispose();
         _promtool.Dispose();
         _liveRules.Dispose();
-        return base.DisposeAsync();
     }
 
     protected override PrometheusDesired CreateDesired(ClusterManifest manifest, ManifestRevision manifestRevision) =>
@@ -208,7 +197,7 @@ public sealed class PrometheusDomain : ServerDomain<PrometheusDesired, Prometheu
     protected override PlanForecast Plan(PrometheusDesired desired, PrometheusLive live) =>
         PrometheusForecast.ComputeForecast(desired.AdjustTo(live), live);
 
-    protected override PlanForecast AddDetails(PrometheusDesired desired, PrometheusLive live, PlanForecast plan) =>
+    public override PlanForecast AddDetails(PrometheusDesired desired, PrometheusLive live, PlanForecast plan) =>
         PrometheusForecast.AddDiffs(base.AddDetails(desired, live, plan), live);
 
     protected override ProgramFlags? FindFlags(string containerName) =>
@@ -223,6 +212,29 @@ public sealed class PrometheusDomain : ServerDomain<PrometheusDesired, Prometheu
     /// Captures the observed state and the plan of a reconcile pass for recording. Manifests and configurations are omitted, because they
     /// are large and may contain secrets.
     /// </summary>
-    protected override object GetDecisionFacts(PrometheusDesired desired, PrometheusLive live, Decision<ServerStep> decision) =>
+    public object GetDecisionFacts(PrometheusDesired desired, PrometheusLive live, Decision<ServerStep> decision) =>
         PrometheusForecast.CaptureFacts(desired.AdjustTo(live), live, decision);
+
+    /// <summary>Adds the operator's queries about rules and Helm releases to the engine's runtime.</summary>
+    internal sealed class Runtime(PrometheusDomain domain)
+        : ClusterRuntime<PrometheusDesired, PrometheusLive, ServerStep>(domain),
+            IAlertSource,
+            IChartConsumer
+    {
+        public async Task<AlertSourceState> ReadRulesAsync(
+            ClusterManifest manifest,
+            ManifestOverlay? objects,
+            CancellationToken cancellationToken
+        )
+        {
+            var (desired, live) = await ObserveProposalAsync(manifest, objects, cancellationToken);
+            return domain._liveRules.ReadSourceState(desired.Manifest, live);
+        }
+
+        public Task<ChartEffect> PredictAsync(
+            ClusterManifest manifest,
+            IReadOnlyList<ReleaseChange> releases,
+            CancellationToken cancellationToken
+        ) => domain.PredictAsync(manifest, releases, cancellationToken);
+    }
 }

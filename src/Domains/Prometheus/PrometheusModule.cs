@@ -36,7 +36,7 @@ public sealed class PrometheusModule : IDomainModule
         _options.PromtoolOnPath = await StandaloneTool.FindAsync("promtool", location: null, _options.Promtool, cancellationToken);
 
     public IClusterDomain CreateDomain(ManifestKind clusterKind, DomainServices services) =>
-        new PrometheusDomain(services, _options, clusterKind);
+        new PrometheusDomain.Runtime(new(services, _options, clusterKind));
 
     public static ICheckoutRuleReader CreateCheckoutReader() => new CheckoutRules(new PrometheusOptions().Promtool);
 }

@@ -8,7 +8,6 @@ using GitOpsOperator.Domains.Valkey.Reporting;
 using GitOpsOperator.Domains.Valkey.Steps.Backups;
 using GitOpsOperator.Domains.Valkey.Steps.Execution;
 using GitOpsOperator.Drift.Comparison;
-using GitOpsOperator.Drift.Ledger;
 using GitOpsOperator.Reconcile.Decisions;
 using GitOpsOperator.Reconcile.Members;
 using GitOpsOperator.Reconcile.Objects.Drifts;
@@ -18,7 +17,11 @@ using GitOpsOperator.Reconcile.Status;
 namespace GitOpsOperator.Domains.Valkey;
 
 /// <summary>Connects the observer, the planner and the executor to the engine.</summary>
-internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, ValkeyStep>
+internal sealed class ValkeyDomain
+    : ClusterDomain<ValkeyDesired, ValkeyLive, ValkeyStep>,
+        ITimedObserver<ValkeyDesired, ValkeyLive>,
+        ICertificateRenewer<ValkeyDesired, ValkeyLive, ValkeyStep>,
+        IRecordedDomain<ValkeyDesired, ValkeyLive, ValkeyStep>
 {
     private const int MaxPlanObservations = 3;
 
@@ -39,6 +42,7 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
 
     public ValkeyDomain(DomainServices services, ValkeyOptions options)
         : base(
+            ValkeyNames.Application,
             services with
             {
                 Timing = services.Timing with { Failure = FailureBackoff, CheckWait = DryRunWait, MinInterval = EventDelay },
@@ -49,49 +53,30 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
                 claims: claim => claim.Name.StartsWith("data-valkey-", StringComparison.Ordinal) || ValkeyNames.IsBackupClaim(claim.Name),
                 networkPolicies: true
             )
-        ) => (_observer, _options, _backups) = (new(Services, View), options, new(Services, View, options));
+        )
+    {
+        OtherApplications = [ValkeyNames.BackupApplication];
+        (_observer, _options, _backups) = (new(Services, View), options, new(Services, View, options));
+    }
 
-    public override string Domain => ValkeyNames.Application;
-
-    protected override bool IsOwnApplication(string? label) => label is ValkeyNames.Application or ValkeyNames.BackupApplication;
-
-    public override bool DiffersFromAcceptedSpec(ClusterManifest manifest) =>
+    protected override bool DiffersFromAcceptedSpec(ClusterManifest manifest) =>
         _observer.ReadObjects(manifest.Key).Record is { } record
         && ((ValkeyManifest)manifest).Spec is var spec
         && record.Spec != spec
         && !record.LacksOnlyNewDefaults(spec);
 
-    public override async Task<ImmutableArray<CertificateReport>> RenewCertificatesAsync(
-        ClusterKey cluster,
-        CancellationToken cancellationToken
-    )
+    public async Task<ValkeyLive?> ObserveCertificatesAsync(ValkeyDesired accepted, CancellationToken cancellationToken)
     {
-        var manifestRevision = new ManifestRevision(KnownOrigins.GetValueOrDefault(cluster)?.Repository ?? "", Commit: "");
-        if (LoadAcceptedDesired(cluster, manifestRevision) is not { Spec.Tls: { } tls } accepted)
-        {
-            return [];
-        }
-
-        var live = _observer.ReadObjects(cluster);
+        var live = _observer.ReadObjects(accepted.Cluster);
         var certificates = new MemberCertificates(new(Services, View, live.Names), live.Names, Services.Time.GetUtcNow());
-        live = live with { Certificate = await certificates.ObserveAsync(tls, cancellationToken) };
-        if (live is not { Obstacle: null, Certificate.IsOutdated: true })
-        {
-            return ValkeyReport.ListCertificates(live);
-        }
-
-        var denial = Services.ChangeControl.ReserveSlotOrDeny(new(cluster, Disruptive: false, Urgent: false));
-        if (denial is null)
-        {
-            await new StepExecution(Services, View, accepted, live).RunAsync(
-                new ApplyObject(new(ObjectType.Certificate)),
-                cancellationToken
-            );
-            live = live with { Certificate = await certificates.ObserveAsync(tls, cancellationToken) };
-        }
-
-        return ValkeyReport.ListCertificates(live);
+        return accepted.Spec.Tls is { } tls ? live with { Certificate = await certificates.ObserveAsync(tls, cancellationToken) } : null;
     }
+
+    public ImmutableArray<CertificateReport> ListCertificates(ValkeyDesired accepted, ValkeyLive live) =>
+        ValkeyReport.ListCertificates(live);
+
+    public ValkeyStep? DecideRenewal(ValkeyDesired accepted, ValkeyLive live) =>
+        live is { Obstacle: null, Certificate.IsOutdated: true } ? new ApplyObject(new(ObjectType.Certificate)) : null;
 
     protected override ValkeyDesired BuildDesired(
         ClusterManifest manifest,
@@ -174,11 +159,7 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
         );
     }
 
-    protected override async Task<ValkeyLive> ObserveForPlanAsync(
-        ValkeyDesired desired,
-        ValkeyLive? lastObserved,
-        CancellationToken cancellationToken
-    )
+    public async Task<ValkeyLive> ObserveForPlanAsync(ValkeyDesired desired, ValkeyLive? lastObserved, CancellationToken cancellationToken)
     {
         var live = await ObserveWithDriftAsync(desired, isForLoop: false, cancellationToken);
 
@@ -195,7 +176,7 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
         live.Record?.Operation is Operation.Switchover or Operation.Promotion
         || live.RecordVersion != _observer.ReadObjects(live.Cluster).RecordVersion;
 
-    protected override ValkeyLive AssumeStable(ValkeyLive live) =>
+    public ValkeyLive AssumeStable(ValkeyLive live) =>
         ValkeyTimers.EstimateTimedFacts(live, Services.Time.GetUtcNow().UtcDateTime - Services.GracePeriod);
 
     protected override Planner<ValkeyLive, ValkeyStep> CreatePlanner(ValkeyDesired desired, ValkeyLive observed) =>
@@ -241,30 +222,6 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
         }
     }
 
-    /// <summary>
-    /// The recovery of an unready replica causes no event, but may permit a failover. Neither does the deletion of another owner's Service,
-    /// or the return of an unreachable source.
-    /// </summary>
-    protected override bool NeedsPolling(ValkeyLive live)
-    {
-        var mayFailOver = live is { HasPrimary: false, Record.Operation: not Operation.Bootstrap };
-        var awaitsSource = live is { Source.Error: not null, SourceFix: null };
-        return live.Record is { IsDeleted: false, IsSuspended: false } && (mayFailOver || awaitsSource || live.IsAdditionalNameTaken);
-    }
-
-    protected override TimeSpan? GetNextTimeout(ValkeyLive live)
-    {
-        if (live is { HasPrimary: true, IsSettled: true, IsAdditionalNameTaken: false })
-        {
-            return null;
-        }
-
-        // The replicas count whole seconds, so only frequent queries show when a failover becomes due.
-        var timesLeft = live.Replicas.Select(member => live.FailoverSilence.TotalSeconds - member.Server?.Silence.TotalSeconds);
-        var isFailoverNear = !live.HasPrimary && timesLeft.Any(seconds => seconds is > 0 and <= 2);
-        return TimeSpan.FromMilliseconds(isFailoverNear ? 100 : 1000);
-    }
-
     protected override PlanForecast Plan(ValkeyDesired desired, ValkeyLive live) => ValkeyForecast.ComputePlan(desired, live);
 
     protected override Task<PlanForecast?> PlanRevertAsync(
@@ -304,23 +261,7 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
             ? new ValkeyExpectedObjects(desired, live, record).List()
             : new(live.Cluster, []);
 
-    protected override ImmutableArray<DriftEntry> ExplainDrift(ValkeyDesired desired, ImmutableArray<DriftEntry> entries)
-    {
-        var pauseReason = desired.Manifest.IsSuspended ? "no action while spec.suspend is true" : null;
-        return
-        [
-            .. from entry in entries
-            let mode = ValkeyStateDrift.IsAlwaysCorrected(entry.Fact) ? DriftMode.Correct : desired.Mode
-            select ClusterReport.ExplainDrift([entry], mode, pauseReason)[0],
-        ];
-    }
-
-    protected override IEnumerable<string> ListUnresponsiveMembers(ValkeyLive live) =>
-        from member in live.Members
-        where member is { Pod.IsRunning: true, Server: null }
-        select live.Names.GetMember(member.Index);
-
-    protected override object GetDecisionFacts(ValkeyDesired desired, ValkeyLive live, Decision<ValkeyStep> decision) =>
+    public object GetDecisionFacts(ValkeyDesired desired, ValkeyLive live, Decision<ValkeyStep> decision) =>
         new
         {
             live.Record?.Primary,

@@ -33,7 +33,8 @@ public sealed class ValkeyModule : IDomainModule
 
     public IEnumerable<Command> CreateCommands() => [SaveCommand.Create()];
 
-    public IClusterDomain CreateDomain(ManifestKind clusterKind, DomainServices services) => new ValkeyDomain(services, _options);
+    public IClusterDomain CreateDomain(ManifestKind clusterKind, DomainServices services) =>
+        new ClusterRuntime<ValkeyDesired, ValkeyLive, ValkeyStep>(new ValkeyDomain(services, _options));
 
     private static IEnumerable<UpgradeWarning> ListWithdrawnCommands(V1ConfigMap configMap)
     {

@@ -63,6 +63,9 @@ public sealed record DriftFact(
     /// <summary>True for one of the <see cref="AddedSettings"/>, which only a user can remove.</summary>
     public bool IsAddition { get; init; }
 
+    /// <summary>True if the operator's safety depends on the value, so that it is corrected even in <c>report</c> mode.</summary>
+    public bool IsAlwaysCorrected { get; init; }
+
     /// <summary>True for a manual edit that a pending manifest declares.</summary>
     public bool IsAdopted { get; init; }
 

@@ -95,6 +95,10 @@ public abstract record ServersDesired(ClusterKey Cluster, OwnerId Owner, string 
 
     public bool Paused => WasPaused || Spec["paused"].Boolean == true;
 
+    public string? PauseReason => Paused ? "no action while spec.paused is true" : null;
+
+    public DriftMode Mode => RepositoryMode;
+
     /// <summary>The UID of the cluster to delete. Null unless the manifest has a tombstone and permits deletion.</summary>
     public string? Tombstone =>
         Spec["deletionPolicy"].Text == LifecycleReader.DeletePolicy

@@ -155,6 +155,12 @@ public abstract record ServersLive : LiveState
         where !shard.Replicas.Any(replica => replica.Ordinal == ordinal && replica is { Terminating: false, Server.Ready: true })
         select GetPodName(shard.Index, ordinal);
 
+    public override IEnumerable<string> ListUnresponsiveMembers() =>
+        from shard in Shards
+        from replica in shard.Replicas
+        where replica is { Running: true, Terminating: false, Server: null, Address: not null }
+        select replica.PodName ?? Names.GetPodName(shard.Index, replica.Ordinal);
+
     public ShardLive? FindShard(int index) => Shards.FirstOrDefault(shard => shard.Index == index);
 
     /// <summary>Returns the text of every rendered or last known good configuration that a shard's servers may have read.</summary>

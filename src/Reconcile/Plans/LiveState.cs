@@ -32,6 +32,15 @@ public abstract record LiveState
     /// <summary>Lists the members that should serve clients, but do not. No plan for such a cluster is fully checked.</summary>
     public abstract IEnumerable<string> ListDownMembers();
 
+    /// <summary>Lists the members that are running but unresponsive.</summary>
+    public virtual IEnumerable<string> ListUnresponsiveMembers() => [];
+
+    /// <summary>Returns the time until the next timer expires, such as the wait for a stable cluster. Null if no timer runs.</summary>
+    public virtual TimeSpan? GetNextTimeout() => null;
+
+    /// <summary>Returns true if a blocked cluster must be observed as often as a cluster that waits for an expected event.</summary>
+    public virtual bool NeedsPolling() => false;
+
     /// <summary>Lists the passwords with which clients can log in now.</summary>
     public virtual IEnumerable<UserPassword> ListPasswords() => [];
 

@@ -469,11 +469,15 @@ public sealed record ClusterReport
     }
 
     /// <param name="pauseReason">The reason why all changes to the cluster are paused, or null if they are not paused.</param>
-    public static ImmutableArray<DriftEntry> ExplainDrift(ImmutableArray<DriftEntry> entries, DriftMode mode, string? pauseReason)
+    public static ImmutableArray<DriftEntry> ExplainDrift(IEnumerable<DriftEntry> entries, DriftMode mode, string? pauseReason)
     {
         var reportModeReason = mode == DriftMode.Report ? "not corrected, because the drift mode is set to report" : null;
-        var reason = pauseReason ?? reportModeReason;
-        return reason is null ? entries : [.. entries.Select(drift => WithUncorrectedReason(drift, reason))];
+        return
+        [
+            .. from drift in entries
+            let reason = pauseReason ?? (drift.Fact.IsAlwaysCorrected ? null : reportModeReason)
+            select reason is null ? drift : WithUncorrectedReason(drift, reason),
+        ];
     }
 
     private static DriftEntry WithUncorrectedReason(DriftEntry drift, string reason)

@@ -2,6 +2,7 @@ using System.Reflection;
 using GitOpsOperator.Monitoring.Steps;
 using GitOpsOperator.Operator;
 using GitOpsOperator.Reconcile.Decisions.Steps;
+using GitOpsOperator.Reconcile.Engine.Contract;
 
 namespace GitOpsOperator.Distribution.Tests.Architecture;
 
@@ -79,6 +80,30 @@ public sealed partial class EngineTests
     }
 
     [Fact]
+    public void Domain_contract_has_at_most_15_overridable_members()
+    {
+        var members = ListOverridableMembers(typeof(ClusterDomain<,,>));
+
+        Assert.Contains("ObserveAsync", members);
+        Assert.True(members.Count <= 15, $"put the fact on a step or on the desired or observed state: {string.Join(", ", members)}");
+    }
+
+    [Fact]
+    public void Optional_abilities_have_at_most_three_members()
+    {
+        var abilities = (
+            from module in Modules.Create()
+            from type in module.GetType().Assembly.GetTypes()
+            where type.Name.EndsWith("Domain", StringComparison.Ordinal)
+            from ability in type.GetInterfaces()
+            select ability
+        ).ToList();
+
+        Assert.Contains(typeof(IBackgroundWorker), abilities);
+        Assert.DoesNotContain(abilities, ability => ListOverridableMembers(ability).Count > 3);
+    }
+
+    [Fact]
     public void Every_domain_has_steps() =>
         Assert.All(Modules.Create(), module => Assert.Contains(StepTypes, step => step.Assembly == module.GetType().Assembly));
 
@@ -100,6 +125,13 @@ public sealed partial class EngineTests
         );
         Assert.Contains($"sealed record {step.Name}", File.ReadAllText(file), StringComparison.Ordinal);
     }
+
+    private static List<string> ListOverridableMembers(Type type) =>
+        [
+            .. from method in type.GetMethods(BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic)
+            where method is { IsVirtual: true, IsFinal: false } && method.DeclaringType != typeof(object)
+            select method.Name,
+        ];
 
     private static bool IsStep(Type type) => type.IsGenericType && type.GetGenericTypeDefinition() == typeof(IStep<>);
 

@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Drift.Comparison;
-using GitOpsOperator.Drift.Ledger;
 using GitOpsOperator.Reconcile.Decisions;
 using GitOpsOperator.Reconcile.Decisions.Approvals;
 using GitOpsOperator.Reconcile.Decisions.Steps;
@@ -87,11 +86,9 @@ public abstract record ToyStep(StepSymbol Symbol, string Verb, RiskClass Risk, s
 /// commands.
 /// </summary>
 public sealed class ToyDomain(DomainServices services, ToySystem system)
-    : ClusterDomain<ToyDesired, ToyLive, ToyStep>(services, new KubernetesView(services.Cache))
+    : ClusterDomain<ToyDesired, ToyLive, ToyStep>("toy", services, new KubernetesView(services.Cache))
 {
-    public override string Domain => "toy";
-
-    public override bool DiffersFromAcceptedSpec(ClusterManifest manifest) =>
+    protected override bool DiffersFromAcceptedSpec(ClusterManifest manifest) =>
         system.TryGetValue(manifest.Key, out var nodes) && nodes != ((ToyManifest)manifest).Nodes;
 
     protected override ToyDesired BuildDesired(ClusterManifest manifest, ManifestRevision manifestRevision, ToyDesired? previousDesired) =>
@@ -155,8 +152,6 @@ public sealed class ToyDomain(DomainServices services, ToySystem system)
             Blocker = decision.Blocker,
         };
 
-    protected override ImmutableArray<DriftEntry> ExplainDrift(ToyDesired desired, ImmutableArray<DriftEntry> entries) => entries;
-
     protected override PlanForecast Plan(ToyDesired desired, ToyLive live)
     {
         var forecast = Forecast.Simulate<ToyLive, ToyStep>(
@@ -184,8 +179,6 @@ public sealed class ToyDomain(DomainServices services, ToySystem system)
         ToyLive end,
         CancellationToken cancellationToken
     ) => Task.FromResult<PlanForecast?>(null);
-
-    protected override object GetDecisionFacts(ToyDesired desired, ToyLive live, Decision<ToyStep> decision) => live;
 }
 
 /// <summary>Registers the toy domain with the operator, as a separate domain project would.</summary>
@@ -193,5 +186,6 @@ public sealed class ToyModule(ToySystem system) : IDomainModule
 {
     public ImmutableArray<ManifestKind> Kinds { get; } = [new ToyKind()];
 
-    public IClusterDomain CreateDomain(ManifestKind clusterKind, DomainServices services) => new ToyDomain(services, system);
+    public IClusterDomain CreateDomain(ManifestKind clusterKind, DomainServices services) =>
+        new ClusterRuntime<ToyDesired, ToyLive, ToyStep>(new ToyDomain(services, system));
 }

@@ -94,7 +94,12 @@ public sealed class ChangeCheckTests : IDisposable
                 },
         };
         var surroundings = new Surroundings(client, "default", new(TimeProvider.System));
-        return await new ChangeCheck<NumberDesired, NumberLive, NumberStep>(domain, new("1", "c0ffee"), new(0), surroundings).RunAsync();
+        return await new ChangeCheck<NumberDesired, NumberLive, NumberStep>(
+            domain.Runtime,
+            new("1", "c0ffee"),
+            new(0),
+            surroundings
+        ).RunAsync();
     }
 
     /// <summary>An API server without objects. Dry runs are identified by the last segment of their path.</summary>

@@ -862,7 +862,7 @@ public sealed class ClusterLoopTests
                 )
             );
             IClusterControl? control = null;
-            _control = control = _domain.CreateControl(World, () => reported(control!.Report!));
+            _control = control = _domain.Runtime.CreateControl(World, () => reported(control!.Report!));
             _running = _control.RunAsync(_stop.Token);
         }
 
@@ -887,15 +887,16 @@ public sealed class ClusterLoopTests
 
         public Task ReconcileNowAsync() => _control.ReconcileNowAsync();
 
-        public Task RefreshAsync() => _domain.RefreshReportAsync(World);
+        public Task RefreshAsync() => _domain.Runtime.RefreshReportAsync(World);
 
-        public PlanForecast? Plan() => _domain.Plan(World);
+        public PlanForecast? Plan() => _domain.Runtime.Plan(World);
 
-        public Task<PlanDraft> PlanAsync(string desired) => _domain.PlanAsync(NumberDomain.Document(desired), new("", "c0ffee"), Token);
+        public Task<PlanDraft> PlanAsync(string desired) =>
+            _domain.Runtime.PlanAsync(NumberDomain.Document(desired), new("", "c0ffee"), Token);
 
         /// <summary>Observes the cluster again and compares it with a manifest, as the <c>explain</c> command does.</summary>
         public async Task CompareAsync(string desired) =>
-            await _domain.ExplainAsync(NumberDomain.Document(desired), new("", "c0ffee"), Token);
+            await _domain.Runtime.ExplainAsync(NumberDomain.Document(desired), new("", "c0ffee"), Token);
 
         /// <summary>Simulates a watch event for the cluster.</summary>
         public void Change() => _domain.Change();
@@ -904,7 +905,7 @@ public sealed class ClusterLoopTests
         {
             await _stop.CancelAsync();
             await Assert.ThrowsAnyAsync<OperationCanceledException>(() => _running);
-            await _domain.DisposeAsync();
+            await _domain.Runtime.DisposeAsync();
             _connection.Dispose();
             _stop.Dispose();
         }

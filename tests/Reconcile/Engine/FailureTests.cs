@@ -61,7 +61,7 @@ public sealed class FailureTests : IAsyncDisposable
                 }
             },
         };
-        _control = _domain.CreateControl(NumberDomain.Cluster, () => _reports.Enqueue(_control!.Report!));
+        _control = _domain.Runtime.CreateControl(NumberDomain.Cluster, () => _reports.Enqueue(_control!.Report!));
         _running = _control.RunAsync(_stop.Token);
     }
 
@@ -92,8 +92,8 @@ public sealed class FailureTests : IAsyncDisposable
         await UntilAsync(report => report.Phase == ClusterPhase.Converged);
         _planThrows = true;
 
-        var proposedPlan = (await _domain.PlanAsync(NumberDomain.Document("3"), Source, Token)).Conclude();
-        PlanForecast[] plans = [proposedPlan, _domain.Plan(NumberDomain.Cluster)!];
+        var proposedPlan = (await _domain.Runtime.PlanAsync(NumberDomain.Document("3"), Source, Token)).Conclude();
+        PlanForecast[] plans = [proposedPlan, _domain.Runtime.Plan(NumberDomain.Cluster)!];
 
         foreach (var plan in plans)
         {
@@ -106,7 +106,7 @@ public sealed class FailureTests : IAsyncDisposable
             );
         }
 
-        Assert.Contains("[plan-failed]", _domain.Explain(NumberDomain.Cluster, _ => false), StringComparison.Ordinal);
+        Assert.Contains("[plan-failed]", _domain.Runtime.Explain(NumberDomain.Cluster, _ => false), StringComparison.Ordinal);
         Assert.Single(_log.Lines, line => line.Level >= LogLevel.Warning);
     }
 
@@ -116,10 +116,10 @@ public sealed class FailureTests : IAsyncDisposable
         _control.SetDesired(NumberDomain.Document("0"), Source);
         await UntilAsync(report => report.Phase == ClusterPhase.Converged);
         _analysisWarns = true;
-        var warning = Assert.Single(_domain.Plan(NumberDomain.Cluster)!.Warnings);
+        var warning = Assert.Single(_domain.Runtime.Plan(NumberDomain.Cluster)!.Warnings);
 
-        Assert.Contains(warning, _domain.Explain(NumberDomain.Cluster, _ => false), StringComparison.Ordinal);
-        Assert.DoesNotContain(warning, _domain.Explain(NumberDomain.Cluster, text => text == warning), StringComparison.Ordinal);
+        Assert.Contains(warning, _domain.Runtime.Explain(NumberDomain.Cluster, _ => false), StringComparison.Ordinal);
+        Assert.DoesNotContain(warning, _domain.Runtime.Explain(NumberDomain.Cluster, text => text == warning), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -127,7 +127,7 @@ public sealed class FailureTests : IAsyncDisposable
     {
         _analysisThrows = true;
 
-        var plan = (await _domain.PlanAsync(NumberDomain.Document("3"), Source, Token)).Conclude();
+        var plan = (await _domain.Runtime.PlanAsync(NumberDomain.Document("3"), Source, Token)).Conclude();
 
         Assert.Equal((PlanVerdict.Changes, null), (plan.Verdict, plan.Faults));
         Assert.Contains(nameof(InvalidOperationException), Assert.Single(plan.NotChecked), StringComparison.Ordinal);
@@ -176,7 +176,7 @@ public sealed class FailureTests : IAsyncDisposable
     {
         await _stop.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => _running);
-        await _domain.DisposeAsync();
+        await _domain.Runtime.DisposeAsync();
         _connection.Dispose();
         _stop.Dispose();
     }

@@ -26,7 +26,7 @@ public sealed class StepShutdownTests
             time,
             NullLoggerFactory.Instance
         );
-        await using var domain = new NumberDomain(services)
+        var domain = new NumberDomain(services)
         {
             Observe = (_, _) => Task.FromResult(0),
             Next = (_, _) => new Decision<NumberStep>.Act(new("step")),
@@ -37,7 +37,7 @@ public sealed class StepShutdownTests
             },
         };
         using var shutdown = new CancellationTokenSource();
-        var control = domain.CreateControl(NumberDomain.Cluster, () => { });
+        var control = domain.Runtime.CreateControl(NumberDomain.Cluster, () => { });
         var running = control.RunAsync(shutdown.Token);
         control.SetDesired(NumberDomain.Document("x"), new("", "c0ffee"));
         var stepToken = await entered.Task.WaitAsync(Token);

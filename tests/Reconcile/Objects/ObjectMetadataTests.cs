@@ -151,7 +151,7 @@ public sealed class ObjectMetadataTests : IAsyncLifetime
         await ConvergeAsync("team=shop");
         _admit = (_, _) => Task.FromResult(error);
 
-        var plan = (await _domain.PlanAsync(NumberDomain.Document("1", "team=web"), new("", "c0ffee"), Token)).Conclude();
+        var plan = (await _domain.Runtime.PlanAsync(NumberDomain.Document("1", "team=web"), new("", "c0ffee"), Token)).Conclude();
 
         Assert.Equal((PlanVerdict.Changes, skippedCount), (plan.Verdict, plan.NotChecked.Length));
         Assert.True(plan.UpdatesMetadata);
@@ -191,7 +191,7 @@ public sealed class ObjectMetadataTests : IAsyncLifetime
         _objects = new(_client, _domain.View, Leadership.Unconditional, time);
         _tasks.Add(cache.RunAsync(_stop.Token));
         await _domain.View.WaitSyncedAsync(Token);
-        _loop = _domain.CreateControl(World, () => { });
+        _loop = _domain.Runtime.CreateControl(World, () => { });
         _tasks.Add(_loop.RunAsync(_stop.Token));
     }
 
@@ -199,7 +199,7 @@ public sealed class ObjectMetadataTests : IAsyncLifetime
     {
         await _stop.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => Task.WhenAll(_tasks));
-        await _domain.DisposeAsync();
+        await _domain.Runtime.DisposeAsync();
         _client.Dispose();
         _connection.Dispose();
         await _server.DisposeAsync();

@@ -96,6 +96,15 @@ public sealed record EtcdLive : LiveState
         where !MemberHealth.IsHealthyVoter(member)
         select new EtcdNames(Cluster).GetMemberName(member.Index);
 
+    public override IEnumerable<string> ListUnresponsiveMembers() =>
+        from member in Members
+        where MemberHealth.IsUnresponsive(member) && member.Pod is { Phase: PodPhase.Running }
+        select new EtcdNames(Cluster).GetMemberName(member.Index);
+
+    public override TimeSpan? GetNextTimeout() => SettlesIn;
+
+    public override bool NeedsPolling() => IsHalfFull;
+
     /// <summary>The volumes of replaced members. They are kept until the replacements become voters.</summary>
     public ImmutableArray<RetainedVolumeLive> RetainedVolumes { get; init; } = [];
 

@@ -5,7 +5,6 @@ using GitOpsOperator.Domains.Etcd.Planning.Import;
 using GitOpsOperator.Domains.Etcd.Planning.Lifecycle;
 using GitOpsOperator.Domains.Etcd.Planning.Membership;
 using GitOpsOperator.Domains.Etcd.Planning.Rollout;
-using GitOpsOperator.Drift.Ledger;
 using GitOpsOperator.Reconcile.Decisions;
 using GitOpsOperator.Reconcile.Status;
 using GitOpsOperator.Specs.Text;
@@ -65,9 +64,6 @@ public static class EtcdReport
         decision.Blocker is { } blocker && blocker.Kind != ReconcileBlockers.ReportOnly
             ? blocker
             : ReviewRules.DecideRiskierPlanBlocker(context)?.Cause ?? decision.Blocker;
-
-    public static ImmutableArray<DriftEntry> ExplainDrift(EtcdDesired desired, ImmutableArray<DriftEntry> entries) =>
-        ClusterReport.ExplainDrift(entries, desired.Mode, desired.Spec.Suspend ? "not reverted while spec.suspend is true" : null);
 
     private static string DescribeDesiredState(EtcdDesired desired) =>
         desired.Tombstone is null

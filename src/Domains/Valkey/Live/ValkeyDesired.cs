@@ -13,6 +13,8 @@ internal sealed record ValkeyDesired(ValkeyManifest Manifest, ManifestRevision M
 
     public DriftMode Mode => Spec.Mode ?? ManifestRevision.Mode;
 
+    public string? PauseReason => Manifest.IsSuspended ? "no action while spec.suspend is true" : null;
+
     /// <summary>The UID that the cluster gets if it does not exist yet. It is an input, because the planner must be pure.</summary>
     public string NewUid { get; init; } = Guid.NewGuid().ToString("N")[..12];
 

@@ -256,6 +256,35 @@ internal sealed record ValkeyLive(ClusterKey Cluster) : LiveState
         where !IsHealthy(member)
         select Names.GetMember(member.Index);
 
+    public override IEnumerable<string> ListUnresponsiveMembers() =>
+        from member in Members
+        where member is { Pod.IsRunning: true, Server: null }
+        select Names.GetMember(member.Index);
+
+    /// <summary>
+    /// The recovery of an unready replica causes no event, but may permit a failover. Neither does the deletion of another owner's Service,
+    /// or the return of an unreachable source.
+    /// </summary>
+    public override bool NeedsPolling()
+    {
+        var mayFailOver = this is { HasPrimary: false, Record.Operation: not Operation.Bootstrap };
+        var awaitsSource = this is { Source.Error: not null, SourceFix: null };
+        return Record is { IsDeleted: false, IsSuspended: false } && (mayFailOver || awaitsSource || IsAdditionalNameTaken);
+    }
+
+    public override TimeSpan? GetNextTimeout()
+    {
+        if (this is { HasPrimary: true, IsSettled: true, IsAdditionalNameTaken: false })
+        {
+            return null;
+        }
+
+        // The replicas count whole seconds, so only frequent queries show when a failover becomes due.
+        var timesLeft = Replicas.Select(member => FailoverSilence.TotalSeconds - member.Server?.Silence.TotalSeconds);
+        var isFailoverNear = !HasPrimary && timesLeft.Any(seconds => seconds is > 0 and <= 2);
+        return TimeSpan.FromMilliseconds(isFailoverNear ? 100 : 1000);
+    }
+
     /// <summary>Returns true if a member has its role and no data to load, but is still unhealthy.</summary>
     public bool IsStalled(MemberLive member)
     {

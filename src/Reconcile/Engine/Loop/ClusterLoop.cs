@@ -19,7 +19,7 @@ internal sealed class ClusterLoop<TDesired, TLive, TStep> : IClusterControl
     where TLive : LiveState
     where TStep : class, IStep<TLive>
 {
-    private readonly ClusterDomain<TDesired, TLive, TStep> _domain;
+    private readonly ClusterRuntime<TDesired, TLive, TStep> _runtime;
     private readonly DomainServices _services;
     private readonly ClusterKey _cluster;
     private readonly ClusterStatus _status;
@@ -36,24 +36,24 @@ internal sealed class ClusterLoop<TDesired, TLive, TStep> : IClusterControl
     private volatile Pass<TDesired, TLive, TStep>? _lastPass;
     private TaskCompletionSource? _requestedPass;
 
-    public ClusterLoop(ClusterDomain<TDesired, TLive, TStep> domain, ClusterKey cluster, Action onChanged)
+    public ClusterLoop(ClusterRuntime<TDesired, TLive, TStep> runtime, ClusterKey cluster, Action onChanged)
     {
-        _domain = domain;
-        _services = domain.Services;
+        _runtime = runtime;
+        _services = runtime.Services;
         _cluster = cluster;
         _status = new(cluster, _services.Notify, onChanged, _services.Time);
         var drifts = new DriftLedger(new(), _services.Time);
-        _targets = new(domain, cluster, _status, _passRequests.Notify);
-        _reporter = new(domain, cluster, _status, drifts, _services.Loggers.CreateLogger(domain.GetType()));
-        _runner = new(domain, cluster, _status, drifts, _targets, _reporter);
-        _explainer = new(domain);
-        var objects = new OwnedObjects(_services.Kubernetes, domain.View, _services.Leadership, _services.Time);
-        _metadata = new(_services, objects, cluster, () => domain.FindObjects(cluster), _status.AddEvent);
+        _targets = new(runtime.Domain, cluster, _status, _passRequests.Notify);
+        _reporter = new(runtime, cluster, _status, drifts, _services.Loggers.CreateLogger(runtime.Domain.GetType()));
+        _runner = new(runtime, cluster, _status, drifts, _targets, _reporter);
+        _explainer = new(runtime);
+        var objects = new OwnedObjects(_services.Kubernetes, runtime.View, _services.Leadership, _services.Time);
+        _metadata = new(_services, objects, cluster, () => runtime.FindObjects(cluster), _status.AddEvent);
         _schedule = new(
             _services.Timing,
             _services.Time,
             _passRequests,
-            domain.View.GetChangeSignal(cluster.Namespace, cluster.Name),
+            runtime.View.GetChangeSignal(cluster.Namespace, cluster.Name),
             _services.ChangeControl.Changes
         );
     }
@@ -90,7 +90,7 @@ internal sealed class ClusterLoop<TDesired, TLive, TStep> : IClusterControl
 
     public Task ReconcileNowAsync()
     {
-        _domain.ExpireReferences();
+        (_runtime.Domain as IReferenceWatcher<TDesired>)?.ExpireReferences();
         _runner.RetryChecks();
         return RequestPassAsync();
     }
@@ -140,7 +140,7 @@ internal sealed class ClusterLoop<TDesired, TLive, TStep> : IClusterControl
             _lastPass = null;
             _targets.StopWatching();
             Interlocked.Exchange(ref _requestedPass, null)?.TrySetResult();
-            _domain.RemoveLoop(_cluster, this);
+            _runtime.RemoveLoop(_cluster, this);
         }
     }
 
@@ -148,7 +148,7 @@ internal sealed class ClusterLoop<TDesired, TLive, TStep> : IClusterControl
     {
         while (true)
         {
-            await _domain.Pacer.WaitAsync(cancellationToken);
+            await _runtime.Pacer.WaitAsync(cancellationToken);
             _schedule.BeginPass();
             if (_targets.Target is { } target)
             {
@@ -168,7 +168,7 @@ internal sealed class ClusterLoop<TDesired, TLive, TStep> : IClusterControl
         var requestedPass = Interlocked.Exchange(ref _requestedPass, null);
         try
         {
-            if (_targets.Manifest is not { IsSuspended: true } && _domain.StaleView is null)
+            if (_targets.Manifest is not { IsSuspended: true } && _runtime.StaleView is null)
             {
                 await _metadata.UpdateAsync(_targets.Manifest, cancellationToken);
             }
@@ -205,7 +205,7 @@ internal sealed class ClusterLoop<TDesired, TLive, TStep> : IClusterControl
         if (Report is { } report)
         {
             var resolvedTarget = _lastPass?.Target ?? target;
-            await _domain.ExportStatusAsync(resolvedTarget.Desired, _lastPass?.Live, report, cancellationToken);
+            await _runtime.Domain.ExportStatusAsync(resolvedTarget.Desired, _lastPass?.Live, report, cancellationToken);
         }
     }
 
@@ -225,11 +225,11 @@ internal sealed class ClusterLoop<TDesired, TLive, TStep> : IClusterControl
         }
         else if (
             pass is { Decision: Decision<TStep>.Progress } or { IncompleteReason: not null } or { Choice.AwaitsOtherWork: true }
-            || _domain.NeedsPolling(pass.Live)
+            || pass.Live.NeedsPolling()
             || _metadata.Delay is not null
         )
         {
-            _schedule.ScheduleAfterWait(_domain.GetNextTimeout(pass.Live), pass.IsPostponed);
+            _schedule.ScheduleAfterWait(pass.Live.GetNextTimeout(), pass.IsPostponed);
         }
         else
         {

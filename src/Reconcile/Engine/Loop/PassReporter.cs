@@ -11,7 +11,7 @@ namespace GitOpsOperator.Reconcile.Engine.Loop;
 
 /// <summary>Reports the reconcile passes of one cluster in the cluster's status, in the log and as Kubernetes Events.</summary>
 internal sealed class PassReporter<TDesired, TLive, TStep>(
-    ClusterDomain<TDesired, TLive, TStep> domain,
+    ClusterRuntime<TDesired, TLive, TStep> runtime,
     ClusterKey cluster,
     ClusterStatus status,
     DriftLedger drifts,
@@ -30,11 +30,11 @@ internal sealed class PassReporter<TDesired, TLive, TStep>(
     public ClusterReport ReportPass(Pass<TDesired, TLive, TStep> pass)
     {
         _decisionReporter.Report(pass.Decision, step => step.Describe(pass.Live), pass.IncompleteReason, pass.Target.Desired.Commit);
-        var report = AddObservation(domain.Report(pass.Target.Desired, pass.Live, pass.Decision, pass.IncompleteReason), pass);
-        report = report with { Conditions = report.Conditions.AddRange(domain.ConnectionSecrets.CreateConditions(cluster)) };
+        var report = AddObservation(runtime.Domain.Report(pass.Target.Desired, pass.Live, pass.Decision, pass.IncompleteReason), pass);
+        report = report with { Conditions = report.Conditions.AddRange(runtime.Domain.ConnectionSecrets.CreateConditions(cluster)) };
         report = report with
         {
-            Volumes = [.. domain.FindObjects(cluster).Claims.Select(claim => (claim.Name(), claim.CreationTimestamp()))],
+            Volumes = [.. runtime.FindObjects(cluster).Claims.Select(claim => (claim.Name(), claim.CreationTimestamp()))],
         };
         var isChanging = pass.Decision is Decision<TStep>.Act or Decision<TStep>.Progress;
         var willResume = pass.IsPostponed && !pass.WaitsForNewerManifest;
@@ -67,7 +67,7 @@ internal sealed class PassReporter<TDesired, TLive, TStep>(
     /// <summary>A failed pass keeps the last report, so a step that keeps failing would hide changes in the health.</summary>
     public void ReportHealthChange(Pass<TDesired, TLive, TStep> pass)
     {
-        var newReport = domain.Report(pass.Target.Desired, pass.Live, pass.Decision, note: null);
+        var newReport = runtime.Domain.Report(pass.Target.Desired, pass.Live, pass.Decision, note: null);
         if (SummarizeHealth(newReport) != SummarizeHealth(status.Report))
         {
             status.Publish(AddObservation(newReport, pass));
@@ -109,7 +109,7 @@ internal sealed class PassReporter<TDesired, TLive, TStep>(
             return report with { Remaining = steps };
         }
 
-        var plan = domain.Forecaster.ComputePlan(pass.Target.Desired, pass.Live);
+        var plan = runtime.Forecaster.ComputePlan(pass.Target.Desired, pass.Live);
         var failure = plan.Verdict == PlanVerdict.Unknown ? plan.Stop : null;
         if (failure is null)
         {
@@ -138,29 +138,24 @@ internal sealed class PassReporter<TDesired, TLive, TStep>(
 
     private WaitFacts ReadWaitFacts(Pass<TDesired, TLive, TStep> pass) =>
         WaitFacts.Read(
-            domain.ListPods(cluster),
-            claimName => domain.View.Claims.Find(cluster.Namespace, claimName),
+            runtime.View.ListPods(cluster.Namespace, cluster.Name, runtime.Domain.Application),
+            claimName => runtime.View.Claims.Find(cluster.Namespace, claimName),
             (pass.Decision as Decision<TStep>.Progress)?.Kind,
-            domain.Services.Time.GetUtcNow().UtcDateTime
+            runtime.Services.Time.GetUtcNow().UtcDateTime
         );
 
     private ClusterReport AddObservation(ClusterReport report, Pass<TDesired, TLive, TStep> pass)
     {
-        var time = domain.Services.Time;
+        var time = runtime.Services.Time;
         return report with { Drifts = ListDrifts(pass), ObservedAt = time.GetUtcNow() - time.GetElapsedTime(pass.ObservedAt) };
     }
 
     private ImmutableArray<DriftEntry> ListDrifts(Pass<TDesired, TLive, TStep> pass)
     {
-        var settledDrifts = drifts.Entries.Where(drift => !drift.Fact.IsInProgress).ToImmutableArray();
-        var explainedDrifts = domain.ExplainDrift(pass.Target.Desired, settledDrifts);
-        if (pass.Decision.Blocker is { } blocker && blocker.Kind != ReconcileBlockers.ReportOnly)
-        {
-            var explanation = $"not corrected while the cluster is blocked by {blocker.Rule}";
-            return ClusterReport.ExplainDrift(explainedDrifts, DriftMode.Correct, explanation);
-        }
-
-        return explainedDrifts;
+        var blocker = pass.Decision.Blocker?.Kind == ReconcileBlockers.ReportOnly ? null : pass.Decision.Blocker;
+        var blockedReason = blocker is null ? null : $"not corrected while the cluster is blocked by {blocker.Rule}";
+        var settledDrifts = drifts.Entries.Where(drift => !drift.Fact.IsInProgress);
+        return ClusterReport.ExplainDrift(settledDrifts, pass.Target.Desired.Mode, blockedReason ?? pass.Target.Desired.PauseReason);
     }
 
     private void TrackStepTimeAndDisruption(Pass<TDesired, TLive, TStep> pass, ClusterReport report)
@@ -171,7 +166,7 @@ internal sealed class PassReporter<TDesired, TLive, TStep>(
                 var description = step.Describe(pass.Live);
                 if (pass.Outcome is StepOutcome.Done && !description.IsMinor)
                 {
-                    domain.StepTimes.StartMeasurement(cluster, StepKind.GetName(step), description.Subject);
+                    runtime.StepTimes.StartMeasurement(cluster, StepKind.GetName(step), description.Subject);
                 }
 
                 if (description.IsDisruptive)
@@ -181,11 +176,11 @@ internal sealed class PassReporter<TDesired, TLive, TStep>(
 
                 break;
             case Decision<TStep>.Converged:
-                domain.StepTimes.EndMeasurement(cluster);
+                runtime.StepTimes.EndMeasurement(cluster);
                 status.EndDisruption();
                 break;
             case Decision<TStep>.Blocked or Decision<TStep>.Refused:
-                domain.StepTimes.DiscardMeasurement(cluster);
+                runtime.StepTimes.DiscardMeasurement(cluster);
                 break;
         }
     }

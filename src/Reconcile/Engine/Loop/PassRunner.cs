@@ -18,7 +18,7 @@ internal sealed class PassRunner<TDesired, TLive, TStep>
     /// <summary>Enough for one refused write on each member of the largest database, and one other step.</summary>
     private const int MaxAttempts = 10;
 
-    private readonly ClusterDomain<TDesired, TLive, TStep> _domain;
+    private readonly ClusterRuntime<TDesired, TLive, TStep> _runtime;
     private readonly RefusalTracker<TDesired, TLive, TStep> _refusals;
     private readonly DomainServices _services;
     private readonly ClusterKey _cluster;
@@ -31,7 +31,7 @@ internal sealed class PassRunner<TDesired, TLive, TStep>
     private readonly ExternalChanges<TDesired, TLive, TStep> _externalChanges;
 
     public PassRunner(
-        ClusterDomain<TDesired, TLive, TStep> domain,
+        ClusterRuntime<TDesired, TLive, TStep> runtime,
         ClusterKey cluster,
         ClusterStatus status,
         DriftLedger drifts,
@@ -39,17 +39,17 @@ internal sealed class PassRunner<TDesired, TLive, TStep>
         PassReporter<TDesired, TLive, TStep> reporter
     )
     {
-        _domain = domain;
-        _services = domain.Services;
+        _runtime = runtime;
+        _services = runtime.Services;
         _cluster = cluster;
         _drifts = drifts;
         _targets = targets;
         _reporter = reporter;
-        _restartGate = new(_services, domain.View, status.AddEvent);
-        _refusals = new(domain);
-        _clearance = new(domain, cluster, _restartGate, RecordDecision);
-        _stepRunner = new(domain, cluster, drifts);
-        _externalChanges = new(domain, cluster, status.AddEvent);
+        _restartGate = new(_services, runtime.View, status.AddEvent);
+        _refusals = new(runtime);
+        _clearance = new(runtime, cluster, _restartGate, RecordDecision);
+        _stepRunner = new(runtime.Domain, cluster, drifts);
+        _externalChanges = new(runtime.Domain, cluster, status.AddEvent);
     }
 
     public void RetryChecks()
@@ -130,22 +130,22 @@ internal sealed class PassRunner<TDesired, TLive, TStep>
         CancellationToken cancellationToken
     )
     {
-        var desired = await _domain.CompleteDesiredAsync(target.Desired, cancellationToken);
+        var desired = await _runtime.Domain.CompleteDesiredAsync(target.Desired, cancellationToken);
         target = target.WithResolvedSpec(desired, desired.SpecRejection);
         var observedAt = _services.Time.GetTimestamp();
-        _domain.EnsureReadable(_cluster);
-        var observation = await _domain.ObserveAsync(desired, cancellationToken);
+        _runtime.View.EnsureReadable(_cluster.Namespace, _cluster.Name, _runtime.Domain.Application);
+        var observation = await _runtime.Domain.ObserveAsync(desired, cancellationToken);
         _services.Connections?.EnsurePortForwardingWorks(_cluster.Namespace);
-        var restricted = _domain.WithRestrictions(desired, observation with { Policy = target.Policy });
+        var restricted = _runtime.Domain.WithRestrictions(desired, observation with { Policy = target.Policy });
         var observed = restricted with { Drifts = _drifts.RecordObservation(restricted.Drifts, desired.Commit) };
         // The policy and the recorded drift are inputs of the planner. The refusals follow, because they come from rehearsing its plan.
-        var planner = _domain.CreatePlanner(desired, observed);
+        var planner = _runtime.Domain.CreatePlanner(desired, observed);
 
         async Task<Pass<TDesired, TLive, TStep>> DecideAsync(bool expandsVolume)
         {
             var hasFailedWrite = failures.Any(failure => failure.Write is ObjectWrite.Apply or ObjectWrite.Expand);
             var live = await _refusals.AddRefusalsAsync(target, observed, hasFailedWrite, expandsVolume, cancellationToken);
-            live = _domain.WithRestrictions(desired, live with { Refusals = live.Refusals.AddRange(failures) });
+            live = _runtime.Domain.WithRestrictions(desired, live with { Refusals = live.Refusals.AddRange(failures) });
             var choice = planner.Next(live);
             return new(target, observedAt, live, choice.Decision)
             {
@@ -195,16 +195,16 @@ internal sealed class PassRunner<TDesired, TLive, TStep>
     private void RecordDecision(Pass<TDesired, TLive, TStep> pass, string rule)
     {
         _reporter.LogDecision(pass, rule);
-        if (_services.Recorder is not { } recorder)
+        if (_services.Recorder is not { } recorder || _runtime.Domain is not IRecordedDomain<TDesired, TLive, TStep> recordedDomain)
         {
             return;
         }
 
         // The facts can include a plan. If that plan cannot be computed, the recording omits the pass.
         var desired = pass.Target.Desired;
-        var facts = _domain.Guard.RunWithFallback<object?>(
+        var facts = _runtime.Guard.RunWithFallback<object?>(
             desired,
-            simulate: () => _domain.GetDecisionFacts(desired, pass.Live, pass.Decision),
+            simulate: () => recordedDomain.GetDecisionFacts(desired, pass.Live, pass.Decision),
             fallback: _ => null
         );
         if (facts is not null)

@@ -10,7 +10,7 @@ namespace GitOpsOperator.Reconcile.Engine.Loop;
 /// <summary>Checks whether a step may run now. Change control and the restart gate must both allow it.</summary>
 /// <param name="recordDecision">Records a decision that replaces the original decision, together with its rule ID.</param>
 internal sealed class StepClearance<TDesired, TLive, TStep>(
-    ClusterDomain<TDesired, TLive, TStep> domain,
+    ClusterRuntime<TDesired, TLive, TStep> runtime,
     ClusterKey cluster,
     RestartGate restartGate,
     Action<Pass<TDesired, TLive, TStep>, string> recordDecision
@@ -22,7 +22,7 @@ internal sealed class StepClearance<TDesired, TLive, TStep>(
     private const string SupersededNote =
         "Until the newer revision is applied, the operator starts no planned disruptive change, because that revision may withdraw it";
 
-    private readonly DomainServices _services = domain.Services;
+    private readonly DomainServices _services = runtime.Services;
 
     /// <summary>The gate comes last, so that it creates no pod during an emergency stop or outside a maintenance window.</summary>
     public Task<Pass<TDesired, TLive, TStep>> EnforceRestrictionsAsync(
@@ -79,7 +79,7 @@ internal sealed class StepClearance<TDesired, TLive, TStep>(
         }
 
         Task<PodProblem?> FindShortageAsync(Surroundings surroundings) =>
-            new ChangeCheck<TDesired, TLive, TStep>(domain, pass.Target.Desired, pass.Live, surroundings).FindRestartShortageAsync(
+            new ChangeCheck<TDesired, TLive, TStep>(runtime, pass.Target.Desired, pass.Live, surroundings).FindRestartShortageAsync(
                 replacement
             );
 

@@ -175,7 +175,7 @@ internal sealed class TargetSelector<TDesired, TLive, TStep>(
 
             // Start the new watch before stopping the old watch, so that no change is missed in between.
             var previousWatch = _watch;
-            _watch = domain.WatchReferences(desired);
+            _watch = (domain as IReferenceWatcher<TDesired>)?.WatchReferences(desired);
             previousWatch?.Dispose();
         }
     }

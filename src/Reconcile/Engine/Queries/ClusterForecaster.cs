@@ -3,22 +3,23 @@ using GitOpsOperator.Reconcile.Decisions.Steps;
 using GitOpsOperator.Reconcile.Engine.Contract;
 using GitOpsOperator.Reconcile.Engine.Refusals;
 using GitOpsOperator.Reconcile.Objects.Caching;
+using GitOpsOperator.Reconcile.Plans.Text;
 using GitOpsOperator.Reconcile.Preflight.Admission;
 using GitOpsOperator.Reconcile.Preflight.Restarts;
 
 namespace GitOpsOperator.Reconcile.Engine.Queries;
 
 /// <summary>Drafts one cluster's plan: simulates the change, checks it against Kubernetes, and simulates its revert.</summary>
-internal sealed class ClusterForecaster<TDesired, TLive, TStep>(ClusterDomain<TDesired, TLive, TStep> domain)
+internal sealed class ClusterForecaster<TDesired, TLive, TStep>(ClusterRuntime<TDesired, TLive, TStep> runtime)
     where TDesired : class, IDesired
     where TLive : LiveState
     where TStep : class, IStep<TLive>
 {
-    private readonly RequestCache _responses = new(domain.Services.Time);
+    private readonly RequestCache _responses = new(runtime.Services.Time);
 
     /// <summary>Only simulates the steps. If the simulation throws, the result is an unknown plan.</summary>
     public PlanForecast ComputePlan(TDesired desired, TLive live) =>
-        domain.Guard.ComputePlanOrUnknown(desired, () => domain.Plan(desired, live));
+        runtime.Guard.ComputePlanOrUnknown(desired, () => runtime.Domain.Plan(desired, live));
 
     /// <summary>Drafts the plan for a manifest that a pull request or a command proposes.</summary>
     public async Task<PlanDraft> DraftAsync(
@@ -44,6 +45,20 @@ internal sealed class ClusterForecaster<TDesired, TLive, TStep>(ClusterDomain<TD
         return new(simulation, [analysis, PlanFindings.FromNote(note)]);
     }
 
+    /// <summary>Returns the domain's description of the observed state, followed by the remaining steps.</summary>
+    public string Explain(TDesired desired, TLive live, Predicate<string> omitsWarning)
+    {
+        var explainer = runtime.Domain as IStateExplainer<TDesired, TLive>;
+        var explanation = explainer?.Explain(desired, live, omitsWarning) ?? "";
+        if (explainer is { ReplacesPlan: true })
+        {
+            return explanation;
+        }
+
+        var plan = DraftRemainingSteps(desired, live).Conclude();
+        return explanation + PlanText.Render(plan with { Warnings = plan.Warnings.RemoveAll(omitsWarning) });
+    }
+
     /// <returns>The draft, and the live state that includes the refusals.</returns>
     public async Task<(PlanDraft Draft, TLive Live)> SimulateWithChecksAsync(
         TDesired desired,
@@ -52,13 +67,13 @@ internal sealed class ClusterForecaster<TDesired, TLive, TStep>(ClusterDomain<TD
         CancellationToken cancellationToken
     )
     {
-        var surroundings = new Surroundings(domain.Services.Kubernetes, desired.Cluster.Namespace, _responses)
+        var surroundings = new Surroundings(runtime.Services.Kubernetes, desired.Cluster.Namespace, _responses)
         {
             Proposed = revision.ProposedObjects,
             Commit = revision.Commit,
-            RunsSteps = !domain.Services.IsReadOnly,
+            RunsSteps = !runtime.Services.IsReadOnly,
         };
-        var check = new CheckedSimulation<TDesired, TLive, TStep>(domain, desired, surroundings);
+        var check = new CheckedSimulation<TDesired, TLive, TStep>(runtime, desired, surroundings);
         try
         {
             return revision.ChecksOnlyRestrictions
@@ -67,7 +82,7 @@ internal sealed class ClusterForecaster<TDesired, TLive, TStep>(ClusterDomain<TD
         }
         catch (Exception error) when (error is not OperationCanceledException)
         {
-            return (new(PlanGuard.CreateUnknownPlan(desired, domain.Guard.LogAndDescribeFailure(desired, error)), Findings: []), observed);
+            return (new(PlanGuard.CreateUnknownPlan(desired, runtime.Guard.LogAndDescribeFailure(desired, error)), Findings: []), observed);
         }
     }
 
@@ -86,11 +101,11 @@ internal sealed class ClusterForecaster<TDesired, TLive, TStep>(ClusterDomain<TD
         try
         {
             var start = end with { PodCheck = null, Refusals = [], IgnoresReview = true };
-            return PlanFindings.FromRevert(simulation, await domain.PlanRevertAsync(desired, observed, start, cancellationToken));
+            return PlanFindings.FromRevert(simulation, await runtime.Domain.PlanRevertAsync(desired, observed, start, cancellationToken));
         }
         catch (Exception error) when (error is not OperationCanceledException)
         {
-            var cause = domain.Guard.LogAndDescribeFailure(desired, error);
+            var cause = runtime.Guard.LogAndDescribeFailure(desired, error);
             return PlanFindings.FromRevert(simulation, PlanGuard.CreateUnknownPlan(desired, cause));
         }
     }
@@ -98,16 +113,16 @@ internal sealed class ClusterForecaster<TDesired, TLive, TStep>(ClusterDomain<TD
     /// <summary>Adds time estimates, diffs and the fault analysis, and reports what the simulation cannot predict.</summary>
     private (PlanForecast Simulation, PlanFindings Findings) Analyze(TDesired desired, TLive live, PlanForecast simulation)
     {
-        var estimated = domain.StepTimes.WithEstimates(simulation);
-        var (detailed, failure) = domain.Guard.RunWithFallback<(PlanForecast, string?)>(
+        var estimated = runtime.StepTimes.WithEstimates(simulation);
+        var (detailed, failure) = runtime.Guard.RunWithFallback<(PlanForecast, string?)>(
             desired,
-            simulate: () => (domain.AddDetails(desired, live, estimated), null),
+            simulate: () => ((runtime.Domain as IPlanAnalyzer<TDesired, TLive>)?.AddDetails(desired, live, estimated) ?? estimated, null),
             fallback: cause => (estimated, $"the diffs and the effects of faults: the analysis failed with {cause}")
         );
         var findings = new PlanFindings
         {
             NotChecked = [.. ListUnknowns(live, simulation).Append(failure).OfType<string>()],
-            Warnings = domain.DescribeUnresponsiveMembers(live) is { } note ? [note] : [],
+            Warnings = runtime.Domain.DescribeUnresponsiveMembers(live) is { } note ? [note] : [],
             Assumptions = [.. ListTrialAssumptions(desired, live, simulation)],
             RefusalKeys = [.. live.Refusals.Select(refusal => refusal.Key)],
         };
@@ -131,7 +146,7 @@ internal sealed class ClusterForecaster<TDesired, TLive, TStep>(ClusterDomain<TD
     /// <summary>A plan starts no pod, so it states what the trial pod will check.</summary>
     private IEnumerable<string> ListTrialAssumptions(TDesired desired, TLive live, PlanForecast plan)
     {
-        var planner = domain.CreatePlanner(desired, live);
+        var planner = runtime.Domain.CreatePlanner(desired, live);
         var trials = plan
             .Trace.Select(traced => planner.FindReplacement((TLive)traced.Before, (TStep)traced.Step))
             .OfType<PodReplacement>()

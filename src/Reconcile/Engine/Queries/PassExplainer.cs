@@ -6,14 +6,14 @@ using GitOpsOperator.Reconcile.Engine.Loop;
 namespace GitOpsOperator.Reconcile.Engine.Queries;
 
 /// <summary>Explains a cluster's state and remaining steps to a user, based on the last reconcile pass.</summary>
-internal sealed class PassExplainer<TDesired, TLive, TStep>(ClusterDomain<TDesired, TLive, TStep> domain)
+internal sealed class PassExplainer<TDesired, TLive, TStep>(ClusterRuntime<TDesired, TLive, TStep> runtime)
     where TDesired : class, IDesired
     where TLive : LiveState
     where TStep : class, IStep<TLive>
 {
     public string Explain(PassTarget<TDesired> target, Pass<TDesired, TLive, TStep> lastPass, Predicate<string> omitsWarning)
     {
-        var explanation = domain.Explain(target.Desired, lastPass.Live, omitsWarning);
+        var explanation = runtime.Forecaster.Explain(target.Desired, lastPass.Live, omitsWarning);
         var isStepHeld = lastPass.IsPostponed || lastPass is { Choice.Refused: not null, Decision.Blocker: not null };
         var postponedNote = isStepHeld ? DescribePostponedStep(lastPass) : "";
         var pendingNote = target.HoldReason is { } holdReason ? DescribePendingChange(holdReason) : "";
@@ -23,7 +23,7 @@ internal sealed class PassExplainer<TDesired, TLive, TStep>(ClusterDomain<TDesir
 
     public PlanForecast PlanRemainingSteps(PassTarget<TDesired> target, Pass<TDesired, TLive, TStep> lastPass, string? note)
     {
-        var draft = domain.Forecaster.DraftRemainingSteps(target.Desired, lastPass.Live, note);
+        var draft = runtime.Forecaster.DraftRemainingSteps(target.Desired, lastPass.Live, note);
         if (target.HoldReason is not null && lastPass.WaitsForNewerManifest)
         {
             var plan = draft.Simulation;

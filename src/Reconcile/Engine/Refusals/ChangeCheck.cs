@@ -12,7 +12,7 @@ namespace GitOpsOperator.Reconcile.Engine.Refusals;
 /// the reconcile loop.
 /// </summary>
 internal sealed class ChangeCheck<TDesired, TLive, TStep>(
-    ClusterDomain<TDesired, TLive, TStep> domain,
+    ClusterRuntime<TDesired, TLive, TStep> runtime,
     TDesired desired,
     TLive observed,
     Surroundings surroundings
@@ -24,7 +24,7 @@ internal sealed class ChangeCheck<TDesired, TLive, TStep>(
     /// <summary>A refusal can lead to other steps, which are then checked too.</summary>
     private const int MaxRounds = 4;
 
-    private readonly Planner<TLive, TStep> _planner = domain.CreatePlanner(desired, observed);
+    private readonly Planner<TLive, TStep> _planner = runtime.Domain.CreatePlanner(desired, observed);
 
     public async Task<CheckResult> RunAsync()
     {
@@ -61,7 +61,7 @@ internal sealed class ChangeCheck<TDesired, TLive, TStep>(
         }
 
         // Without a plan, at least the next pod must fit.
-        var restart = new WriteRehearsal(domain.View, surroundings);
+        var restart = new WriteRehearsal(runtime.View, surroundings);
         await restart.RunAsync(new ObjectWrite.Restart(replacement.PodName, replacement.Next.Set));
         var shortage = (await restart.ListPeaksAsync(isIgnored: _ => false)).Find(peak => peak.StopsPod);
         return shortage is null ? null : QuotaDemand.Describe([shortage.Demand]);
@@ -92,7 +92,7 @@ internal sealed class ChangeCheck<TDesired, TLive, TStep>(
         var result = CheckResult.Empty;
         for (var round = 0; round < MaxRounds; round++)
         {
-            var rehearsal = await RehearseAsync(domain.WithRestrictions(desired, result.ApplyTo(observed)));
+            var rehearsal = await RehearseAsync(runtime.Domain.WithRestrictions(desired, result.ApplyTo(observed)));
             var newRefusals = rehearsal
                 .ListRefusals()
                 .ExceptBy(result.Refusals.Select(refusal => refusal.Key), refusal => refusal.Key)
@@ -109,9 +109,9 @@ internal sealed class ChangeCheck<TDesired, TLive, TStep>(
 
     private Task<PlanRehearsal> RehearseAsync(TLive live) =>
         PlanRehearsal.RunAsync(
-            domain.Forecaster.ComputePlan(desired, live with { IgnoresReview = true }),
+            runtime.Forecaster.ComputePlan(desired, live with { IgnoresReview = true }),
             _planner,
-            domain.View,
+            runtime.View,
             surroundings
         );
 }

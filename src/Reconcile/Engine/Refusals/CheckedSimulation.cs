@@ -14,7 +14,7 @@ namespace GitOpsOperator.Reconcile.Engine.Refusals;
 /// that would not stop the loop puts the change at risk instead.
 /// </summary>
 internal sealed class CheckedSimulation<TDesired, TLive, TStep>(
-    ClusterDomain<TDesired, TLive, TStep> domain,
+    ClusterRuntime<TDesired, TLive, TStep> runtime,
     TDesired desired,
     Surroundings surroundings
 )
@@ -27,12 +27,12 @@ internal sealed class CheckedSimulation<TDesired, TLive, TStep>(
     /// <returns>The draft, and the live state that includes the refusals.</returns>
     public async Task<(PlanDraft Draft, TLive Live)> SimulateAsync(TLive observed)
     {
-        observed = observed with { Refusals = [.. FailedCheck.ListRefusals(domain.View, desired.Cluster), .. ListRefusedSettings()] };
-        var result = await new ChangeCheck<TDesired, TLive, TStep>(domain, desired, observed, surroundings).RunAsync();
+        observed = observed with { Refusals = [.. FailedCheck.ListRefusals(runtime.View, desired.Cluster), .. ListRefusedSettings()] };
+        var result = await new ChangeCheck<TDesired, TLive, TStep>(runtime, desired, observed, surroundings).RunAsync();
         var restartRefusal = result.Rehearsal is null ? null : await PredictRestartChecksAsync(result.Rehearsal);
         var refusals = restartRefusal is null ? result.Refusals : result.Refusals.Add(restartRefusal);
-        var live = domain.WithRestrictions(desired, (result with { Refusals = refusals }).ApplyTo(observed));
-        var simulation = domain.Forecaster.ComputePlan(desired, live);
+        var live = runtime.Domain.WithRestrictions(desired, (result with { Refusals = refusals }).ApplyTo(observed));
+        var simulation = runtime.Forecaster.ComputePlan(desired, live);
 
         var rehearsal = restartRefusal is null ? result.Rehearsal : null;
         if (rehearsal is not null)
@@ -45,7 +45,7 @@ internal sealed class CheckedSimulation<TDesired, TLive, TStep>(
         var findings = await CollectFindingsAsync(observed) with
         {
             QuotaDemands = [.. rehearsal?.Demands ?? []],
-            NewImages = [.. rehearsal?.ListNewImages(domain.View, domain.Application) ?? []],
+            NewImages = [.. rehearsal?.ListNewImages(runtime.View, runtime.Domain.Application) ?? []],
             Notes = [.. notes],
         };
         simulation = simulation with { UpdatesMetadata = notes.Length > 0 && desired.SpecRejection is null };
@@ -57,7 +57,7 @@ internal sealed class CheckedSimulation<TDesired, TLive, TStep>(
     public async Task<PlanDraft> CheckRestrictionsAsync(TLive observed)
     {
         var plan = PlanForecast.CreateEmpty(desired.Cluster, source: "", desired.Commit, noun: "pod");
-        var rehearsal = await PlanRehearsal.RunAsync(plan, domain.CreatePlanner(desired, observed), domain.View, surroundings);
+        var rehearsal = await PlanRehearsal.RunAsync(plan, runtime.Domain.CreatePlanner(desired, observed), runtime.View, surroundings);
         await FindLaterRisksAsync(rehearsal, observed);
         return new(plan, [await CollectFindingsAsync(observed)]);
     }
@@ -65,7 +65,7 @@ internal sealed class CheckedSimulation<TDesired, TLive, TStep>(
     /// <summary>The loop updates labels and annotations without a step, so the plan mentions them in a note.</summary>
     private async Task<string[]> CheckMetadataUpdatesAsync()
     {
-        var outdatedObjects = domain.FindObjects(desired.Cluster).ListOutdated(ObjectMetadata.Current);
+        var outdatedObjects = runtime.FindObjects(desired.Cluster).ListOutdated(ObjectMetadata.Current);
         foreach (var item in outdatedObjects)
         {
             if ((await new DryRun(surroundings).UpdateMetadataAsync(item, ObjectMetadata.Current)).Rejection is { } problem)
@@ -81,7 +81,7 @@ internal sealed class CheckedSimulation<TDesired, TLive, TStep>(
 
     /// <summary>Only the loop's own attempt shows that a server rejects its settings.</summary>
     private IEnumerable<Refusal> ListRefusedSettings() =>
-        (domain.FindLoop(desired.Cluster)?.LastRefusals ?? []).Where(refusal => refusal.Write is ObjectWrite.Configure);
+        (runtime.FindLoop(desired.Cluster)?.LastRefusals ?? []).Where(refusal => refusal.Write is ObjectWrite.Configure);
 
     private async Task<Refusal?> PredictRestartChecksAsync(PlanRehearsal rehearsal)
     {
@@ -126,7 +126,7 @@ internal sealed class CheckedSimulation<TDesired, TLive, TStep>(
     {
         var changesLimits = await surroundings.ChangesLimitsAsync();
         if (
-            await rehearsal.FindReturnProblemAsync(domain.Application, surroundings.ProposedSecurityLevel, changesLimits) is
+            await rehearsal.FindReturnProblemAsync(runtime.Domain.Application, surroundings.ProposedSecurityLevel, changesLimits) is
             { } returnProblem
         )
         {
@@ -134,7 +134,7 @@ internal sealed class CheckedSimulation<TDesired, TLive, TStep>(
             return;
         }
 
-        var backupWrites = domain.CreatePlanner(desired, observed).ListBackupWrites(observed);
+        var backupWrites = runtime.Domain.CreatePlanner(desired, observed).ListBackupWrites(observed);
         var mayAffectBackups = changesLimits || !rehearsal.Plan.Steps.IsEmpty;
         if (mayAffectBackups && await rehearsal.FindBackupProblemAsync(backupWrites) is { } backupProblem)
         {

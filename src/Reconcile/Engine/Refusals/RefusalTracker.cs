@@ -11,13 +11,13 @@ namespace GitOpsOperator.Reconcile.Engine.Refusals;
 /// <summary>
 /// Keeps one cluster's refusals current for its reconcile loop. Dry runs find them again, so a restarted operator needs no stored list.
 /// </summary>
-internal sealed class RefusalTracker<TDesired, TLive, TStep>(ClusterDomain<TDesired, TLive, TStep> domain)
+internal sealed class RefusalTracker<TDesired, TLive, TStep>(ClusterRuntime<TDesired, TLive, TStep> runtime)
     where TDesired : class, IDesired
     where TLive : LiveState
     where TStep : class, IStep<TLive>
 {
     /// <summary>A change can wait for days, and each dry run calls the admission webhooks.</summary>
-    private readonly BackgroundResults<CheckResult> _results = new(domain.Services.Time, lifetime: TimeSpan.FromSeconds(10));
+    private readonly BackgroundResults<CheckResult> _results = new(runtime.Services.Time, lifetime: TimeSpan.FromSeconds(10));
 
     private ImmutableArray<Refusal> _refusals = [];
     private PassTarget<TDesired>? _lastTarget;
@@ -37,7 +37,7 @@ internal sealed class RefusalTracker<TDesired, TLive, TStep>(ClusterDomain<TDesi
     )
     {
         var desired = target.Desired;
-        var proposedPod = domain.CreatePlanner(desired, observed).FindProposedPod(observed);
+        var proposedPod = runtime.Domain.CreatePlanner(desired, observed).FindProposedPod(observed);
         if (proposedPod is null && _refusals.IsEmpty && !hasFailedWrite && !expandsVolume)
         {
             return observed;
@@ -53,7 +53,7 @@ internal sealed class RefusalTracker<TDesired, TLive, TStep>(ClusterDomain<TDesi
         var result = await _results.GetAsync(
             $"{_generation} {podKey} {observed.PodCheck}",
             () => CheckAsync(desired, observed),
-            domain.Services.Timing.CheckWait,
+            runtime.Services.Timing.CheckWait,
             pendingValue: new(_refusals, PodCheck.CreatePending("the API server or an admission webhook has not responded yet")),
             cancellationToken
         );
@@ -69,17 +69,17 @@ internal sealed class RefusalTracker<TDesired, TLive, TStep>(ClusterDomain<TDesi
         try
         {
             var check = new ChangeCheck<TDesired, TLive, TStep>(
-                domain,
+                runtime,
                 desired,
                 observed,
-                domain.Services.ReadSurroundings(desired.Cluster)
+                runtime.Services.ReadSurroundings(desired.Cluster)
             );
             return await check.RunAsync() with { Rehearsal = null };
         }
         catch (Exception error) when (error is not OperationCanceledException)
         {
             // A bug in a prediction must not hold a manifest forever. The restart gate still protects the running pods.
-            domain.Guard.LogAndDescribeFailure(desired, error);
+            runtime.Guard.LogAndDescribeFailure(desired, error);
             return CheckResult.Empty;
         }
     }

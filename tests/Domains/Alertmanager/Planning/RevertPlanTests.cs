@@ -34,7 +34,7 @@ public sealed class RevertPlanTests
         using var connection = ApiConnection.Open(cluster.Configuration, maxAge, time);
         var cache = new KubernetesCache(connection, previous.Owner, new() { MaxAge = maxAge }, time, loggers);
         var services = new DomainServices(connection.Client, cache, previous.Owner, Leadership.Unconditional, new(), time, loggers);
-        await using var domain = new AlertmanagerDomain(services, new() { Amtool = "/there/is/none" });
+        await using var domain = new AlertmanagerDomain.Runtime(new(services, new() { Amtool = "/there/is/none" }));
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(Token);
         var watching = cache.RunAsync(stop.Token);
         await domain.WaitSyncedAsync(Token);

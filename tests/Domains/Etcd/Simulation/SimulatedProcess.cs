@@ -78,7 +78,8 @@ internal sealed class SimulatedProcess : IDisposable
             ),
             new EtcdExecutor(client, view, _endpoints, new() { Writer = name, Image = image }, time)
         );
-        Control = Domain.CreateControl(EtcdTestStates.Orders, () => { });
+        Runtime = new(Domain);
+        Control = Runtime.CreateControl(EtcdTestStates.Orders, () => { });
         _running = Control.RunAsync(_stop.Token);
     }
 
@@ -86,6 +87,8 @@ internal sealed class SimulatedProcess : IDisposable
     public string? RestartAnnotation { get; set; }
 
     public EtcdDomain Domain { get; }
+
+    public ClusterRuntime<EtcdDesired, EtcdLive, EtcdStep> Runtime { get; }
 
     public IClusterControl Control { get; }
 

@@ -209,7 +209,7 @@ internal sealed partial class SimulatedScenario : SimulatedWorld
 
     private PlanForecast ComputePlan()
     {
-        var plan = _process.Domain.PlanAsync(Document!, Source(), CancellationToken.None);
+        var plan = _process.Runtime.PlanAsync(Document!, Source(), CancellationToken.None);
         for (var round = 0; round < 10 && !plan.IsCompleted; round++)
         {
             Pump();
@@ -235,7 +235,7 @@ internal sealed partial class SimulatedScenario : SimulatedWorld
     /// <summary>Runs the periodic certificate renewal for a cluster that has no manifest.</summary>
     public ImmutableArray<CertificateReport> Renew()
     {
-        var renewal = _process.Domain.RenewCertificatesAsync(Names.Cluster, CancellationToken.None);
+        var renewal = _process.Runtime.RenewCertificatesAsync(Names.Cluster, CancellationToken.None);
         while (!renewal.IsCompleted)
         {
             Pump();

@@ -26,7 +26,7 @@ public sealed class ArgoAnnotationTests : IAsyncLifetime, IDisposable
     private ApiServer _api = null!;
     private ApiConnection _connection = null!;
     private DomainServices _services = null!;
-    private PrometheusDomain _domain = null!;
+    private PrometheusDomain.Runtime _domain = null!;
     private KubernetesView _view = null!;
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
@@ -48,7 +48,7 @@ public sealed class ArgoAnnotationTests : IAsyncLifetime, IDisposable
         await _connection.Client.CoreV1.CreateNamespaceAsync(new() { Metadata = new() { Name = Namespace } }, cancellationToken: Token);
         var cache = new KubernetesCache(_connection, Desired.Owner, new() { MaxAge = maxAge }, time, NullLoggerFactory.Instance);
         _services = new(_connection.Client, cache, Desired.Owner, Leadership.Unconditional, new(), time, NullLoggerFactory.Instance);
-        _domain = new(_services, new() { Promtool = "/there/is/none" }, MonitoringKind.Prometheus);
+        _domain = new(new(_services, new() { Promtool = "/there/is/none" }, MonitoringKind.Prometheus));
         _view = new(cache, secrets: true, claims: PrometheusNames.MayBeReplicaClaim);
         _running.Add(cache.RunAsync(_stop.Token));
         await _domain.WaitSyncedAsync(Token);

@@ -182,6 +182,8 @@ public sealed record EtcdDesired(ClusterKey Cluster, OwnerId Owner, string Repos
 
     public DriftMode Mode => Spec.Mode ?? RepositoryMode;
 
+    string? IDesired.PauseReason => Spec.Suspend ? "not reverted while spec.suspend is true" : null;
+
     /// <summary>
     /// Returns true if the operator must report drift without correcting it. This applies if the cluster is in <c>report</c> mode and its
     /// manifest has been fully applied.

@@ -31,18 +31,6 @@ internal sealed class ValkeyStateDrift(ValkeyDesired desired, ValkeyLive live, V
             "applied according to the plan"
         );
 
-    /// <summary>Returns true if the failover rules depend on the value, so that no mode keeps it changed.</summary>
-    public static bool IsAlwaysCorrected(DriftFact fact)
-    {
-        if (fact.Target != Servers)
-        {
-            return false;
-        }
-
-        var settingName = fact.Path.Split('.')[^1];
-        return settingName is Role or ServerQueries.FenceSetting || ServerSettings.IsFixed(settingName);
-    }
-
     private List<DriftFact> CompareServer(MemberLive member)
     {
         var memberName = live.Names.GetMember(member.Index);
@@ -61,6 +49,9 @@ internal sealed class ValkeyStateDrift(ValkeyDesired desired, ValkeyLive live, V
                 isRolePending && isSetWithRole
                     ? DriftFact.CreateNotChecked(Servers, path, "the member is waiting for its role after a restart or a failover")
                     : new DriftFact(Servers, path, DriftClass.Domain, gitValue, liveValue, null, Reverts: false, "corrected");
+
+            // The failover rules depend on these values, so no mode keeps them changed.
+            fact = fact with { IsAlwaysCorrected = isSetWithRole || ServerSettings.IsFixed(settingName) };
             facts.Add(CompareWithNewestManifest(fact, member, settingName));
         }
 

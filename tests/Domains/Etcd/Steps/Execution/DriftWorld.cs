@@ -63,7 +63,7 @@ public sealed class DriftWorld : IAsyncDisposable
                 );
                 var domain = new EtcdDomain(services, world.View, world.Endpoints, world.Observer, world.Executor);
                 _etcdCalls = new();
-                _control = domain.CreateControl(OneMemberWorld.Cluster, Looked);
+                _control = new ClusterRuntime<EtcdDesired, EtcdLive, EtcdStep>(domain).CreateControl(OneMemberWorld.Cluster, Looked);
                 Desire(DriftMode.Correct);
                 _loop = _control.RunAsync(_stop.Token);
                 await world.RunSeedAsync();

@@ -69,7 +69,9 @@ public sealed class EtcdExecutorProcessTests
             TimeProvider.System,
             NullLoggerFactory.Instance
         );
-        await using var domain = new EtcdDomain(services, world.View, world.Endpoints, world.Observer, world.Executor);
+        await using var domain = new ClusterRuntime<EtcdDesired, EtcdLive, EtcdStep>(
+            new EtcdDomain(services, world.View, world.Endpoints, world.Observer, world.Executor)
+        );
         var before = world.Calls.Mark;
 
         await LookAsync(suspend: true);

@@ -25,13 +25,12 @@ public sealed class MainPathProcessTests
         var passes = new ConcurrentQueue<ClusterReport>();
         var counts = new ConcurrentQueue<(int Kubernetes, int Etcd)>();
         IClusterControl? control = null;
-        control = Domain(world)
-            .CreateControl(OneMemberWorld.Cluster, () =>
-            {
-                // This callback runs between reconcile passes, when no calls are in progress.
-                counts.Enqueue((world.Calls.Mark, calls.Total));
-                passes.Enqueue(control!.Report!);
-            });
+        control = new ClusterRuntime<EtcdDesired, EtcdLive, EtcdStep>(Domain(world)).CreateControl(OneMemberWorld.Cluster, () =>
+        {
+            // This callback runs between reconcile passes, when no calls are in progress.
+            counts.Enqueue((world.Calls.Mark, calls.Total));
+            passes.Enqueue(control!.Report!);
+        });
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(Token);
         var running = control.RunAsync(stop.Token);
 
