@@ -115,19 +115,6 @@ rules:
     verbs: [get, create, patch, delete]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
-kind: ClusterRoleBinding
-metadata:
-  name: gitops-operator
-roleRef:
-  apiGroup: rbac.authorization.k8s.io
-  kind: ClusterRole
-  name: gitops-operator
-subjects:
-  - kind: ServiceAccount
-    name: gitops-operator
-    namespace: gitops-operator-system
----
-apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
   name: gitops-operator-election
@@ -150,6 +137,19 @@ roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
   name: gitops-operator-election
+subjects:
+  - kind: ServiceAccount
+    name: gitops-operator
+    namespace: gitops-operator-system
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata:
+  name: gitops-operator
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: ClusterRole
+  name: gitops-operator
 subjects:
   - kind: ServiceAccount
     name: gitops-operator

@@ -77,25 +77,45 @@ adapt() {
     -e "s/ == 'gitops-operator-default-revisions'/.matches('^gitops-operator-.+-revisions\$')/"
 }
 
-# render SETTINGS TEMPLATE...: the manifests must work on every supported Kubernetes version, so they are rendered for the oldest one.
-render() {
-  local template text
-  for template in "${@:2}"; do
-    text=$("$helm" template gitops-operator "$chart" --namespace "$namespace" --kube-version 1.21.0 ${1:+--set "$1"} \
-      --api-versions admissionregistration.k8s.io/v1/ValidatingAdmissionPolicy --show-only "templates/$template" | adapt)
-    mkdir -p "$(dirname "$folder/$template")"
-    printf '# Generated from chart/templates/%s by "make manifests".\n%s\n' "$template" "$text" >"$folder/$template"
-  done
+# write FILE SETTINGS TEMPLATE...: the manifests must work on every supported Kubernetes version, so they are rendered for the oldest one.
+write() {
+  local text templates=("${@:3}")
+  text=$("$helm" template gitops-operator "$chart" --namespace "$namespace" --kube-version 1.21.0 ${2:+--set "$2"} \
+    --api-versions admissionregistration.k8s.io/v1/ValidatingAdmissionPolicy "${templates[@]/#/--show-only=templates/}" | adapt)
+  mkdir -p "$(dirname "$folder/$1")"
+  printf '# Generated from chart/templates/%s by "make manifests".\n%s\n' "$3" "$text" >"$folder/$1"
 }
 
-servers=config.prometheus.enabled=true,config.alertmanager.enabled=true,config.valkey.enabled=true
-render "" {definitions,service-account,rbac,deployment,service,network-policy,disruption-budget,etcd-tls/rbac}.yaml
-render "$servers" {prometheus,valkey}/{definitions,rbac,network-policy}.yaml alertmanager/{rbac,network-policy}.yaml
+# render SETTINGS TEMPLATE...: writes each template to the file of the same name.
+render() {
+  local template
+  for template in "${@:2}"; do write "$template" "$1" "$template"; done
+}
+
+# render_component FOLDER SETTING: enables only this component, because the templates in domains/ cover all enabled ones.
+render_component() {
+  local settings=config.etcd.tls=false,config.$2=true
+  write "$1/rbac.yaml" "$settings" "$1/rbac.yaml" domains/access.yaml
+  write "namespaced/access-$1.yaml" "$settings,$namespaced" domains/access.yaml
+  [[ $2 != *.enabled ]] || write "$1/network-policy.yaml" "$settings" domains/network-policy.yaml
+  [ ! -f "$chart/templates/$1/definitions.yaml" ] || render "$settings" "$1/definitions.yaml"
+}
+
+namespaced="config.namespaces={$namespace}" servers=config.etcd.tls=true
+render "" {definitions,service-account,deployment,service,network-policy,disruption-budget}.yaml
+write rbac.yaml "" rbac.yaml access.yaml
+write namespaced/access.yaml "$namespaced" access.yaml
+while read -r role setting; do
+  render_component "$role" "$setting"
+  servers+=,config.$setting=true
+done < <(awk '$2 == "name:" && $1 == "-" { name = $3 } $1 == "role:" { role = $2 } $1 == "setting:" { print role, name "." $2 }' \
+  "$chart/files/domains.yaml")
+render "$servers,$namespaced" namespaced/rbac.yaml
 render config.prometheus.kubeletService=kube-system/kubelet prometheus/kubelet.yaml
-render config.appliedObjects.enabled=true applied-objects/{rbac,user-roles,etcdclusters-fields,valkeys-fields}.yaml
 render admissionPolicy.enabled=true admission/policy.yaml
-render monitoring.enabled=true monitoring/{pod-monitor,operator-rules,etcd-rules,valkey-rules}.yaml
-render "$servers,config.namespaces={$namespace}" namespaced/{rbac,access,access-etcd-tls,access-prometheus,access-alertmanager,access-valkey}.yaml
+for template in "$chart"/templates/{applied-objects/{rbac,user-roles,*-fields},monitoring/{pod-monitor,*-rules}}.yaml; do
+  render config.appliedObjects.enabled=true,monitoring.enabled=true "${template#"$chart/templates/"}"
+done
 
 cp "$chart/files/dashboard.json" "$folder/monitoring/"
 # Kustomize users edit config.yaml, so its example repository is not commented out.

@@ -1,5 +1,5 @@
-# Generated from chart/templates/alertmanager/network-policy.yaml by "make manifests".
-# Extends deploy/network-policy.yaml, so that the operator can reload Alertmanager and query its active configuration.
+# Generated from chart/templates/domains/network-policy.yaml by "make manifests".
+# Extends deploy/network-policy.yaml, so that the operator can query and control Alertmanager.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:

@@ -1,5 +1,5 @@
 # Generated from chart/templates/applied-objects/user-roles.yaml by "make manifests".
-# Lets users with the built-in role view, edit or admin read EtcdCluster and Valkey objects.
+# Lets users with the built-in role view, edit or admin read the objects of databases.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:

@@ -12,7 +12,7 @@ spec:
       path: /metrics
       interval: 30s
 ---
-# Scrapes the members of all etcd clusters that the operator manages.
+# Scrapes the members of all etcd clusters. A member without a port named "metrics" is not a target.
 apiVersion: monitoring.coreos.com/v1
 kind: PodMonitor
 metadata:
@@ -30,18 +30,18 @@ spec:
     matchExpressions:
       - {key: gitops-operator.dev/member, operator: Exists}
   podMetricsEndpoints:
-    # Uses the metrics port, because the client port requires a certificate if the cluster has TLS enabled.
+    # Uses the metrics port, because a client port requires a certificate if the cluster has TLS enabled.
     - port: metrics
       path: /metrics
       interval: 30s
       relabelings:
         - sourceLabels: [__meta_kubernetes_pod_label_gitops_operator_dev_cluster]
           targetLabel: cluster
-        # The alerts select this label, because kube-prometheus-stack also scrapes the etcd of the control plane.
+        # The alerts select this label, because other servers have the same metrics, such as the etcd of the control plane.
         - targetLabel: managed_by
           replacement: gitops-operator
 ---
-# Scrapes the exporter of each Valkey member. A cluster without spec.metrics has no port named "metrics", so it has no targets.
+# Scrapes the members of all Valkey clusters. A member without a port named "metrics" is not a target.
 apiVersion: monitoring.coreos.com/v1
 kind: PodMonitor
 metadata:
@@ -59,12 +59,13 @@ spec:
     matchExpressions:
       - {key: gitops-operator.dev/member, operator: Exists}
   podMetricsEndpoints:
+    # Uses the metrics port, because a client port requires a certificate if the cluster has TLS enabled.
     - port: metrics
       path: /metrics
       interval: 30s
       relabelings:
         - sourceLabels: [__meta_kubernetes_pod_label_gitops_operator_dev_cluster]
           targetLabel: cluster
-        # The alerts select this label, because the exporters of other Redis and Valkey servers use the same metric names.
+        # The alerts select this label, because other servers have the same metrics, such as the etcd of the control plane.
         - targetLabel: managed_by
           replacement: gitops-operator

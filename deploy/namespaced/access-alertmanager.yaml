@@ -1,6 +1,5 @@
-# Generated from chart/templates/namespaced/access-alertmanager.yaml by "make manifests".
-# Grants the permissions in deploy/alertmanager/rbac.yaml in one namespace. Rules for cluster-scoped resources have no effect here.
-#   kubectl -n NAMESPACE apply -f access-alertmanager.yaml
+# Generated from chart/templates/domains/access.yaml by "make manifests".
+# Grants the permissions of a ClusterRole in one namespace. Rules for cluster-scoped resources have no effect here.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
 metadata:

@@ -1,6 +1,5 @@
-# Generated from chart/templates/namespaced/access-valkey.yaml by "make manifests".
-# Grants the permissions in deploy/valkey/rbac.yaml in one namespace.
-#   kubectl -n NAMESPACE apply -f access-valkey.yaml
+# Generated from chart/templates/domains/access.yaml by "make manifests".
+# Grants the permissions of a ClusterRole in one namespace. Rules for cluster-scoped resources have no effect here.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
 metadata:

@@ -1,6 +1,5 @@
-# Generated from chart/templates/namespaced/access.yaml by "make manifests".
-# Grants the permissions in deploy/rbac.yaml in one namespace. Rules for cluster-scoped resources have no effect here.
-#   kubectl -n NAMESPACE apply -f access.yaml
+# Generated from chart/templates/access.yaml by "make manifests".
+# Grants the permissions of a ClusterRole in one namespace. Rules for cluster-scoped resources have no effect here.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
 metadata:

@@ -1,5 +1,5 @@
-# Generated from chart/templates/prometheus/network-policy.yaml by "make manifests".
-# Extends deploy/network-policy.yaml, so that the operator can reload Prometheus and query its active configuration.
+# Generated from chart/templates/domains/network-policy.yaml by "make manifests".
+# Extends deploy/network-policy.yaml, so that the operator can query and control Prometheus.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
@@ -17,5 +17,4 @@ spec:
               - {key: app.kubernetes.io/name, operator: In, values: [prometheus, prometheus-agent]}
       ports:
         - {protocol: TCP, port: 9090}
-        # The Thanos sidecar reports failed uploads on this port.
         - {protocol: TCP, port: 10902}

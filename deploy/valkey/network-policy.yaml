@@ -1,5 +1,5 @@
-# Generated from chart/templates/valkey/network-policy.yaml by "make manifests".
-# Extends deploy/network-policy.yaml, so that the operator can query Valkey members and change their roles.
+# Generated from chart/templates/domains/network-policy.yaml by "make manifests".
+# Extends deploy/network-policy.yaml, so that the operator can query and control Valkey.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:

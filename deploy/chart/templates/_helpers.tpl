@@ -48,12 +48,6 @@ cannot store its digests as default values, because an upgrade with --reuse-valu
 {{ include "gitops-operator.overlay" (list $context .Values.securityContext) }}
 {{- end -}}
 
-{{/* Renders the kinds of applied objects that the operator serves, as a JSON list. The list is empty if the feature is disabled. */}}
-{{- define "gitops-operator.appliedKinds" -}}
-{{- $applied := default dict .Values.config.appliedObjects -}}
-{{ ternary ($applied.kinds | default (list "EtcdCluster" "Valkey")) list (eq (toString $applied.enabled) "true") | toJson }}
-{{- end -}}
-
 {{/* The operator's configuration. With --reuse-values, a release keeps the example repository of an older chart's defaults. */}}
 {{- define "gitops-operator.config" -}}
 {{- $config := deepCopy .Values.config -}}

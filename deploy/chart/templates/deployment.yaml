@@ -104,20 +104,12 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: status.podIP
-            {{- if (default dict $.Values.config.prometheus).enabled }}
-            # Enables Prometheus management. The prometheus.enabled setting in the configuration overrides this variable.
-            - name: GITOPS_OPERATOR_PROMETHEUS
+            {{- range include "gitops-operator.domains" $ | fromJsonArray }}
+            {{- if and .isEnabled (eq .setting "enabled") }}
+            # Enables {{ .title }} management. The {{ .name }}.enabled setting in the configuration overrides this variable.
+            - name: GITOPS_OPERATOR_{{ upper .name }}
               value: "true"
             {{- end }}
-            {{- if (default dict $.Values.config.alertmanager).enabled }}
-            # Enables Alertmanager management. The alertmanager.enabled setting in the configuration overrides this variable.
-            - name: GITOPS_OPERATOR_ALERTMANAGER
-              value: "true"
-            {{- end }}
-            {{- if (default dict $.Values.config.valkey).enabled }}
-            # Enables Valkey management. The valkey.enabled setting in the configuration overrides this variable.
-            - name: GITOPS_OPERATOR_VALKEY
-              value: "true"
             {{- end }}
             {{- with $.Values.env }}
             {{- toYaml . | nindent 12 }}

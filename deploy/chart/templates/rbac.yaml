@@ -108,7 +108,7 @@ rules:
     verbs: [list, watch, create, patch, delete]
   # After a kind has been disabled, the operator still reports on its applied objects that they are no longer managed.
   - apiGroups: [gitops-operator.dev]
-    resources: [etcdclusters/status, valkeys/status]
+    resources: {{ include "gitops-operator.databaseResources" (list $ "/status") }}
     verbs: [patch]
   {{- /* Only the upgrade that follows a release with applied servers can disable them. */}}
   {{- $previous := lookup "rbac.authorization.k8s.io/v1" "ClusterRole" "" (printf "%s-applied-objects" $.Values.fullnameOverride) }}
@@ -122,24 +122,6 @@ rules:
   - apiGroups: [""]
     resources: [persistentvolumeclaims]
     verbs: [get, create, patch, delete]
----
-{{- if not $.Values.config.namespaces }}
-apiVersion: rbac.authorization.k8s.io/v1
-kind: ClusterRoleBinding
-metadata:
-  name: {{ $.Values.fullnameOverride }}
-  labels:
-    app.kubernetes.io/name: gitops-operator
-    app.kubernetes.io/part-of: gitops-operator
-roleRef:
-  apiGroup: rbac.authorization.k8s.io
-  kind: ClusterRole
-  name: {{ $.Values.fullnameOverride }}
-subjects:
-  - kind: ServiceAccount
-    name: {{ $.Values.fullnameOverride }}
-    namespace: {{ $.Release.Namespace }}
-{{- end }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role

@@ -38,22 +38,4 @@ rules:
   - apiGroups: [monitoring.coreos.com]
     resources: [alertmanagers/status]
     verbs: [patch]
----
-{{- if not $.Values.config.namespaces }}
-apiVersion: rbac.authorization.k8s.io/v1
-kind: ClusterRoleBinding
-metadata:
-  name: {{ $.Values.fullnameOverride }}-alertmanager
-  labels:
-    app.kubernetes.io/name: gitops-operator
-    app.kubernetes.io/part-of: gitops-operator
-roleRef:
-  apiGroup: rbac.authorization.k8s.io
-  kind: ClusterRole
-  name: {{ $.Values.fullnameOverride }}-alertmanager
-subjects:
-  - kind: ServiceAccount
-    name: {{ $.Values.fullnameOverride }}
-    namespace: {{ $.Release.Namespace }}
-{{- end }}
 {{- end }}

@@ -1,5 +1,6 @@
 {{- with include "gitops-operator.appliedKinds" $ | fromJsonArray }}
-{{- $definitions := dict "EtcdCluster" "etcdclusters.gitops-operator.dev" "Valkey" "valkeys.gitops-operator.dev" "Prometheus" "prometheuses.monitoring.coreos.com" "PrometheusAgent" "prometheusagents.monitoring.coreos.com" "Alertmanager" "alertmanagers.monitoring.coreos.com" }}
+{{- $definitions := dict }}
+{{- range include "gitops-operator.kinds" $ | fromJsonArray }}{{ $_ := set $definitions .name (printf "%s.%s" .resource .domain.group) }}{{ end }}
 # The permissions for applied objects, in addition to deploy/rbac.yaml. CRDs are cluster-scoped, so a namespace-scoped operator needs this
 # ClusterRoleBinding too.
 apiVersion: rbac.authorization.k8s.io/v1

@@ -62,7 +62,7 @@ rules:
     resources: [configmaps]
     verbs: [list]
   - apiGroups: [gitops-operator.dev]
-    resources: [etcdclusters/status, valkeys/status]
+    resources: {{ include "gitops-operator.databaseResources" (list $ "/status") }}
     verbs: [patch]
   - apiGroups: [monitoring.coreos.com]
     resources: [prometheuses/status, prometheusagents/status, alertmanagers/status]

@@ -1,5 +1,5 @@
 {{- if (default dict $.Values.config.appliedObjects).enabled }}
-# Lets users with the built-in role view, edit or admin read EtcdCluster and Valkey objects.
+# Lets users with the built-in role view, edit or admin read the objects of databases.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -10,10 +10,10 @@ metadata:
     app.kubernetes.io/part-of: gitops-operator
 rules:
   - apiGroups: [gitops-operator.dev]
-    resources: [etcdclusters, valkeys]
+    resources: {{ include "gitops-operator.databaseResources" (list $ "") }}
     verbs: [get, list, watch]
   - apiGroups: [gitops-operator.dev]
-    resources: [etcdclusters/scale, valkeys/scale]
+    resources: {{ include "gitops-operator.databaseResources" (list $ "/scale") }}
     verbs: [get]
 ---
 # Lets users create and change clusters, but not their status. This role has no effect until you bind it, or aggregate it into the built-in
@@ -32,9 +32,9 @@ metadata:
     app.kubernetes.io/part-of: gitops-operator
 rules:
   - apiGroups: [gitops-operator.dev]
-    resources: [etcdclusters, valkeys]
+    resources: {{ include "gitops-operator.databaseResources" (list $ "") }}
     verbs: [get, list, watch, create, update, patch, delete, deletecollection]
   - apiGroups: [gitops-operator.dev]
-    resources: [etcdclusters/scale, valkeys/scale]
+    resources: {{ include "gitops-operator.databaseResources" (list $ "/scale") }}
     verbs: [get, update, patch]
 {{- end }}

@@ -13,22 +13,4 @@ rules:
   - apiGroups: [""]
     resources: [secrets]
     verbs: [list, watch, get, create, patch, delete]
----
-{{- if not $.Values.config.namespaces }}
-apiVersion: rbac.authorization.k8s.io/v1
-kind: ClusterRoleBinding
-metadata:
-  name: {{ $.Values.fullnameOverride }}-etcd-tls
-  labels:
-    app.kubernetes.io/name: gitops-operator
-    app.kubernetes.io/part-of: gitops-operator
-roleRef:
-  apiGroup: rbac.authorization.k8s.io
-  kind: ClusterRole
-  name: {{ $.Values.fullnameOverride }}-etcd-tls
-subjects:
-  - kind: ServiceAccount
-    name: {{ $.Values.fullnameOverride }}
-    namespace: {{ $.Release.Namespace }}
-{{- end }}
 {{- end }}

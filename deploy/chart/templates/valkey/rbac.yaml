@@ -19,22 +19,4 @@ rules:
   - apiGroups: [gitops-operator.dev]
     resources: [valkeys]
     verbs: [list, watch, create, patch, delete]
----
-{{- if not $.Values.config.namespaces }}
-apiVersion: rbac.authorization.k8s.io/v1
-kind: ClusterRoleBinding
-metadata:
-  name: {{ $.Values.fullnameOverride }}-valkey
-  labels:
-    app.kubernetes.io/name: gitops-operator
-    app.kubernetes.io/part-of: gitops-operator
-roleRef:
-  apiGroup: rbac.authorization.k8s.io
-  kind: ClusterRole
-  name: {{ $.Values.fullnameOverride }}-valkey
-subjects:
-  - kind: ServiceAccount
-    name: {{ $.Values.fullnameOverride }}
-    namespace: {{ $.Release.Namespace }}
-{{- end }}
 {{- end }}

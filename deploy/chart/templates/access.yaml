@@ -1,0 +1,1 @@
+{{- include "gitops-operator.grant" (list $ $.Values.fullnameOverride) }}
