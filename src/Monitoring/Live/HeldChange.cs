@@ -9,9 +9,7 @@ namespace GitOpsOperator.Monitoring.Live;
 /// A change that the operator has put on hold because its current plan is worse than the reviewed plan. The operator stores this
 /// information in Kubernetes.
 /// </summary>
-/// <param name="Change">
-/// The hash of the Prometheus or Alertmanager manifest. Older operator releases append a slash and the configuration digest.
-/// </param>
+/// <param name="Change">The hash of the Prometheus or Alertmanager manifest.</param>
 public sealed record HeldChange(
     [property: JsonPropertyName("Change")] string Change,
     [property: JsonPropertyName("Reviewed")] ReviewedPlan Reviewed
@@ -27,17 +25,18 @@ public sealed record HeldChange(
     /// Returns true if the manifest in Git is still the version that was put on hold. A new commit to the manifest releases the hold,
     /// because the operator assumes that the commit's author has read why the change was on hold.
     /// </summary>
-    public bool MatchesManifest(string desiredHash, string commit)
-    {
-        var matchesCommit = Commit is null || Commit == commit;
-        return RemoveLegacyDigestSuffix(Change) == desiredHash && matchesCommit;
-    }
+    public bool MatchesManifest(string desiredHash, string commit) => Change == desiredHash && (Commit is null || Commit == commit);
 
-    private static string RemoveLegacyDigestSuffix(string change) => change.Split('/')[0];
-
-    /// <summary>Parses the annotation. Returns null if the value is missing or invalid.</summary>
+    /// <summary>
+    /// Parses the annotation, in which the hash may be followed by a slash and a digest. Returns null if the value is missing or invalid.
+    /// </summary>
     public static HeldChange? Parse(string? text) =>
-        StoredJson.TryDeserialize<HeldChange>(text) is { Change: not null, Reviewed: not null } change ? change : null;
+        StoredJson.TryDeserialize<HeldChange>(text) is { Change: not null, Reviewed: not null } held
+            ? held with
+            {
+                Change = held.Change.Split('/')[0],
+            }
+            : null;
 
     public string Serialize() => JsonSerializer.Serialize(this);
 }

@@ -31,8 +31,8 @@ public sealed record Blocker(BlockerRule Kind, string Reason, string Remediation
     public bool ApprovalSkipsCheck { get; init; }
 
     /// <summary>
-    /// Returns true if the only way to clear this blocker is to approve the change or edit the manifest. The method checks the rule as well
-    /// as the approval digest, because reports from older operator releases contain no digest.
+    /// Returns true if the only way to clear this blocker is to approve the change or edit the manifest. This includes a choice between
+    /// several approvals, which has no single digest.
     /// </summary>
     public bool NeedsApproval() => Approval is not null || Kind == ReconcileBlockers.NeedsApproval;
 

@@ -27,7 +27,7 @@ public sealed record PlanEffect(EffectKind Kind, string Text)
     public override string ToString() => $"{Label}: {Text}";
 }
 
-/// <summary>The kind of a plan's effect. The operator sends the numeric value to the CLI, so add new values at the end.</summary>
+/// <summary>The kind of a plan's effect.</summary>
 public enum EffectKind
 {
     /// <summary>Some or all clients lose a service, temporarily or permanently.</summary>

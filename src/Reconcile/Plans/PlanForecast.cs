@@ -126,7 +126,7 @@ public readonly record struct PlanSummary(int Add, int Remove, int Replace, int 
     }
 }
 
-/// <summary>The way a plan ends. The operator sends the numeric value to the CLI, so add new values at the end.</summary>
+/// <summary>The way a plan ends.</summary>
 public enum PlanVerdict
 {
     NothingToDo,

@@ -61,9 +61,6 @@ public static class ValkeyBlockers
     /// <remarks>Check the logs of both members, or reduce the writes so that the replica can catch up.</remarks>
     public static readonly BlockerRule HandoverFailed = new("valkey-handover-failed");
 
-    /// <summary>Includes a choice between several approvals, which has no single digest.</summary>
-    internal static bool NeedsApproval(this Blocker blocker) => blocker.Kind == ReconcileBlockers.NeedsApproval;
-
     internal static Blocker CreatePasswordBlocker(string error) => new(Password, error, "Provide the Secret, or correct spec.auth");
 
     internal static Blocker CreateAuthorityBlocker(ValkeyNames names, string error) =>

@@ -127,8 +127,9 @@ public sealed class PrometheusReviewedTests
     {
         var live = await (await RunningAsync(Desired())).SeenByAsync(Desired);
         var change = $"{ServerObjects.ComputeDesiredHash(Desired)}/{live.Rendered.Files!.Digest}";
+        var annotation = new HeldChange(change, ReviewedOn(live).Reviewed! with { RestartCount = 0 }).Serialize();
 
-        var (end, _) = Walk(Desired, live with { HeldChange = new(change, ReviewedOn(live).Reviewed! with { RestartCount = 0 }) });
+        var (end, _) = Walk(Desired, live with { HeldChange = HeldChange.Parse(annotation) });
 
         Assert.Equal(ReconcileBlockers.WorseThanReviewed.Id, PrometheusPlanner.DecideNext(Desired, end).Blocker?.Rule);
         Assert.Equal(Desired.Commit, end.HeldChange!.Commit);

@@ -226,9 +226,7 @@ internal static class SuccessionRules
     private static bool IsFileOverwritten(EtcdPlanningContext context, SuccessorCluster successor) =>
         successor is { OnlyWithoutQuorum: false, IsRestored: false, From: { } restore }
         && KeptSnapshots.FindRecordedSnapshot(context, restore) is { TakenAt: not null }
-        && successor.Approval != RestoreRequest.ComputeApprovalDigest(context, restore)
-        // Also accept an approval from an earlier operator release, which identified the file only by name.
-        && successor.Approval != context.Digests.HashRestore(context.Record.Incarnation, restore, snapshot: null);
+        && successor.Approval != RestoreRequest.ComputeApprovalDigest(context, restore);
 
     /// <summary>
     /// Takes a snapshot of the surviving member. No writes are possible without quorum, so the snapshot contains the member's final state.
