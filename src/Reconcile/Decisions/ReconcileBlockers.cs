@@ -94,6 +94,24 @@ public static class ReconcileBlockers
     /// <remarks>Revert <c>spec.storage</c>, or create a second cluster with the new storage settings.</remarks>
     public static readonly BlockerRule StorageChange = new("storage-change");
 
+    /// <summary>The manifest has changed while the cluster is hibernating, so the operator defers the change.</summary>
+    /// <remarks>To apply the change, set <c>spec.hibernate</c> to <c>false</c>.</remarks>
+    public static readonly BlockerRule Hibernating = new("hibernating");
+
+    /// <summary>PVCs of a hibernating cluster were deleted or have lost their PersistentVolumes.</summary>
+    /// <remarks>
+    /// Restore the PVCs with their labels, or set <c>spec.hibernate</c> to <c>false</c>. The operator then repairs the cluster, or the
+    /// status lists the recovery options.
+    /// </remarks>
+    public static readonly BlockerRule VolumesMissing = new("volumes-missing");
+
+    /// <summary>The snapshot before hibernation, or before a change of etcd's version, has failed. The members keep running.</summary>
+    /// <remarks>
+    /// Fix the problem in the message, or revert the change. For etcd, delete the pod <c>NAME-snapshot</c> to try again. If its snapshot
+    /// volume is full or damaged, add the annotation from the message to replace it.
+    /// </remarks>
+    public static readonly BlockerRule SnapshotFailed = new("snapshot-failed");
+
     /// <summary>The cluster's namespace does not exist.</summary>
     /// <remarks>Create the namespace, or change <c>metadata.namespace</c>. The operator then creates the cluster automatically.</remarks>
     public static readonly BlockerRule NamespaceMissing = new("namespace-missing");

@@ -11,6 +11,7 @@ using GitOpsOperator.Monitoring.Live;
 using GitOpsOperator.Monitoring.References;
 using GitOpsOperator.Operator.Rollouts;
 using GitOpsOperator.Reconcile.Backups.Settings;
+using GitOpsOperator.Reconcile.Members.Certificates;
 using GitOpsOperator.Reconcile.Members.Settings;
 
 namespace GitOpsOperator.Operator.Tests.Formats;

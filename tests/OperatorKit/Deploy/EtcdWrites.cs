@@ -45,7 +45,7 @@ internal static class EtcdWrites
             yield return EtcdRendering.RenderStatefulSet(desired, index, isVoter: true);
         }
 
-        foreach (var item in Certificates(desired, names).Concat(Snapshots(desired)).Concat(Restore(desired)))
+        foreach (var item in Certificates(desired).Concat(Snapshots(desired)).Concat(Restore(desired)))
         {
             yield return item;
         }
@@ -85,37 +85,30 @@ internal static class EtcdWrites
             "shown"
         );
 
-    private static IEnumerable<V1Secret> Certificates(EtcdTarget desired, EtcdNames names)
+    private static IEnumerable<V1Secret> Certificates(EtcdTarget desired)
     {
         if (desired.Spec.Tls is null)
         {
             yield break;
         }
 
-        yield return EtcdRendering.RenderAuthoritySecret(
-            desired,
+        var authority = CertificateRenderer.RenderAuthority(Authority, Authority.Certificate, previousCa: Authority, rotation: "today");
+        yield return EtcdRendering.RenderSecret(desired, holder: null, authority);
+        CertificateHolder[] holders =
+        [
+            new CertificateHolder.Operator(),
+            new CertificateHolder.Member(Indexes[^1]),
+            new CertificateHolder.Clients(),
+            .. (desired.Spec.Auth?.Users ?? []).Select(user => new CertificateHolder.User(user.Name)),
+        ];
+        var certificate = CertificateRenderer.RenderCertificate(
             Authority,
             Authority.Certificate,
-            previousCa: Authority,
-            rotationToken: "today"
+            new() { WrittenAt = Now, Rotation = "today" }
         );
-        string[] holders =
-        [
-            names.OperatorCertificate,
-            names.GetMemberSecretName(Indexes[^1]),
-            names.ClientCertificate,
-            .. (desired.Spec.Auth?.Users ?? []).Select(user => names.GetUserSecretName(user.Name)),
-        ];
         foreach (var holder in holders)
         {
-            yield return EtcdRendering.RenderCertificateSecret(
-                desired,
-                holder,
-                names.ParseSecretIndex(holder),
-                Authority,
-                Authority.Certificate,
-                new TrustHistory { WrittenAt = Now, Rotation = "today" }
-            );
+            yield return EtcdRendering.RenderSecret(desired, holder, certificate);
         }
     }
 

@@ -1,5 +1,5 @@
 using GitOpsOperator.Domains.Etcd.Live;
-using GitOpsOperator.Domains.Etcd.Live.Facts;
+using GitOpsOperator.Reconcile.Members.Certificates;
 
 namespace GitOpsOperator.TestKit.Etcd;
 

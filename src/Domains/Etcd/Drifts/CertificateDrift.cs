@@ -64,7 +64,7 @@ internal static class CertificateDrift
     }
 
     /// <summary>A member does not use its Secret's trust bundle, so the operator does not keep that copy current.</summary>
-    private static string[] ListPossiblyEditedKeys(CertificateLive certificate, AuthorityLive authority, bool isClient)
+    private static string[] ListPossiblyEditedKeys(IssuedCertificate certificate, AuthorityLive authority, bool isClient)
     {
         if (!authority.TrustedKeys.Contains(certificate.Issuer))
         {
@@ -98,7 +98,7 @@ internal static class CertificateDrift
 
     private sealed class SecretComparer(KubernetesView view, string @namespace, AuthorityLive authority)
     {
-        public IEnumerable<DriftFact> FindDrift(string secretName, CertificateLive? certificate, bool isClient)
+        public IEnumerable<DriftFact> FindDrift(string secretName, IssuedCertificate? certificate, bool isClient)
         {
             if (certificate is not null && view.Secrets?.Find(@namespace, secretName) is { } secret)
             {

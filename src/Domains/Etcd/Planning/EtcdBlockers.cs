@@ -9,10 +9,6 @@ internal static class EtcdBlockers
     /// <remarks>Set the field to <c>false</c>.</remarks>
     public static readonly BlockerRule Suspended = new("suspended");
 
-    /// <summary>The manifest has changed while the cluster is hibernating, so the operator defers the change.</summary>
-    /// <remarks>To apply the change, set <c>spec.hibernate</c> to <c>false</c>.</remarks>
-    public static readonly BlockerRule Hibernating = new("hibernating");
-
     /// <summary>
     /// A user approved deleting the cluster's data, but the manifest has been unreadable or invalid since the operator last started.
     /// </summary>
@@ -91,13 +87,6 @@ internal static class EtcdBlockers
     /// replaces the members.
     /// </remarks>
     public static readonly BlockerRule VolumeNotEnlarged = new("volume-not-enlarged");
-
-    /// <summary>PVCs of a hibernating cluster were deleted or have lost their PersistentVolumes.</summary>
-    /// <remarks>
-    /// Restore the PVCs with their labels, or set <c>spec.hibernate</c> to <c>false</c>. If a majority of the PVCs is intact, the operator
-    /// then replaces the other members. Otherwise, the status lists the recovery options.
-    /// </remarks>
-    public static readonly BlockerRule VolumesMissing = new("volumes-missing");
 
     /// <summary>Several members are unresponsive at the same time, which suggests a node or network outage.</summary>
     /// <remarks>Recover the members. The operator replaces a member only while all other members respond.</remarks>
@@ -356,13 +345,6 @@ internal static class EtcdBlockers
     /// </summary>
     /// <remarks>Set the versions in the message one at a time.</remarks>
     public static readonly BlockerRule VersionJump = new("version-jump");
-
-    /// <summary>The snapshot required before a version change could not be taken or verified, so no member is changed.</summary>
-    /// <remarks>
-    /// Fix the problem in the message and delete the pod <c>NAME-snapshot</c> to try again, or revert <c>spec.version</c>. If the snapshot
-    /// volume is full or damaged, add the annotation from the message to replace it.
-    /// </remarks>
-    public static readonly BlockerRule SnapshotFailed = new("snapshot-failed");
 
     /// <summary>The new version failed to start on a copy of the data, so no member is changed.</summary>
     /// <remarks>

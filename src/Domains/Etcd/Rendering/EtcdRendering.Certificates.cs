@@ -11,6 +11,15 @@ public static partial class EtcdRendering
     /// <summary>File mode 0440. etcd can read the certificate files, because the pod's fsGroup assigns the files to etcd's group.</summary>
     private const int CertificatesMode = 0b100_100_000;
 
+    internal static LeafRequest CreateCertificateRequest(EtcdTarget desired, CertificateHolder holder) =>
+        holder switch
+        {
+            CertificateHolder.Member(var index) => CreateMemberCertificateRequest(desired, index),
+            CertificateHolder.Clients(var isAnonymous) => CreateUserRequest(EtcdAuth.Client, isAnonymous),
+            CertificateHolder.User(var name, var isAnonymous) => CreateUserRequest(name, isAnonymous),
+            CertificateHolder.Operator => CreateUserRequest(EtcdAuth.Root),
+        };
+
     /// <summary>
     /// Returns the certificate request for a member. The member's own host name is listed first. etcd rejects a peer unless a name in the
     /// peer's certificate resolves to the peer's address (https://etcd.io/docs/latest/op-guide/security/).
@@ -71,54 +80,30 @@ public static partial class EtcdRendering
     }
 
     /// <summary>
-    /// Returns the certificate request for an etcd user. While authentication is disabled, etcd ignores the user name and checks only the
-    /// issuing CA.
+    /// Returns the certificate request for an etcd user. While authentication is disabled, etcd checks only the issuing CA. The certificate
+    /// of a user with a password has no common name, because etcd's HTTP gateway rejects such certificates while authentication is enabled.
     /// </summary>
-    internal static LeafRequest CreateUserRequest(string user) => new(user, ImmutableArray<string>.Empty);
+    internal static LeafRequest CreateUserRequest(string user, bool isAnonymous = false) =>
+        isAnonymous ? new(CommonName: "", []) { Unit = user } : new(user, []);
 
-    /// <summary>
-    /// Returns the certificate request for a user with a password. The certificate grants no access to keys. It has no common name,
-    /// because etcd's HTTP gateway rejects such certificates while authentication is enabled.
-    /// </summary>
-    internal static LeafRequest CreateAnonymousRequest(string user) => new(CommonName: "", ImmutableArray<string>.Empty) { Unit = user };
-
-    /// <param name="member">The member's index, or null if the Secret does not belong to a member.</param>
-    internal static V1Secret RenderCertificateSecret(
-        EtcdTarget desired,
-        string name,
-        int? member,
-        KeyPair keyPair,
-        string trustBundle,
-        TrustHistory history
-    )
+    /// <param name="holder">Null for the CA's Secret.</param>
+    /// <param name="content">The data and annotations from <see cref="CertificateRenderer"/>, or null in a dry run.</param>
+    internal static V1Secret RenderSecret(EtcdTarget desired, CertificateHolder? holder, V1Secret? content)
     {
-        var secret = RenderSecret(desired, name, member);
-        secret.Metadata.Annotations[EtcdNames.TrustHistoryAnnotation] = history.ToString();
-        secret.Data = CertificateSecret.CreateData(keyPair, trustBundle);
-        return secret;
-    }
-
-    /// <summary>Renders the Secret that holds the CA. No member pod mounts this Secret.</summary>
-    /// <param name="previousCa">
-    /// The previous CA, which signs certificates for joining members until all members trust the new CA. Null if no previous CA is kept.
-    /// </param>
-    /// <param name="rotationToken">The value that <c>spec.tls.rotate</c> had when the CA was created. Null if it was not set.</param>
-    internal static V1Secret RenderAuthoritySecret(
-        EtcdTarget desired,
-        KeyPair keyPair,
-        string trustBundle,
-        KeyPair? previousCa,
-        string? rotationToken
-    )
-    {
-        var secret = RenderSecret(desired, new EtcdNames(desired.Cluster).Authority, member: null);
-        secret.Data = CertificateSecret.CreateData(keyPair, trustBundle, previousCa);
-        if (rotationToken is not null)
+        var names = new EtcdNames(desired.Cluster);
+        var labels = holder is CertificateHolder.Member(var index) ? GetMemberLabels(desired, index) : GetClusterLabels(desired);
+        var metadata = RenderMetadata(desired, holder is null ? names.Authority : names.GetSecretName(holder), labels);
+        metadata.Annotations = metadata
+            .Annotations.Concat(content?.Annotations() ?? ImmutableDictionary<string, string>.Empty)
+            .ToDictionary();
+        return new()
         {
-            secret.Metadata.Annotations[EtcdNames.RotationAnnotation] = rotationToken;
-        }
-
-        return secret;
+            ApiVersion = "v1",
+            Kind = "Secret",
+            Metadata = metadata,
+            Type = CertificateSecret.Type,
+            Data = content?.Data,
+        };
     }
 
     internal static V1Secret RenderSecret(EtcdTarget desired, string name, int? member) =>
@@ -127,7 +112,6 @@ public static partial class EtcdRendering
             ApiVersion = "v1",
             Kind = "Secret",
             Metadata = RenderMetadata(desired, name, member is { } index ? GetMemberLabels(desired, index) : GetClusterLabels(desired)),
-            Type = CertificateSecret.Type,
         };
 
     private static bool HasCertificates(EtcdTarget desired) => desired.Transport.TrustBundle is not null;

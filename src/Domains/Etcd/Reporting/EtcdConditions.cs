@@ -1,10 +1,9 @@
 using GitOpsOperator.Domains.Etcd.Planning;
 using GitOpsOperator.Domains.Etcd.Planning.Import;
-using GitOpsOperator.Domains.Etcd.Planning.Lifecycle;
 using GitOpsOperator.Domains.Etcd.Planning.Rollout;
 using GitOpsOperator.Domains.Etcd.Planning.Security;
-using GitOpsOperator.Reconcile.Backups.Catalog;
 using GitOpsOperator.Reconcile.Decisions;
+using GitOpsOperator.Reconcile.Members.Hibernation;
 using GitOpsOperator.Reconcile.Status;
 using GitOpsOperator.Specs.Text;
 
@@ -81,7 +80,7 @@ internal static class EtcdConditions
         var record = context.Live.Record;
         var isHibernating = decision is Decision<EtcdStep>.Converged && record is { Hibernates: true, Deleted: null };
         var isChangeDeferred = isHibernating && HasNewerManifest(context) && record?.Accepted?.Spec != context.Desired.Spec;
-        return isChangeDeferred ? HibernationRules.DeferredChangeBlocker : null;
+        return isChangeDeferred ? HibernationReport.DeferredChange : null;
     }
 
     /// <summary>
@@ -107,27 +106,10 @@ internal static class EtcdConditions
         ];
     }
 
-    private static ImmutableArray<Condition> ReportCaOverlap(EtcdPlanningContext context)
-    {
-        var usesCertificates = context.Accepted.Transport.TrustBundle is not null;
-        var overlapEnd = context.Live.Certificates?.Authority?.OverlapEnds;
-        if (!usesCertificates || overlapEnd is null)
-        {
-            return [];
-        }
-
-        return
-        [
-            new(
-                "FormerAuthorityTrusted",
-                true,
-                "Overlap",
-                $"Certificates from the previous CA are accepted until {StoredBackup.FormatTime(overlapEnd.Value)}. "
-                    + $"Each member then restarts to stop trusting that CA. {DescribeCertificateSwitch(context)}"
-                    + "To stop trusting it now, set spec.tls.overlap to 0s"
-            ),
-        ];
-    }
+    private static ImmutableArray<Condition> ReportCaOverlap(EtcdPlanningContext context) =>
+        context.Accepted.Transport.TrustBundle is null
+            ? []
+            : RotationReport.ReportOverlap(context.Live.Certificates, context.Accepted.Spec.Tls, restartsMembers: true);
 
     private static ImmutableArray<Condition> ReportImport(EtcdPlanningContext context)
     {
@@ -188,17 +170,5 @@ internal static class EtcdConditions
         {
             yield return $"Retained volumes: {string.Join(", ", retainedClaimNames)}";
         }
-    }
-
-    private static string DescribeCertificateSwitch(EtcdPlanningContext context)
-    {
-        if (context is not { Live.Certificates: { OverlapSigner: { } signerKeyId, Authority: { } authority }, Accepted.Spec.Tls: { } tls })
-        {
-            return "";
-        }
-
-        var switchTime = authority.ReplacedAtByKeyId[signerKeyId] + tls.EffectiveOverlap;
-        return "Clients must load the new ca.crt before the members switch their certificates at "
-            + $"{StoredBackup.FormatTime(switchTime)}. A further rotation waits until then. ";
     }
 }

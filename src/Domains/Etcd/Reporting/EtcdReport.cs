@@ -6,6 +6,7 @@ using GitOpsOperator.Domains.Etcd.Planning.Lifecycle;
 using GitOpsOperator.Domains.Etcd.Planning.Membership;
 using GitOpsOperator.Domains.Etcd.Planning.Rollout;
 using GitOpsOperator.Reconcile.Decisions;
+using GitOpsOperator.Reconcile.Members.Hibernation;
 using GitOpsOperator.Reconcile.Status;
 using GitOpsOperator.Specs.Text;
 
@@ -103,9 +104,9 @@ public static class EtcdReport
         {
             ClusterPhase.Converged when isDeleted && HibernationRules.CountIntactVolumes(context) > 0 => "deleted, volumes retained",
             ClusterPhase.Converged when isDeleted => "deleted",
-            ClusterPhase.Converged when isHibernating => "hibernating, volumes retained",
+            _ when isHibernating && HibernationReport.Summarize(phase) is { } summary => summary,
             ClusterPhase.Progressing => SummarizeProgress(context, health),
-            ClusterPhase.Blocked when isHibernating => "hibernating, blocked",
+
             ClusterPhase.Blocked => $"{health}, blocked",
             ClusterPhase.Refused => $"{health}, refused",
             ClusterPhase.Suspended => $"{health}, suspended",
@@ -116,7 +117,6 @@ public static class EtcdReport
     private static string SummarizeProgress(EtcdPlanningContext context, string health) =>
         context.Live switch
         {
-            { Record.Hibernates: true } => "stopping all members",
             { Record.Deleted: not null } => $"deleting members, {context.Live.Members.Count(HasWorkload)} remaining",
             { Membership: null, Record: null or { ClusterId: null } } => "starting the first member",
             { Membership: null } => $"{health}, waiting",

@@ -1,4 +1,5 @@
 using GitOpsOperator.Domains.Etcd.Planning;
+using GitOpsOperator.Reconcile.Members.Hibernation;
 using GitOpsOperator.Reconcile.Status;
 using GitOpsOperator.Specs.Text;
 
@@ -8,7 +9,6 @@ internal static class HealthConditions
 {
     private const string ReadyType = "Ready";
     private const string DegradedType = "Degraded";
-    private const string Hibernating = "Hibernating";
 
     /// <summary>Returns the Ready condition, which indicates whether clients can write.</summary>
     public static Condition ReportReady(EtcdPlanningContext context)
@@ -21,7 +21,7 @@ internal static class HealthConditions
 
         if (record.Hibernates)
         {
-            return new(ReadyType, false, Hibernating, "The cluster is hibernating: members are stopped and volumes are kept");
+            return HibernationReport.NotReady;
         }
 
         var lockedEndpoints = live.Members.Select(member => member.Endpoint).OfType<EndpointLive.Closed>().ToArray();
@@ -80,7 +80,12 @@ internal static class HealthConditions
         {
             { Record: null or { ClusterId: null } } => new(DegradedType, false, "NotFounded", "No member has started yet"),
             _ when StorageConditions.ReportDataAtRisk(context) is { } risk => new(DegradedType, true, risk.Reason, risk.Message),
-            { Record.Hibernates: true } => new(DegradedType, false, Hibernating, "The cluster is hibernating, so its members are stopped"),
+            { Record.Hibernates: true } => new(
+                DegradedType,
+                false,
+                HibernationReport.Reason,
+                "The cluster is hibernating, so its members are stopped"
+            ),
             { Membership: null } => new(DegradedType, null, "MembershipUnknown", "Cannot read the etcd member list"),
             _ when context.Live.Alarms.FirstOrDefault() is { } alarm => new(DegradedType, true, GetReason(alarm), DescribeAlarms(context)),
             { Record: { } record } => ReportDegradedFromVoters(context, expectedVoterCount: record.Voters),

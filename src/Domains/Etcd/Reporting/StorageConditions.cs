@@ -1,6 +1,7 @@
 using GitOpsOperator.Domains.Etcd.Planning;
 using GitOpsOperator.Domains.Etcd.Planning.Lifecycle;
 using GitOpsOperator.Domains.Etcd.Planning.Ownership;
+using GitOpsOperator.Reconcile.Members.Hibernation;
 using GitOpsOperator.Reconcile.Status;
 
 namespace GitOpsOperator.Domains.Etcd.Reporting;
@@ -24,14 +25,9 @@ internal static class StorageConditions
             return new(Condition.DataAtRisk, true, reason, string.Join(". ", errors) + SuggestAction(context));
         }
 
-        var intactCount = HibernationRules.CountIntactVolumes(context);
-        if (record.Hibernates && intactCount < context.Size)
-        {
-            var message = $"Only {intactCount} of the {context.Size} PVCs of the hibernating cluster are intact";
-            return new(Condition.DataAtRisk, true, GetReason(VolumeProblem.Missing), message);
-        }
-
-        return null;
+        return record.Hibernates
+            ? new HibernatingVolumes(HibernationRules.CountIntactVolumes(context), context.Size).ReportDataAtRisk()
+            : null;
     }
 
     private static bool IsVoterWithVolumeProblem(EtcdPlanningContext context, MemberLive member)

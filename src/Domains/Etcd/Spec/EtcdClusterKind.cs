@@ -2,6 +2,7 @@ using GitOpsOperator.Domains.Etcd.Spec.Backups;
 using GitOpsOperator.Domains.Etcd.Spec.Options;
 using GitOpsOperator.Domains.Etcd.Spec.Pods;
 using GitOpsOperator.Reconcile.Backups.Settings;
+using GitOpsOperator.Reconcile.Members.Hibernation;
 using GitOpsOperator.Specs.Findings;
 using GitOpsOperator.Specs.Kubernetes;
 using GitOpsOperator.Specs.Reading;
@@ -65,7 +66,7 @@ public sealed class EtcdClusterKind : ManifestKind
         var import = EtcdImportReader.Read(spec);
         var grace = spec.GetDuration("grace");
         var suspend = spec["suspend"].Boolean;
-        var hibernate = ReadHibernate(spec, storage);
+        var hibernate = HibernateField.Read(spec, storage);
         var mode = LifecycleReader.ReadMode(spec);
         var rolloutPolicy = spec.GetChoice<RolloutPolicy>("rolloutPolicy") ?? RolloutPolicy.OnChange;
         var mayBeDeleted = LifecycleReader.ReadAndValidateMayBeDeleted(spec, metadata);
@@ -136,18 +137,6 @@ public sealed class EtcdClusterKind : ManifestKind
         }
 
         return storage;
-    }
-
-    private static bool ReadHibernate(SpecSection spec, MemberStorage? storage)
-    {
-        var hibernate = spec["hibernate"].Boolean ?? false;
-        if (hibernate && storage is MemberStorage.Ephemeral)
-        {
-            const string Message = "cannot hibernate a cluster with ephemeral storage, because all data would be lost";
-            spec.AddError("hibernate", Message, EtcdValidationRules.Hibernate);
-        }
-
-        return hibernate;
     }
 
     private static RelatedKind CreateUnsupportedKind(string group, string project, params ImmutableArray<string> kinds) =>

@@ -14,7 +14,7 @@ internal static partial class EtcdFormats
     /// The maximum length of an image repository or path. Tags and digests have lower limits, which their regular expressions enforce.
     /// </summary>
     private const int MaxImagePartLength = 255;
-    private const int MaxMarkerLength = 253;
+
     private const int MaxKeyLength = 1024;
 
     public static readonly ImmutableArray<TextFormat> All =
@@ -34,10 +34,7 @@ internal static partial class EtcdFormats
         {
             AllowsNumbers = true,
         },
-        Create("marker", text => text.Length is > 0 and <= MaxMarkerLength) with
-        {
-            AllowsNumbers = true,
-        },
+        ICertificateSettings.RotateFormat,
         SecretKeyFormat.Format,
         Create("account", text => AccountRegex().IsMatch(text)),
         Create("key", text => text.Length <= MaxKeyLength) with

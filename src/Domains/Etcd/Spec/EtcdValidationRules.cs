@@ -1,3 +1,4 @@
+using GitOpsOperator.Reconcile.Members.Hibernation;
 using GitOpsOperator.Specs.Findings;
 
 namespace GitOpsOperator.Domains.Etcd.Spec;
@@ -59,7 +60,6 @@ public static class EtcdValidationRules
         "object-store",
         "An object store requires a bucket name. Stores other than Amazon S3 also require a URL."
     );
-    public static readonly Rule Hibernate = new("hibernate", "Only a cluster with persistent storage can hibernate.");
     public static readonly Rule Maintenance = new("maintenance", "The defragmentation schedule must be valid and match a real date.");
     public static readonly Rule Restore = new(
         "restore",
@@ -110,7 +110,7 @@ public static class EtcdValidationRules
         Backup,
         ObjectStore,
         Maintenance,
-        Hibernate,
+        HibernateField.Rule,
         Restore,
         Import,
         Grace,

@@ -24,6 +24,19 @@ public sealed class ScheduledBackups(BackupSettings? settings, BackupHistory? hi
                 NeedsNewAttempt = history?.Settings is "" || IsLastBackupLost,
             };
 
+    /// <summary>The time at which a change has requested a safety backup, or null. Any backup that starts later serves.</summary>
+    public DateTimeOffset? SafetyDueAt { get; init; }
+
+    /// <summary>True while <see cref="SafetyDueAt"/> is set, and the PVC has no backup from after that time.</summary>
+    public bool LacksSafetyBackup =>
+        SafetyDueAt is { } dueAt && !(history?.LastSuccess is { } backup && backup.TakenAt >= dueAt && backup.ClaimUid == live.ClaimUid);
+
+    /// <summary>The error of the last attempt to take the safety backup, or null.</summary>
+    public string? SafetyError => LacksSafetyBackup && history?.AttemptedAt >= SafetyDueAt ? history?.Error : null;
+
+    private bool IsSafetyBackupDue =>
+        LacksSafetyBackup && (SafetyError is null || live.Now >= history!.AttemptedAt + BackupSchedule.RetryDelay);
+
     private string SettingsDigest => field ??= BackupSettings.ComputeDigest(settings, clusterUid);
 
     private bool IsEdited => history is { Settings: not "" } && history.Settings != SettingsDigest;
@@ -41,7 +54,7 @@ public sealed class ScheduledBackups(BackupSettings? settings, BackupHistory? hi
             return DecideForPod(pod);
         }
 
-        if (PendingRequest is null && Schedule?.IsDue(live.Now) != true)
+        if (PendingRequest is null && !IsSafetyBackupDue && Schedule?.IsDue(live.Now) != true)
         {
             return null;
         }
@@ -60,7 +73,12 @@ public sealed class ScheduledBackups(BackupSettings? settings, BackupHistory? hi
     public BackupAction.Record CreateFailureRecord(string error) => CreateRecord(live.Now, PendingRequest, error, backup: null);
 
     private BackupKind GetKind(DateTimeOffset startedAt, string? request) =>
-        request is null && Schedule is { } schedule ? schedule.GetKind(startedAt) : BackupKind.Manual;
+        request switch
+        {
+            null when LacksSafetyBackup && startedAt >= SafetyDueAt => BackupKind.Safety,
+            null when Schedule is { } schedule => schedule.GetKind(startedAt),
+            _ => BackupKind.Manual,
+        };
 
     private BackupAction? DecideForPod(BackupPod pod)
     {
@@ -90,7 +108,7 @@ public sealed class ScheduledBackups(BackupSettings? settings, BackupHistory? hi
         }
 
         var kind = GetKind(attemptedAt, request);
-        var skipsScheduledBackup = request is not null && Schedule?.WouldSkipBackup(attemptedAt) == true;
+        var skipsScheduledBackup = kind is BackupKind.Manual or BackupKind.Safety && Schedule?.WouldSkipBackup(attemptedAt) == true;
         var pendingDigest = IsEdited ? history!.Settings : "";
         return new(
             new(attemptedAt, skipsScheduledBackup ? pendingDigest : SettingsDigest, history?.FirstAttempt ?? attemptedAt)

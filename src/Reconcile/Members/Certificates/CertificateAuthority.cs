@@ -13,6 +13,8 @@ public static class CertificateAuthority
     /// </summary>
     public static readonly TimeSpan Lifetime = TimeSpan.FromDays(3650);
 
+    public static readonly TimeSpan DefaultLeafLifetime = TimeSpan.FromDays(90);
+
     /// <summary>How far a certificate's start time is backdated, to tolerate clock skew between nodes.</summary>
     public static readonly TimeSpan ClockSkew = TimeSpan.FromMinutes(5);
 

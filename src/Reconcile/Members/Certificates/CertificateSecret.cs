@@ -15,6 +15,9 @@ public static class CertificateSecret
     public const string PrivateKey = "tls.key";
     public const string TrustKey = "ca.crt";
 
+    /// <summary>The annotation on the CA's Secret that records the value that <c>spec.tls.rotate</c> had when the CA was created.</summary>
+    public const string RotationAnnotation = "gitops-operator.dev/rotation";
+
     /// <summary>
     /// The name of the Secret entry that holds the previous CA's certificate. The entry is kept until that CA is retired.
     /// </summary>

@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using System.Text;
-using GitOpsOperator.Domains.Etcd.Live.Observing;
 using GitOpsOperator.Reconcile.Members.Certificates;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Live;
@@ -111,7 +110,7 @@ public sealed class EtcdAuthoritiesTests
         var authority = Read(null, Tls, [Company], [Company]);
 
         Assert.Equal((List(Company), null, true), (authority.Bundle, authority.Error, authority.IsAbsent));
-        Assert.Null(new EtcdAuthorities(new(EtcdTestStates.Orders), null, Tls, null, Now).ReadAuthority(new([], [], true, null)));
+        Assert.Null(new AuthorityReader(new EtcdNames(EtcdTestStates.Orders), null, Tls, null, Now).ReadAuthority(new([], [], true, null)));
     }
 
     /// <summary>The API server's timestamp shows whether the clock was ahead when the CA was created, or is behind now.</summary>
@@ -135,7 +134,7 @@ public sealed class EtcdAuthoritiesTests
         TrustHistory? history = null,
         ExternalSecrets? outside = null
     ) =>
-        new EtcdAuthorities(new(EtcdTestStates.Orders), own, tls, outside, Now).ReadAuthority(
+        new AuthorityReader(new EtcdNames(EtcdTestStates.Orders), own, tls, outside, Now).ReadAuthority(
             new(TrustBundle.Read(List(members)), [.. issuers.Select(GetKeyId)], AreCertificatesLoaded: true, history)
         )!;
 

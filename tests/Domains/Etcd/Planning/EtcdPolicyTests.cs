@@ -1,7 +1,7 @@
 using GitOpsOperator.Domains.Etcd.Planning.Ownership;
-using GitOpsOperator.Domains.Etcd.Steps.Certificates;
 using GitOpsOperator.Drift.Comparison;
 using GitOpsOperator.Reconcile.Decisions;
+using GitOpsOperator.Reconcile.Members.Certificates;
 using GitOpsOperator.Reconcile.Members.Settings;
 using GitOpsOperator.Specs.Findings;
 

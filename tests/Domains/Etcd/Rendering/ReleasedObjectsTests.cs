@@ -233,7 +233,7 @@ public sealed class ReleasedObjectsTests
             """
         );
 
-        Assert.Equal(applied.AddDays(expectedDays), EtcdObjects.FindDataWriteTime(metadata)?.ToUniversalTime());
+        Assert.Equal(applied.AddDays(expectedDays), DataWriteTime.Find(metadata)?.ToUniversalTime());
     }
 
     [Fact]

@@ -3,7 +3,7 @@ using GitOpsOperator.Drift.Owners;
 namespace GitOpsOperator.Domains.Etcd.Live.Desired;
 
 /// <summary>Derives the object names and addresses of an etcd cluster from the cluster name and the member index.</summary>
-public readonly record struct EtcdNames(ClusterKey Cluster)
+public readonly record struct EtcdNames(ClusterKey Cluster) : ICertificateNames
 {
     /// <summary>
     /// The value of the role label on voter pods and their pod templates. Only pods with this label receive client traffic. The label is
@@ -18,15 +18,6 @@ public readonly record struct EtcdNames(ClusterKey Cluster)
     public const string TrustAnnotation = "gitops-operator.dev/trusted-authorities";
 
     public const string TrustedKeysAnnotation = "gitops-operator.dev/trusted-keys";
-
-    /// <summary>The annotation on the CA's Secret that records the value that <c>spec.tls.rotate</c> had when the CA was created.</summary>
-    public const string RotationAnnotation = "gitops-operator.dev/rotation";
-
-    /// <summary>
-    /// The annotation that records when each previous CA was replaced. The operator sets the annotation on every Secret that contains a
-    /// trust bundle.
-    /// </summary>
-    public const string TrustHistoryAnnotation = "gitops-operator.dev/trust-history";
 
     private const string HttpPrefix = "http://";
     private const string HttpsPrefix = "https://";
@@ -112,6 +103,28 @@ public readonly record struct EtcdNames(ClusterKey Cluster)
 
     public string GetMemberSecretName(int memberIndex) =>
         string.Create(CultureInfo.InvariantCulture, $"{Cluster.Name}{EtcdSecretSuffixes.Member}{memberIndex}");
+
+    string ICertificateNames.Product => "etcd";
+
+    CertificateHolder ICertificateNames.HistoryHolder => new CertificateHolder.Operator();
+
+    public string GetSecretName(CertificateHolder holder) =>
+        holder switch
+        {
+            CertificateHolder.Member(var index) => GetMemberSecretName(index),
+            CertificateHolder.Clients => ClientCertificate,
+            CertificateHolder.User(var name, _) => GetUserSecretName(name),
+            CertificateHolder.Operator => OperatorCertificate,
+        };
+
+    public string DescribeHolder(CertificateHolder holder) =>
+        holder switch
+        {
+            CertificateHolder.Member(var index) => GetMemberName(index),
+            CertificateHolder.Clients => "clients",
+            CertificateHolder.User(var name, _) => $"user {name}",
+            CertificateHolder.Operator => "the operator",
+        };
 
     public int? ParseSecretIndex(string name) =>
         TryParseTrailingIndex(name, out var index) && GetMemberSecretName(index) == name ? index : null;

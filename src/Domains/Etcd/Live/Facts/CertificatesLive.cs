@@ -1,6 +1,6 @@
 using System.Text.Json.Serialization;
 
-namespace GitOpsOperator.Domains.Etcd.Live.Facts;
+namespace GitOpsOperator.Reconcile.Members.Certificates;
 
 /// <summary>The certificates in a cluster's Secrets. This type never contains private keys.</summary>
 public sealed record CertificatesLive
@@ -21,37 +21,38 @@ public sealed record CertificatesLive
     /// The members' server and peer certificates, by member index. The dictionary may include certificates for removed members and for
     /// members that have not been created yet.
     /// </summary>
-    public ImmutableSortedDictionary<int, CertificateLive> Members { get; init; } = ImmutableSortedDictionary<int, CertificateLive>.Empty;
+    public ImmutableSortedDictionary<int, IssuedCertificate> Members { get; init; } =
+        ImmutableSortedDictionary<int, IssuedCertificate>.Empty;
 
-    public CertificateLive? Clients { get; init; }
+    public IssuedCertificate? Clients { get; init; }
 
-    /// <summary>The client certificates of etcd users, by user name.</summary>
-    public ImmutableSortedDictionary<string, CertificateLive> Users { get; init; } =
-        ImmutableSortedDictionary<string, CertificateLive>.Empty;
+    /// <summary>The client certificates of database users, by user name.</summary>
+    public ImmutableSortedDictionary<string, IssuedCertificate> Users { get; init; } =
+        ImmutableSortedDictionary<string, IssuedCertificate>.Empty;
 
-    /// <summary>All client certificates, which belong to etcd users, applications and the operator.</summary>
+    /// <summary>All client certificates, which belong to database users, applications and the operator.</summary>
     [JsonIgnore]
-    public IEnumerable<CertificateLive> ClientCertificates => Users.Values.Append(Clients).Append(Operator).OfType<CertificateLive>();
+    public IEnumerable<IssuedCertificate> ClientCertificates => Users.Values.Append(Clients).Append(Operator).OfType<IssuedCertificate>();
 
-    public CertificateLive? Operator { get; init; }
+    public IssuedCertificate? Operator { get; init; }
 
     /// <summary>
     /// The externally provided certificate for members. Null if the operator issues the certificates, or if the provided certificate is
     /// unusable.
     /// </summary>
     [JsonPropertyName("GivenToMembers")]
-    public CertificateLive? ProvidedForMembers { get; init; }
+    public IssuedCertificate? ProvidedForMembers { get; init; }
 
     /// <summary>
     /// The externally provided client certificate for the operator. Null if the operator issues the certificates, or if the provided
     /// certificate is unusable. See also <see cref="ProvidedForMembers"/>.
     /// </summary>
     [JsonPropertyName("GivenToOperator")]
-    public CertificateLive? ProvidedForOperator { get; init; }
+    public IssuedCertificate? ProvidedForOperator { get; init; }
 
     /// <summary>
-    /// The previous CA that signs the members' certificates until its overlap period has ended. etcd's Go client loads its CA file only
-    /// once, so it would reject a certificate from the new CA. Null if the members use the current CA, or must switch to it now.
+    /// The previous CA that signs the members' certificates until its overlap period has ended. Many clients load their CA file only
+    /// once, so they would reject a certificate from the new CA. Null if the members use the current CA, or must switch to it now.
     /// </summary>
     [JsonIgnore]
     public string? OverlapSigner
@@ -82,10 +83,10 @@ public sealed record CertificatesLive
 public sealed record AuthorityLive(string KeyId, TrustSet TrustedKeys, string Bundle)
 {
     /// <summary>The last line of each certificate in <see cref="Bundle"/>.</summary>
-    internal const string EndOfCertificate = "-----END CERTIFICATE-----\n";
+    public const string EndOfCertificate = "-----END CERTIFICATE-----\n";
 
     /// <summary>The value of <see cref="Error"/> while the cluster migrates from TLS to plain text.</summary>
-    internal const string NoCaInManifestError = "the manifest no longer specifies a CA";
+    public const string NoCaInManifestError = "the manifest no longer specifies a CA";
 
     /// <summary>
     /// The previous CAs whose overlap period (<c>spec.tls.overlap</c>) has ended. Such a CA remains trusted only while a certificate that
@@ -102,7 +103,7 @@ public sealed record AuthorityLive(string KeyId, TrustSet TrustedKeys, string Bu
 
     /// <summary>
     /// The earliest time at which the overlap period of a previous CA ends, or null if no overlap period is in progress. At that time, the
-    /// operator restarts the members so that they stop trusting that CA.
+    /// members stop trusting that CA.
     /// </summary>
     public DateTimeOffset? OverlapEnds { get; init; }
 
@@ -172,7 +173,7 @@ public sealed record StoredAuthority(string KeyId, string Certificate, string? R
 /// <param name="Issuer">The <see cref="AuthorityLive.KeyId"/> of the signing CA.</param>
 /// <param name="Names">The sorted, comma-separated DNS names and IP addresses for which the certificate is valid.</param>
 /// <param name="TrustedKeys">The CAs in the trust bundle of the same Secret.</param>
-public sealed record CertificateLive(string Serial, string Issuer, string Names, TrustSet TrustedKeys)
+public sealed record IssuedCertificate(string Serial, string Issuer, string Names, TrustSet TrustedKeys)
 {
     public DateTimeOffset Expires { get; init; }
 
@@ -182,7 +183,7 @@ public sealed record CertificateLive(string Serial, string Issuer, string Names,
     /// <summary>Whether the certificate should be renewed, because two thirds of its lifetime have passed or it is unusable.</summary>
     public bool IsRenewalDue { get; init; }
 
-    /// <summary>True if the certificate contains no user name. Set only for the certificates of etcd users.</summary>
+    /// <summary>True if the certificate contains no user name. Set only for the certificates of database users.</summary>
     public bool IsAnonymous { get; init; }
 
     /// <summary>

@@ -9,20 +9,14 @@ namespace GitOpsOperator.Domains.Etcd.Live.Observing;
 internal sealed class EtcdCertificates(ObjectsByName<V1Secret> secrets, EtcdNames names, OwnerId owner, DateTimeOffset now)
 {
     /// <summary>
-    /// The maximum time that a kubelet needs to update a mounted Secret. This is the kubelet's sync period plus its cache lifetime
-    /// (https://kubernetes.io/docs/concepts/configuration/secret/#mounted-secrets-are-updated-automatically). The test scripts
-    /// shorten the delay, because the sandbox updates mounts immediately. A shorter delay would lock out clients on a real cluster.
-    /// </summary>
-    private static readonly TimeSpan SecretSyncDelay =
-        Environment.GetEnvironmentVariable("TEST_FAST_SECRET_SYNC") == "1" ? TimeSpan.FromSeconds(20) : TimeSpan.FromMinutes(2);
-
-    /// <summary>
     /// Caches the CAs of each trust bundle in the watch cache, because parsing a certificate takes longer than the rest of an observation.
     /// </summary>
     private static readonly ConditionalWeakTable<string, IReadOnlyList<(string KeyId, string Pem)>> ParsedBundles = [];
 
     /// <summary>Keeps one identity for each version of a Secret, so that the connections to all members share its certificates.</summary>
     private static readonly ConditionalWeakTable<V1Secret, EtcdIdentity?> Identities = [];
+
+    private readonly CertificateReader _reader = new(now);
 
     /// <param name="trustBundles">The distinct PEM trust bundles that members loaded at startup. Empty if no member uses TLS.</param>
     /// <param name="tls">The TLS settings of the accepted manifest, or null for plain text.</param>
@@ -41,7 +35,7 @@ internal sealed class EtcdCertificates(ObjectsByName<V1Secret> secrets, EtcdName
         (EtcdTls? Tls, ExternalSecrets? External)? successor = null
     )
     {
-        var authorities = new EtcdAuthorities(names, FindOwnedSecret(names.Authority), tls, externalSecrets, now);
+        var authorities = new AuthorityReader(names, FindOwnedSecret(names.Authority), tls, externalSecrets, now);
         var certificates = new CertificatesLive
         {
             Members = ReadMemberCertificates(authorities.Signer, getPresentedSerial),
@@ -62,7 +56,7 @@ internal sealed class EtcdCertificates(ObjectsByName<V1Secret> secrets, EtcdName
         };
     }
 
-    private CertificateLive? ReadOperatorCertificate(LoadedAuthority? signer)
+    private IssuedCertificate? ReadOperatorCertificate(LoadedAuthority? signer)
     {
         if (FindOwnedSecret(names.OperatorCertificate) is not { } secret)
         {
@@ -70,7 +64,7 @@ internal sealed class EtcdCertificates(ObjectsByName<V1Secret> secrets, EtcdName
         }
 
         // The operator reads its certificate for each connection, so a new certificate takes effect immediately.
-        return ReadCertificate(secret, signer) with
+        return _reader.Read(secret, signer) with
         {
             IsLoaded = true,
             Rotation = TrustHistory.Read(secret)?.Rotation,
@@ -79,7 +73,7 @@ internal sealed class EtcdCertificates(ObjectsByName<V1Secret> secrets, EtcdName
 
     private TrustInUse ReadTrustInUse(IReadOnlyCollection<string> trustBundles, CertificatesLive certificates)
     {
-        CertificateLive[] allCertificates = [.. certificates.Members.Values, .. certificates.ClientCertificates];
+        IssuedCertificate[] allCertificates = [.. certificates.Members.Values, .. certificates.ClientCertificates];
         return new(
             ListKnownCas(trustBundles),
             Issuers: [.. allCertificates.Select(certificate => certificate.Issuer)],
@@ -95,15 +89,18 @@ internal sealed class EtcdCertificates(ObjectsByName<V1Secret> secrets, EtcdName
             return null;
         }
 
-        return new EtcdAuthorities(names, FindOwnedSecret(names.Authority), successorTls, successorSecrets, now).ReadAuthority(trust);
+        return new AuthorityReader(names, FindOwnedSecret(names.Authority), successorTls, successorSecrets, now).ReadAuthority(trust);
     }
 
-    private CertificateLive? ReadProvidedCertificate(V1Secret? secret) => secret is null ? null : ReadCertificate(secret);
+    private IssuedCertificate? ReadProvidedCertificate(V1Secret? secret) => secret is null ? null : _reader.Read(secret);
 
     private IEnumerable<string> SecretNames =>
         secrets.ListByPrefix(names.Cluster.Namespace, $"{names.Cluster.Name}-").Select(secret => secret.Key.Name);
 
-    private ImmutableSortedDictionary<int, CertificateLive> ReadMemberCertificates(LoadedAuthority? signer, Func<int, string?> getSerial) =>
+    private ImmutableSortedDictionary<int, IssuedCertificate> ReadMemberCertificates(
+        LoadedAuthority? signer,
+        Func<int, string?> getSerial
+    ) =>
         SecretNames
             .Select(names.ParseSecretIndex)
             .OfType<int>()
@@ -111,7 +108,7 @@ internal sealed class EtcdCertificates(ObjectsByName<V1Secret> secrets, EtcdName
             .Where(member => member.Certificate is not null)
             .ToImmutableSortedDictionary(member => member.Index, member => member.Certificate!);
 
-    private ImmutableSortedDictionary<string, CertificateLive> ReadUserCertificates(LoadedAuthority? signer) =>
+    private ImmutableSortedDictionary<string, IssuedCertificate> ReadUserCertificates(LoadedAuthority? signer) =>
         SecretNames
             .Select(names.ParseSecretUser)
             .OfType<string>()
@@ -158,64 +155,8 @@ internal sealed class EtcdCertificates(ObjectsByName<V1Secret> secrets, EtcdName
     private IEnumerable<string> ListBundlesInSecrets() => TrustSecrets.Select(ReadTrustBundle).OfType<string>();
 
     /// <param name="signer">The CA that would sign the next certificate, or null if the operator cannot sign certificates.</param>
-    private CertificateLive? ReadCertificate(string name, LoadedAuthority? signer, string? presentedSerial = null) =>
-        FindOwnedSecret(name) is { } secret ? ReadCertificate(secret, signer, presentedSerial) : null;
-
-    private CertificateLive ReadCertificate(V1Secret secret, LoadedAuthority? signer = null, string? presentedSerial = null)
-    {
-        if (StoredCertificate.Read(secret) is not { } certificate)
-        {
-            return new(Serial: "", Issuer: "", Names: "", TrustSet.Empty) { IsRenewalDue = true };
-        }
-
-        var isLoaded = presentedSerial is null ? HasSyncDelayElapsed(secret) : presentedSerial == certificate.Serial;
-        return new(certificate.Serial, certificate.Issuer, certificate.Names, certificate.Trusted)
-        {
-            Expires = certificate.NotAfter,
-            Renews = CertificateAuthority.ComputeRenewalTime(certificate.NotBefore, certificate.NotAfter),
-            IsRenewalDue = IsRenewalDue(certificate, signer),
-            IsAnonymous = certificate is { HasCommonName: false, Names.Length: 0 },
-            IsLoaded = isLoaded,
-        };
-    }
-
-    private bool HasSyncDelayElapsed(V1Secret secret) => now >= GetWriteTime(secret) + SecretSyncDelay;
-
-    /// <summary>
-    /// Returns true if the certificate should be renewed. An expired certificate is always renewed. Otherwise, a renewal is skipped if the
-    /// CA's own validity period would prevent a new certificate from starting earlier or expiring later.
-    /// </summary>
-    private bool IsRenewalDue(StoredCertificate certificate, LoadedAuthority? signer)
-    {
-        if (now >= certificate.NotAfter)
-        {
-            return true;
-        }
-
-        if (now < certificate.NotBefore)
-        {
-            // The certificate is not valid yet, because the operator's clock was ahead when the certificate was issued.
-            return signer is null || signer.NotBefore < certificate.NotBefore;
-        }
-
-        var canExpireLater = signer is null || certificate.NotAfter < signer.NotAfter;
-        return now >= CertificateAuthority.ComputeRenewalTime(certificate.NotBefore, certificate.NotAfter) && canExpireLater;
-    }
-
-    /// <summary>
-    /// Returns the time at which the operator last wrote a Secret, according to the operator's clock. Secrets from the operator's first
-    /// release do not record this time. For those Secrets, the API server's timestamp is used.
-    /// </summary>
-    private DateTimeOffset GetWriteTime(V1Secret secret)
-    {
-        if (TrustHistory.Read(secret) is { WrittenAt: var operatorTime } && operatorTime <= now)
-        {
-            return operatorTime;
-        }
-
-        var apiServerTime = EtcdObjects.FindDataWriteTime(secret.Metadata) ?? secret.Metadata.CreationTimestamp;
-        return apiServerTime ?? DateTimeOffset.MinValue;
-    }
+    private IssuedCertificate? ReadCertificate(string name, LoadedAuthority? signer, string? presentedSerial = null) =>
+        FindOwnedSecret(name) is { } secret ? _reader.Read(secret, signer, presentedSerial) : null;
 
     /// <summary>
     /// Returns the named Secret, or null if the Secret does not belong to this etcd cluster. For example, a Prometheus cluster could own a

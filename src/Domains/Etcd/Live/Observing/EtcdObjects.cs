@@ -3,6 +3,7 @@ using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Drift.Owners;
 using GitOpsOperator.Reconcile.Backups.Scheduling;
 using GitOpsOperator.Reconcile.Members;
+using GitOpsOperator.Reconcile.Objects.Writing;
 using GitOpsOperator.Specs.Kubernetes;
 using k8s;
 
@@ -235,30 +236,8 @@ internal sealed class EtcdObjects(KubernetesView view, ClusterKey cluster, Owner
     private DateTime? FindSealTime(int memberIndex) =>
         FindOwned(_configMaps, _names.GetBootName(memberIndex)) is { } boot
         && EtcdBoot.ParseConfigMap(_names, memberIndex, boot.Data).IsSealed
-            ? FindDataWriteTime(boot.Metadata)
+            ? DataWriteTime.Find(boot.Metadata)
             : null;
-
-    /// <summary>
-    /// Returns the time at which the operator last wrote the data of a ConfigMap or Secret, according to the managed fields. A patch counts
-    /// if it reverted the data, but not if it only added annotations.
-    /// </summary>
-    internal static DateTime? FindDataWriteTime(V1ObjectMeta metadata)
-    {
-        var operatorWrites = metadata.ManagedFields?.Where(write => write.Manager == ObjectLabels.FieldManager);
-        return operatorWrites?.Where(IsDataWrite).Max(write => write.Time);
-    }
-
-    private static bool IsDataWrite(V1ManagedFieldsEntry write)
-    {
-        const string DataFieldKey = "\"f:data\"";
-        var isPatch = write.Operation == "Update";
-        if (isPatch)
-        {
-            return $"{write.FieldsV1}".Contains(DataFieldKey, StringComparison.Ordinal);
-        }
-
-        return true;
-    }
 
     internal static bool HasVoterRole(V1ObjectMeta? metadata) =>
         metadata?.Labels is { } labels && labels.TryGetValue(ObjectLabels.Role, out var role) && role == EtcdNames.VoterRole;

@@ -1,10 +1,10 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 
-namespace GitOpsOperator.Domains.Etcd.Live.Observing;
+namespace GitOpsOperator.Reconcile.Members.Certificates;
 
 /// <summary>Validates an externally issued certificate against the private key and trust bundle in its Secret.</summary>
-internal static class ExternalCertificateValidator
+public static class ExternalCertificateValidator
 {
     private const string ServerAuthOid = "1.3.6.1.5.5.7.3.1";
     private const string ClientAuthOid = "1.3.6.1.5.5.7.3.2";
@@ -117,7 +117,7 @@ internal static class ExternalCertificateValidator
 
         if (usages.All(usage => usage.Value != ClientAuthOid))
         {
-            return "does not have the clientAuth extended key usage, which is required to connect to etcd";
+            return "does not have the clientAuth extended key usage, which is required to connect to a member";
         }
 
         return isServer && usages.All(usage => usage.Value != ServerAuthOid) ? "does not have the serverAuth extended key usage" : null;

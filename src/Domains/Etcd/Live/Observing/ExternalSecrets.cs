@@ -1,6 +1,6 @@
 using GitOpsOperator.Reconcile.Objects.References;
 
-namespace GitOpsOperator.Domains.Etcd.Live.Observing;
+namespace GitOpsOperator.Reconcile.Members.Certificates;
 
 /// <summary>
 /// The externally managed Secrets that a manifest references. Each property contains either the Secret or the reason why the Secret could
@@ -9,7 +9,7 @@ namespace GitOpsOperator.Domains.Etcd.Live.Observing;
 /// <param name="Issuer">
 /// A CA with its private key. Null if the manifest references <paramref name="Member"/> and <paramref name="Client"/> instead.
 /// </param>
-internal sealed record ExternalSecrets(
+public sealed record ExternalSecrets(
     (V1Secret? Secret, string? Error)? Issuer,
     (V1Secret? Secret, string? Error)? Member = null,
     (V1Secret? Secret, string? Error)? Client = null
@@ -19,7 +19,7 @@ internal sealed record ExternalSecrets(
     public static async Task<ExternalSecrets?> ReadAsync(
         SecretReader secrets,
         string @namespace,
-        EtcdTls? tls,
+        ICertificateSettings? tls,
         ExternalSecrets? previous,
         CancellationToken cancellationToken
     )

@@ -2,15 +2,17 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using GitOpsOperator.Specs.Values;
 
-namespace GitOpsOperator.Domains.Etcd.Live.Record;
+namespace GitOpsOperator.Reconcile.Members.Certificates;
 
 /// <summary>
-/// The history of a cluster's CAs, stored in an annotation on each Secret that contains a trust bundle. The Secret with the operator's
-/// client certificate is always written first. The other Secrets hold copies in case that Secret is lost.
+/// The history of a cluster's CAs, stored in an annotation on each Secret that contains a trust bundle. The Secret of
+/// <see cref="ICertificateNames.HistoryHolder"/> is always written first. The other Secrets hold copies in case that Secret is lost.
 /// </summary>
-internal sealed record TrustHistory
+public sealed record TrustHistory
 {
-    internal static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web)
+    public const string Annotation = "gitops-operator.dev/trust-history";
+
+    public static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web)
     {
         DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingDefault,
     };
@@ -42,8 +44,7 @@ internal sealed record TrustHistory
             Retired = authority.RetiredKeys.IsEmpty ? null : [.. authority.RetiredKeys.Keys],
         };
 
-    public static TrustHistory? Read(V1Secret secret) =>
-        StoredJson.TryDeserialize<TrustHistory>(secret.GetAnnotation(EtcdNames.TrustHistoryAnnotation), Json);
+    public static TrustHistory? Read(V1Secret secret) => StoredJson.TryDeserialize<TrustHistory>(secret.GetAnnotation(Annotation), Json);
 
     public override string ToString() => JsonSerializer.Serialize(this, Json);
 }

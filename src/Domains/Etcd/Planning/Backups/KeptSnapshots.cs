@@ -90,7 +90,12 @@ internal static class KeptSnapshots
         if (pod.State == ToolPodState.Failed)
         {
             var note = Note + ReadCatalog(context).SuggestFreeingSpace(pod.Error ?? "");
-            return pod.CreateBlocker(EtcdBlockers.SnapshotFailed, $"take or verify {description}", alternativeFix + newClaimHint, note);
+            return pod.CreateBlocker(
+                ReconcileBlockers.SnapshotFailed,
+                $"take or verify {description}",
+                alternativeFix + newClaimHint,
+                note
+            );
         }
 
         return pod.CreateBlocker(

@@ -2,7 +2,6 @@ using GitOpsOperator.Domains.Etcd.Planning.Backups;
 using GitOpsOperator.Domains.Etcd.Planning.Rollout;
 using GitOpsOperator.Domains.Etcd.Spec.Backups;
 using GitOpsOperator.Reconcile.Plans;
-using GitOpsOperator.Reconcile.Status.Text;
 
 namespace GitOpsOperator.Domains.Etcd.Planning.Forecasting;
 
@@ -67,18 +66,10 @@ internal static class EtcdAssumptions
         && MemberHealth.IsUnresponsive(member)
         && !MemberHealth.IsUnresponsiveForLong(member);
 
-    private static IEnumerable<string> ListOverlapAssumptions(EtcdDesired desired, EtcdLive start, Forecast<EtcdLive, EtcdStep> forecast)
-    {
-        var startsOverlap =
-            IsAuthorityReplaced(desired, start, forecast.Actions)
-            && start.Certificates?.OverlapSigner is null
-            && forecast.End.Certificates?.OverlapSigner is not null;
-        if (startsOverlap && desired.Spec.Tls!.EffectiveOverlap is { Ticks: > 0 } overlap)
-        {
-            yield return $"clients switch to the new CA within {AgeText.Format(overlap)}. After that, the members present certificates "
-                + "from the new CA, and restart again to stop trusting the previous CA";
-        }
-    }
+    private static IEnumerable<string> ListOverlapAssumptions(EtcdDesired desired, EtcdLive start, Forecast<EtcdLive, EtcdStep> forecast) =>
+        IsAuthorityReplaced(desired, start, forecast.Actions)
+            ? RotationReport.ListAssumptions(start.Certificates, forecast.End.Certificates, desired.Spec.Tls, restartsMembers: true)
+            : [];
 
     private static bool IsAuthorityReplaced(EtcdDesired desired, EtcdLive start, ImmutableArray<EtcdStep> actions)
     {
@@ -88,7 +79,11 @@ internal static class EtcdAssumptions
             && previousTls.ExternalSecret != tls.ExternalSecret
             && start.Certificates?.Authority is not null;
         return changesExternalSecret
-            || actions.Any(action => action is EtcdStep.RotateAuthority or EtcdStep.CreateAuthority { ReplacesExistingCa: true });
+            || actions.Any(action =>
+                action
+                    is EtcdStep.RotateAuthority
+                        or EtcdStep.CreateAuthority { Change: CertificateChange.Create { ReplacesExistingCa: true } }
+            );
     }
 
     private static IEnumerable<string> ListVersionAssumptions(EtcdLive start, ImmutableArray<EtcdStep> actions)

@@ -1,5 +1,5 @@
-using GitOpsOperator.Domains.Etcd.Planning.Lifecycle;
 using GitOpsOperator.Domains.Etcd.Planning.Rollout;
+using GitOpsOperator.Reconcile.Members.Hibernation;
 using GitOpsOperator.Reconcile.Plans;
 
 namespace GitOpsOperator.Domains.Etcd.Planning.Forecasting;
@@ -28,7 +28,7 @@ internal static class UnappliedManifest
 
         if (isHibernating)
         {
-            return forecast with { Verdict = PlanVerdict.Suspended, Stop = HibernationRules.DeferredChangeBlocker };
+            return forecast with { Verdict = PlanVerdict.Suspended, Stop = HibernationReport.DeferredChange };
         }
 
         return forecast with

@@ -3,78 +3,21 @@ using GitOpsOperator.Domains.Etcd.Planning.Membership;
 using GitOpsOperator.Domains.Etcd.Planning.Ownership;
 using GitOpsOperator.Domains.Etcd.Planning.Rollout;
 using GitOpsOperator.Reconcile.Decisions;
+using GitOpsOperator.Reconcile.Members.Hibernation;
 using GitOpsOperator.Reconcile.Plans.Text;
 using static GitOpsOperator.Domains.Etcd.Planning.CommonDecisions;
 using static GitOpsOperator.Reconcile.Decisions.Decision<GitOpsOperator.Domains.Etcd.Steps.EtcdStep>;
 
 namespace GitOpsOperator.Domains.Etcd.Planning.Lifecycle;
 
-/// <summary>
-/// Hibernates a cluster that is temporarily unused. The members are stopped, and their volumes, addresses and Secrets are kept. On wake-up,
-/// all members start together with their existing data, so no bootstrap is needed.
-/// </summary>
-internal static class HibernationRules
+/// <summary>Hibernates an etcd cluster. On wake-up, all members start together with their data, so no bootstrap is needed.</summary>
+internal sealed class HibernationRules(EtcdPlanningContext context) : HibernationPlanner<EtcdStep>
 {
-    public static Blocker DeferredChangeBlocker =>
-        new(EtcdBlockers.Hibernating, "changes are not applied while the cluster hibernates", "Set spec.hibernate to false");
+    protected override bool IsRequested => context.Desired.Spec.Hibernate;
 
-    public static Decision<EtcdStep>? DecideHibernation(EtcdPlanningContext context)
-    {
-        if (!context.Record.Hibernates)
-        {
-            return context.Desired.Spec.Hibernate && CanHibernate(context) ? DecideHibernationStart(context) : null;
-        }
+    protected override bool Hibernates => context.Record.Hibernates;
 
-        if (!context.Desired.Spec.Hibernate)
-        {
-            return DecideWakeUp(context);
-        }
-
-        const string Reason = "hibernation is interrupted, because stopping a member whose PVC is not intact would destroy its data";
-        return context.Live.Members.Any(VolumeHealth.WouldLoseDataWithPod)
-            ? DecideRecordWrite(context, context.Record with { Hibernates = false }, Reason)
-            : DecideMemberShutdown(context);
-    }
-
-    private static Decision<EtcdStep> DecideMemberShutdown(EtcdPlanningContext context)
-    {
-        var members = context.Live.Members.OrderByDescending(member => member.Index);
-        var deletion = ToolPod.ForSnapshot(context).DecideDeletion()
-            ?? ObjectRules.DecideObjectDeletion(context, members, shouldDeleteClaims: false);
-        if (deletion is not null)
-        {
-            return deletion;
-        }
-
-        if (VersionChangeRules.DecideManifestRefusal(context) is { } refusal)
-        {
-            return refusal;
-        }
-
-        return CountIntactVolumes(context) < context.Size ? CreateMissingVolumesBlocker(context) : new Converged();
-    }
-
-    public static int CountIntactVolumes(EtcdPlanningContext context) =>
-        context.Live.Members.Count(member => VolumeHealth.FindProblem(member.Claim) is null);
-
-    private static Blocked CreateMissingVolumesBlocker(EtcdPlanningContext context) =>
-        new(
-            EtcdBlockers.VolumesMissing,
-            $"only {CountIntactVolumes(context)} of the {context.Size} PVCs of the hibernating cluster are intact",
-            "Restore the PVCs with their labels, or set spec.hibernate to false. If a majority of the PVCs is intact, the operator then "
-                + "replaces the other members. Otherwise, the status lists the recovery options"
-        );
-
-    public static Progress? DecideHibernationWait(EtcdPlanningContext context) =>
-        context.Desired.Spec.Hibernate && !context.Record.Hibernates
-            ? new(WaitKind.Stability, "the members to elect a leader and report their versions before hibernation")
-            : null;
-
-    /// <summary>
-    /// Returns whether hibernation can start. The operator must have accepted the manifest that requests hibernation. The cluster must also
-    /// be healthy and have no change in progress, because hibernation would hide any problem until wake-up.
-    /// </summary>
-    private static bool CanHibernate(EtcdPlanningContext context) =>
+    protected override bool CanStart =>
         context.Accepted.Spec.Hibernate
         && context.Record is { ClusterId: not null, Intent: null, Import: null, DowngradedFrom: null }
         && context.Live.Membership is not null
@@ -85,50 +28,36 @@ internal static class HibernationRules
         && !RescueRules.IsInProgress(context)
         && !context.Voters.Any(context.IsOutdated);
 
-    /// <summary>Ends hibernation, unless a field of the manifest is rejected. A rejected manifest is ignored completely.</summary>
-    private static Decision<EtcdStep> DecideWakeUp(EtcdPlanningContext context)
+    protected override string StartCondition => "the members to elect a leader and report their versions";
+
+    protected override bool HasSnapshot =>
+        context.Record is { SnapshotDue: false, Snapshot: { } snapshot }
+        && snapshot.Purpose == SnapshotPurpose
+        && snapshot.IsStoredOn(context.Live.SnapshotClaim);
+
+    protected override HibernatingVolumes Volumes => new(CountIntactVolumes(context), context.Size);
+
+    protected override string MissingVolumesOutcome =>
+        "If a majority of the PVCs is intact, the operator then replaces the other members. "
+        + "Otherwise, the status lists the recovery options";
+
+    private string SnapshotPurpose => $"{PlanText.ShortenCommit(context.Desired.Source.Commit)}-before-hibernation";
+
+    public static Decision<EtcdStep>? DecideHibernation(EtcdPlanningContext context)
     {
-        if (VersionChangeRules.DecideManifestRefusal(context) is { } refusal)
-        {
-            return refusal;
-        }
-
-        // Clear any downgrade that an older operator release left in the cluster record. All members ran the accepted etcd release when
-        // they were stopped.
-        var record = context.Record with
-        {
-            Hibernates = false,
-            IsPartlyApplied = context.Desired.Mode == DriftMode.Report,
-            DowngradedFrom = null,
-
-            // Clear spec.hibernate too, or a restarted operator would hibernate the cluster again while the manifest in Git is unusable.
-            Accepted = context.Record.Accepted?.WithPartialSpec(context.Accepted.Spec with { Hibernate = false }),
-        };
-        return DecideRecordWrite(context, record, "hibernation has ended, and the members will restart from their existing volumes");
+        var rules = new HibernationRules(context);
+        return rules.DecideStart() ?? rules.DecideWhileHibernating();
     }
 
-    /// <summary>
-    /// Takes a snapshot and then starts hibernation. The snapshot is needed because the loss of a volume is not detected while the members
-    /// are stopped.
-    /// </summary>
-    private static Decision<EtcdStep>? DecideHibernationStart(EtcdPlanningContext context)
-    {
-        var purpose = $"{PlanText.ShortenCommit(context.Desired.Source.Commit)}-before-hibernation";
-        var hasSnapshot =
-            context.Record is { SnapshotDue: false, Snapshot: { } snapshot }
-            && snapshot.Purpose == purpose
-            && snapshot.IsStoredOn(context.Live.SnapshotClaim);
-        if (hasSnapshot)
-        {
-            const string Reason = "the members will be stopped for hibernation, and their volumes will be kept";
-            var record = context.Record with { Hibernates = true };
-            return AddedSettingRules.DecideStopBlocker(context, context.Live.Members)
-                ?? SnapshotRules.DecideStaleSnapshotRetake(context)
-                ?? DecideRecordWrite(context, record, Reason, RecordPurpose.Hibernation);
-        }
+    public static Decision<EtcdStep>? DecideHibernationWait(EtcdPlanningContext context) => new HibernationRules(context).DecideWait();
 
+    public static int CountIntactVolumes(EtcdPlanningContext context) =>
+        context.Live.Members.Count(member => VolumeHealth.FindProblem(member.Claim) is null);
+
+    protected override Decision<EtcdStep>? DecideSnapshot()
+    {
         var member = context.Voters.OrderBy(voter => voter.Index == context.Leader?.Index).First();
-        if (KeptSnapshots.CreateSnapshotStep(context, $"{purpose}.db", member) is not { } step)
+        if (KeptSnapshots.CreateSnapshotStep(context, $"{SnapshotPurpose}.db", member) is not { } step)
         {
             return null;
         }
@@ -140,5 +69,44 @@ internal static class HibernationRules
             alternativeFix: "or revert spec.hibernate",
             SnapshotRules.ClearSnapshotDue
         );
+    }
+
+    protected override Decision<EtcdStep> DecideStartRecording() =>
+        AddedSettingRules.DecideStopBlocker(context, context.Live.Members)
+        ?? SnapshotRules.DecideStaleSnapshotRetake(context)
+        ?? DecideRecordWrite(context, context.Record with { Hibernates = true }, HibernationReport.StartReason, RecordPurpose.Hibernation);
+
+    protected override string? FindDataRisk() =>
+        context.Live.Members.Any(VolumeHealth.WouldLoseDataWithPod)
+            ? "stopping a member whose PVC is not intact would destroy its data"
+            : null;
+
+    protected override Decision<EtcdStep> DecideInterruption(string reason) =>
+        DecideRecordWrite(context, context.Record with { Hibernates = false }, reason);
+
+    protected override Decision<EtcdStep>? DecideMemberShutdown() =>
+        ToolPod.ForSnapshot(context).DecideDeletion()
+        ?? ObjectRules.DecideObjectDeletion(
+            context,
+            context.Live.Members.OrderByDescending(member => member.Index),
+            shouldDeleteClaims: false
+        );
+
+    protected override Decision<EtcdStep>? DecideManifestRefusal() => VersionChangeRules.DecideManifestRefusal(context);
+
+    protected override Decision<EtcdStep> DecideWakeUp(string reason)
+    {
+        // Clear any downgrade that an older operator release left in the cluster record. All members ran the accepted etcd release when
+        // they were stopped.
+        var record = context.Record with
+        {
+            Hibernates = false,
+            IsPartlyApplied = context.Desired.Mode == DriftMode.Report,
+            DowngradedFrom = null,
+
+            // Clear spec.hibernate too, or a restarted operator would hibernate the cluster again while the manifest in Git is unusable.
+            Accepted = context.Record.Accepted?.WithPartialSpec(context.Accepted.Spec with { Hibernate = false }),
+        };
+        return DecideRecordWrite(context, record, reason);
     }
 }

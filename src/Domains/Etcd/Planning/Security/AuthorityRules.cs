@@ -3,66 +3,11 @@ using static GitOpsOperator.Reconcile.Decisions.Decision<GitOpsOperator.Domains.
 
 namespace GitOpsOperator.Domains.Etcd.Planning.Security;
 
-/// <summary>Rotates and retires the CA that signs a cluster's certificates, and reports a CA that cannot sign.</summary>
+/// <summary>Retires a previous CA, and reports a CA that cannot sign.</summary>
 internal static class AuthorityRules
 {
-    /// <summary>
-    /// Replaces the operator-managed CA if the manifest requests a rotation or the CA is due for renewal. A rotation starts only after the
-    /// previous rotation is complete: all members must trust the current CA, and the current CA must have signed all certificates.
-    /// </summary>
-    public static Act? DecideRotation(EtcdPlanningContext context, CertificateNeeds needs, AuthorityLive authority)
-    {
-        if (context.Accepted.Spec.Tls is not { ExternalSecret: null } tls)
-        {
-            return null;
-        }
-
-        var isRequested = tls.Rotate is { } rotation && rotation != authority.Rotation;
-        var isDue = authority is { Error: null, IsRenewalDue: true };
-        if (!isRequested && !isDue)
-        {
-            return null;
-        }
-
-        if (authority.Error is not null || !needs.IsAuthorityInUse)
-        {
-            return new(new EtcdStep.CreateAuthority { ReplacesExistingCa = true });
-        }
-
-        var isPreviousRotationComplete =
-            context.Live.Certificates!.OverlapSigner is null && needs.AreAllCurrent && needs.FindNextStep() is null;
-        return isPreviousRotationComplete ? new(new EtcdStep.RotateAuthority(authority.KeyId)) : null;
-    }
-
-    /// <summary>
-    /// Stops trusting a previous CA. This happens once all certificates from that CA have been replaced and the overlap period for the old
-    /// and new CAs has ended. Removing the CA earlier would disconnect any member that still presents a certificate from that CA.
-    /// </summary>
-    public static Decision<EtcdStep>? DecidePreviousAuthorityRetirement(EtcdPlanningContext context)
-    {
-        var needs = context.Accepted.Spec.Tls is null ? null : CertificateNeeds.FromContext(context);
-        if (needs is null || needs.Authority.Error is not null)
-        {
-            return null;
-        }
-
-        var authority = needs.Authority;
-
-        var certificates = context.Live.Certificates!;
-        var areAllCurrent = needs.AreAllCurrent;
-        if (areAllCurrent && authority.KeysPastOverlap.IsEmpty)
-        {
-            return null;
-        }
-
-        if (certificates.ClientCertificates.Any(certificate => !certificate.IsLoaded))
-        {
-            return new Progress(WaitKind.Propagation, "applications to receive their new certificates");
-        }
-
-        var areAllLoaded = certificates.Members.Values.All(certificate => certificate.IsLoaded);
-        return areAllCurrent && areAllLoaded ? new Act(new EtcdStep.RetireAuthority(authority.KeysPastOverlap)) : null;
-    }
+    public static Decision<EtcdStep>? DecidePreviousAuthorityRetirement(EtcdPlanningContext context) =>
+        EtcdCertificateNeeds.FromContext(context)?.DecideRetirement(EtcdStep.FromCertificateChange);
 
     /// <summary>
     /// Reports that a required certificate cannot be issued. This rule runs after the rules that change members, so that member changes are
@@ -75,7 +20,7 @@ internal static class AuthorityRules
             return null;
         }
 
-        if (CertificateNeeds.FromContext(context) is not { } needs)
+        if (EtcdCertificateNeeds.FromContext(context) is not { } needs)
         {
             return null;
         }

@@ -1,4 +1,3 @@
-using GitOpsOperator.Domains.Etcd.Steps.Certificates;
 using GitOpsOperator.Reconcile.Decisions;
 using static GitOpsOperator.Domains.Etcd.Planning.CommonDecisions;
 using static GitOpsOperator.Reconcile.Decisions.Decision<GitOpsOperator.Domains.Etcd.Steps.EtcdStep>;
@@ -26,14 +25,14 @@ internal static class CertificateRules
             return new Blocked(CreateUnmanagedSecretsBlocker());
         }
 
-        if (CertificateNeeds.FromContext(context) is not { Authority.IsAbsent: false } needs)
+        if (EtcdCertificateNeeds.FromContext(context) is not { Authority.IsAbsent: false } needs)
         {
             return context.Accepted.Spec.Tls?.ExternalSecret is { } externalSecret
                 ? new Progress(WaitKind.Propagation, $"Secret {externalSecret} to be loaded")
-                : new Act(new EtcdStep.CreateAuthority());
+                : CreateAct(new CertificateChange.Create());
         }
 
-        return AuthorityRules.DecideRotation(context, needs, needs.Authority) ?? DecideNextCertificate(context, needs, certificates);
+        return CreateAct(needs.PlanRotation()) ?? DecideNextCertificate(context, needs, certificates);
     }
 
     private static Decision<EtcdStep>? DecideNextCertificate(
@@ -49,7 +48,7 @@ internal static class CertificateRules
 
         if (DecideNameCoverageBlocker(context, step) is not { } blocker)
         {
-            return new Act(step);
+            return CreateAct(step);
         }
 
         // If the member already has a certificate, keep using it. Repairs then do not have to wait until a user corrects the Secret.
@@ -68,14 +67,14 @@ internal static class CertificateRules
             return null;
         }
 
-        var needs = CertificateNeeds.FromContext(context);
+        var needs = EtcdCertificateNeeds.FromContext(context);
         if (needs is null || needs.Authority.IsAbsent)
         {
             return null;
         }
 
         var renewal = needs.ListRenewals().FirstOrDefault(step => DecideNameCoverageBlocker(context, step) is null);
-        return renewal is null ? null : new Act(renewal);
+        return CreateAct(renewal);
     }
 
     /// <summary>
@@ -104,7 +103,7 @@ internal static class CertificateRules
     /// </summary>
     public static Decision<EtcdStep>? DecideCertificateWaitOrBlocker(EtcdPlanningContext context)
     {
-        if (CertificateNeeds.FromContext(context) is not { Authority: { IsAbsent: false } authority } needs)
+        if (EtcdCertificateNeeds.FromContext(context) is not { Authority: { IsAbsent: false } authority } needs)
         {
             return null;
         }
@@ -150,23 +149,18 @@ internal static class CertificateRules
             : null;
     }
 
-    /// <summary>Deletes the certificate of a removed member or user, so that the unused private key cannot leak.</summary>
-    public static Act? DecideOrphanedCertificateDeletion(EtcdPlanningContext context)
-    {
-        if (context.Live.Certificates is not { } certificates)
-        {
-            return null;
-        }
+    public static Act? DecideOrphanedCertificateDeletion(EtcdPlanningContext context) =>
+        context.Live.Certificates is { } certificates
+            ? CreateAct(
+                CertificateNeeds.PlanOrphanDeletion(
+                    certificates,
+                    EtcdCertificateNeeds.ListMemberIndexes(context),
+                    EtcdCertificateNeeds.ListUserNames(context)
+                )
+            )
+            : null;
 
-        CertificateHolder[] orphans =
-        [
-            .. certificates
-                .Members.Keys.Except(CertificateNeeds.ListMemberIndexes(context))
-                .Select(index => new CertificateHolder.Member(index)),
-            .. certificates.Users.Keys.Except(CertificateNeeds.ListUserNames(context)).Select(user => new CertificateHolder.User(user)),
-        ];
-        return orphans is [var orphan, ..] ? new(new EtcdStep.DeleteCertificate(orphan)) : null;
-    }
+    private static Act? CreateAct(CertificateChange? change) => change is null ? null : new(EtcdStep.FromCertificateChange(change));
 
     /// <summary>
     /// Waits until the members present their new certificates. etcd reads its certificate on every connection, but the kubelet takes up to
@@ -204,7 +198,7 @@ internal static class CertificateRules
     /// Returns a blocker if a user-supplied certificate does not cover all DNS names of a member. A member verifies a connecting peer by
     /// resolving the names in the peer's certificate. Clients verify the name that they connect to.
     /// </summary>
-    public static Blocked? DecideNameCoverageBlocker(EtcdPlanningContext context, EtcdStep.IssueCertificate step)
+    public static Blocked? DecideNameCoverageBlocker(EtcdPlanningContext context, CertificateChange.Issue step)
     {
         if (step.Holder is not CertificateHolder.Member { Index: var index })
         {

@@ -4,11 +4,11 @@ using GitOpsOperator.Specs.Reading;
 namespace GitOpsOperator.Domains.Etcd.Spec.Security;
 
 /// <summary>The settings in <c>spec.tls</c>. An empty mapping requires mutual TLS for both peer and client connections.</summary>
-public sealed record EtcdTls
+public sealed record EtcdTls : ICertificateSettings
 {
     public const string DefaultClusterDomain = "cluster.local";
 
-    public static readonly TimeSpan DefaultDuration = TimeSpan.FromDays(90);
+    public static readonly TimeSpan DefaultDuration = CertificateAuthority.DefaultLeafLifetime;
 
     /// <summary>The TLS mode for connections between members.</summary>
     [AlwaysStored]
@@ -83,10 +83,3 @@ public sealed record EtcdTls
         return joinedNames.Length > 0 ? joinedNames : null;
     }
 }
-
-/// <param name="MemberSecret">The Secret with the certificate that all members share for serving and for peer connections.</param>
-/// <param name="ClientSecret">The Secret with the client certificate for the operator and for applications.</param>
-public sealed record ExternalCertificates(
-    [property: JsonPropertyName("MemberSecret")] string MemberSecret,
-    [property: JsonPropertyName("ClientSecret")] string ClientSecret
-);

@@ -19,7 +19,7 @@ public sealed partial record EtcdModel
             // Assume that the user has created the external Secret.
             { Certificates: { Authority: null } certificates } when UsesExternalCa(live) => live with
             {
-                Certificates = certificates with { Authority = CreateFirstCa() },
+                Certificates = certificates with { Authority = CertificateModel.CreateFirstCa() },
             },
             _ => AdvanceMembersAndTools(live),
         };
@@ -57,7 +57,7 @@ public sealed partial record EtcdModel
     {
         var afterMembers = live.Members.Aggregate(live, (liveBefore, member) => AdvanceMember(liveBefore, member.Index));
         var afterElection = ElectLeader(afterMembers);
-        return afterElection with { Certificates = MarkCertificatesLoaded(afterElection.Certificates) };
+        return afterElection with { Certificates = CertificateModel.MarkCertificatesLoaded(afterElection.Certificates) };
     }
 
     private static bool HaveSameMembersAndCertificates(EtcdLive first, EtcdLive second) =>

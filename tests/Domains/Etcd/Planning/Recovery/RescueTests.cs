@@ -2,6 +2,7 @@ using GitOpsOperator.Domains.Etcd.Planning.Lifecycle;
 using GitOpsOperator.Domains.Etcd.Planning.Membership;
 using GitOpsOperator.Domains.Etcd.Steps.Snapshots;
 using GitOpsOperator.Reconcile.Decisions;
+using GitOpsOperator.Reconcile.Members.Certificates;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Planning.Recovery;
 
@@ -136,7 +137,17 @@ public sealed class RescueTests
     public void Rescue_is_blocked_if_a_new_member_needs_a_CA_that_the_old_members_do_not_trust()
     {
         var tls = Three.Changed(spec => spec with { Tls = new() });
-        var live = EtcdModel.WithNewAuthority(EtcdTestStates.AtRestAsRendered(tls), tls.Spec.Tls, previousSignerKeyId: null);
+        var live = EtcdTestStates.AtRestAsRendered(tls);
+        live = live with
+        {
+            Certificates = CertificateModel.SimulateChange(
+                live.Certificates!,
+                new CertificateChange.Create(),
+                new EtcdNames(live.Cluster),
+                tls.Spec.Tls,
+                _ => new("", [])
+            ),
+        };
 
         // Without a wildcard, the new member cannot reuse the certificate of another member.
         var named = live.Certificates!.Members.SetItems(

@@ -1,5 +1,4 @@
 using GitOpsOperator.Domains.Etcd.Reporting;
-using GitOpsOperator.Domains.Etcd.Steps.Certificates;
 using GitOpsOperator.Domains.Etcd.Tests.Planning.Forecasting;
 using GitOpsOperator.Reconcile.Decisions;
 using GitOpsOperator.Reconcile.Members.Certificates;

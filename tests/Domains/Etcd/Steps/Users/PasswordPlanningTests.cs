@@ -2,6 +2,7 @@ using GitOpsOperator.Domains.Etcd.Drifts;
 using GitOpsOperator.Domains.Etcd.Steps.Certificates;
 using GitOpsOperator.Reconcile.Decisions;
 using GitOpsOperator.Reconcile.Decisions.Steps;
+using GitOpsOperator.Reconcile.Members.Certificates;
 using GitOpsOperator.Specs.Findings;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Steps.Users;

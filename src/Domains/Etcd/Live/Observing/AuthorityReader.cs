@@ -1,15 +1,15 @@
 using System.Security.Cryptography.X509Certificates;
 
-namespace GitOpsOperator.Domains.Etcd.Live.Observing;
+namespace GitOpsOperator.Reconcile.Members.Certificates;
 
 /// <summary>
 /// Determines which CA signs a cluster's certificates and which other CAs must be trusted. A previous CA remains trusted until its overlap
 /// period (<c>spec.tls.overlap</c>) has ended and the certificates that it signed are no longer in use.
 /// </summary>
-internal sealed class EtcdAuthorities
+public sealed class AuthorityReader
 {
-    private readonly EtcdNames _names;
-    private readonly EtcdTls? _tls;
+    private readonly ICertificateNames _names;
+    private readonly ICertificateSettings? _tls;
     private readonly ExternalSecrets? _externalSecrets;
     private readonly DateTimeOffset _now;
     private readonly V1Secret? _caSecret;
@@ -18,7 +18,13 @@ internal sealed class EtcdAuthorities
     /// <param name="ownSecret">The Secret that contains the operator's own CA, or null if the Secret does not exist.</param>
     /// <param name="tls">The TLS settings of the accepted manifest, or null for plain text.</param>
     /// <param name="externalSecrets">The Secrets that the manifest references, or null if the operator issues all certificates.</param>
-    public EtcdAuthorities(EtcdNames names, V1Secret? ownSecret, EtcdTls? tls, ExternalSecrets? externalSecrets, DateTimeOffset now)
+    public AuthorityReader(
+        ICertificateNames names,
+        V1Secret? ownSecret,
+        ICertificateSettings? tls,
+        ExternalSecrets? externalSecrets,
+        DateTimeOffset now
+    )
     {
         _names = names;
         _caSecret = ownSecret;
@@ -36,7 +42,7 @@ internal sealed class EtcdAuthorities
 
     public StoredAuthority? Stored =>
         _storedCa is { Error: null, KeyId: var keyId, Pem: var pem }
-            ? new(keyId, pem, _caSecret!.GetAnnotation(EtcdNames.RotationAnnotation))
+            ? new(keyId, pem, _caSecret!.GetAnnotation(CertificateSecret.RotationAnnotation))
             : null;
 
     /// <returns>The cluster's CA. Null if the cluster has no CA and no member or client trusts any CA.</returns>
@@ -82,7 +88,7 @@ internal sealed class EtcdAuthorities
     {
         var previousKeyId = CertificateSecret.ReadPreviousCa(caSecret) is { } previousCa ? GetKeyId(previousCa) : null;
         var authority = ReadWithSigner(trust, _storedCa!, previousKeyId);
-        return authority with { Rotation = caSecret.GetAnnotation(EtcdNames.RotationAnnotation) ?? trust.History?.Rotation };
+        return authority with { Rotation = caSecret.GetAnnotation(CertificateSecret.RotationAnnotation) ?? trust.History?.Rotation };
     }
 
     private static LoadedAuthority? LoadIssuer(ExternalSecrets externalSecrets, DateTimeOffset now) =>
@@ -113,7 +119,9 @@ internal sealed class EtcdAuthorities
         }
 
         var possibleIssuers = trust.KnownCas.Where(ca => trust.Issuers.IsEmpty || trust.Issuers.Contains(ca.KeyId));
-        var isGeneratedCaLost = possibleIssuers.Any(ca => CertificateAuthority.ContainsGeneratedCa(ca.Pem, "etcd", _names.Cluster.Name));
+        var isGeneratedCaLost = possibleIssuers.Any(ca =>
+            CertificateAuthority.ContainsGeneratedCa(ca.Pem, _names.Product, _names.Cluster.Name)
+        );
         if (isGeneratedCaLost)
         {
             return BuildAuthorityWithoutSigner(trust, $"Secret {_names.Authority} is missing") with { Rotation = trust.History?.Rotation };
@@ -208,7 +216,7 @@ internal sealed class EtcdAuthorities
 
     private AuthorityLive WithOverlapPeriods(AuthorityLive authority, ImmutableSortedDictionary<string, DateTimeOffset> replacedAtByKeyId)
     {
-        var overlap = _tls?.EffectiveOverlap ?? EtcdTls.DefaultDuration;
+        var overlap = _tls?.EffectiveOverlap ?? CertificateAuthority.DefaultLeafLifetime;
         var expiredKeyIds = replacedAtByKeyId.Keys.Where(keyId => replacedAtByKeyId[keyId] + overlap <= _now).ToArray();
         var ongoingOverlapStarts = replacedAtByKeyId.RemoveRange(expiredKeyIds).Values.ToArray();
         return authority with
@@ -276,7 +284,7 @@ internal sealed class EtcdAuthorities
 /// <param name="Issuers">The key IDs of the CAs that signed the current certificates.</param>
 /// <param name="AreCertificatesLoaded">True if all members and clients have switched to their current certificates.</param>
 /// <param name="History">The history of the cluster's CAs, or null if no Secret has the trust history annotation.</param>
-internal sealed record TrustInUse(
+public sealed record TrustInUse(
     IReadOnlyList<(string KeyId, string Pem)> KnownCas,
     ImmutableHashSet<string> Issuers,
     bool AreCertificatesLoaded,
