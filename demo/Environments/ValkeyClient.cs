@@ -85,7 +85,9 @@ internal sealed class ValkeyClient(SandboxEnvironment environment, string name, 
     /// <param name="start">The number of writes before the period.</param>
     public TimeSpan MeasureLongestPause(int start) => AcknowledgedWrite.MeasureLongestPause([.. _writes.Skip(start - 1)]);
 
-    public ValueTask DisposeAsync() => _writer?.DisposeAsync() ?? ValueTask.CompletedTask;
+    public ValueTask StopWritingAsync() => Interlocked.Exchange(ref _writer, null)?.DisposeAsync() ?? ValueTask.CompletedTask;
+
+    public ValueTask DisposeAsync() => StopWritingAsync();
 
     private void RecordWrite(string line)
     {

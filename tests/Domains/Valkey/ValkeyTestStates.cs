@@ -89,6 +89,24 @@ internal static class ValkeyTestStates
         return live;
     }
 
+    /// <summary>Lists the passes of the loop until nothing changes. Unlike a plan, they include the writes of the record's flags.</summary>
+    public static List<(ValkeyLive Live, Decision<ValkeyStep> Decision)> RunLoop(ValkeyDesired desired, ValkeyLive live)
+    {
+        List<(ValkeyLive, Decision<ValkeyStep>)> passes = [];
+        for (ValkeyLive? previous = null; !ReferenceEquals(previous, live); )
+        {
+            Assert.True(passes.Count < 200, "the loop does not end");
+            var decision = ValkeyPlanner.Create(desired, state => ValkeyForecast.ComputePlan(desired, state)).Next(live).Decision;
+            passes.Add((live, decision));
+            previous = live;
+            live = decision is Decision<ValkeyStep>.Act(var step)
+                ? step.ListWrites(live).Aggregate(live, ValkeyModel.PredictAfterWrite)
+                : ValkeyModel.PredictAfterWait(live);
+        }
+
+        return passes;
+    }
+
     public sealed class ManualClock : TimeProvider
     {
         public TimeSpan Elapsed { get; set; }

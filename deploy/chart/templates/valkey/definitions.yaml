@@ -140,6 +140,8 @@ spec:
                         memberSecret: {type: string, description: "Secret with the keys tls.crt, tls.key and ca.crt, whose certificate all members use."}
                     duration: {type: string, description: "Lifetime of an issued certificate, from 1h to 3650d. The operator renews it after two thirds of that time. Default: 90d."}
                     subjectAltNames: {type: array, items: {type: string}, nullable: true, description: "Additional DNS names and IP addresses for an issued certificate, at most 32."}
+                    rotate: {x-kubernetes-int-or-string: true, description: "Trigger for a CA rotation. Whenever this value changes, the operator creates a new CA and replaces the certificate. Use any text, such as the current date. Cannot be combined with certificates."}
+                    overlap: {type: string, description: "How long clients have to load the new CA after a rotation, from 0s to 3650d. Default: the value of tls.duration."}
                     clusterDomain: {type: string, description: "DNS domain of the Kubernetes cluster, for the names in an issued certificate. Default: cluster.local."}
                 metrics:
                   type: object
@@ -260,6 +262,7 @@ spec:
                   properties:
                     spec: {type: object, x-kubernetes-preserve-unknown-fields: true, nullable: true, description: "Partial PodSpec that the operator applies as a strategic merge patch."}
                 suspend: {type: boolean, description: "If true, the operator only renews the certificate, and performs no failover. Default: false."}
+                hibernate: {type: boolean, description: "If true, the operator takes a backup and stops all members, but keeps their PVCs. Set it to false to start the members again with their data. Default: false."}
                 mode: {type: string, enum: [correct, report], description: "Determines whether the operator reverts drift or only reports it. Default: the source's mode."}
                 deletionPolicy: {type: string, enum: [Retain, Delete], description: "In Git, Delete lets the annotation gitops-operator.dev/tombstone delete the cluster. Deleting an applied object stops the members if this is Delete. By default, it does so unless Flux or Argo CD applied the object."}
                 deleteVolumes: {type: boolean, description: "If true, deleting the cluster also deletes its PVCs. It needs deletionPolicy: Delete and a tombstone. Default: false."}

@@ -18,17 +18,13 @@ internal sealed class BackupRendering(ValkeyDesired desired, ValkeyRecord record
     private readonly BackupSettings? _settings = record.Spec.Backup;
     private readonly int _keep = record.CountKeptBackups();
 
-    /// <summary>An RDB file is smaller than the same data in memory.</summary>
-    public static long EstimateBytes(ValkeySpec spec) =>
-        spec.Resources.Limits.TryGetValue("memory", out var limit) ? Math.Min(spec.Settings.GetMaxMemory(), (long)limit.Units) : 0;
-
     /// <summary>The PVC also has room for the file in progress, and for one that awaits its upload.</summary>
     public V1PersistentVolumeClaim RenderClaim()
     {
         const int TemporaryFileCount = 2;
         const int GibibyteShift = 30;
         var fileCount = (_settings?.Keep ?? BackupSettings.MinKept) + TemporaryFileCount;
-        var totalBytes = Math.Max(fileCount * EstimateBytes(record.Spec), record.ReadCatalog().EstimateBytes(fileCount));
+        var totalBytes = Math.Max(fileCount * record.Spec.EstimateBackupBytes(), record.ReadCatalog().EstimateBytes(fileCount));
         var gibibytes = (totalBytes >> GibibyteShift) + 1;
         return new V1PersistentVolumeClaim
         {
@@ -57,7 +53,7 @@ internal sealed class BackupRendering(ValkeyDesired desired, ValkeyRecord record
         {
             Retain = _settings?.Retain,
             Spared = [.. ListSparedNames(attempt)],
-            Purpose = Path.GetFileNameWithoutExtension(attempt.Request) ?? (attempt.Kind == BackupKind.Edit ? "edit" : "scheduled"),
+            Purpose = Path.GetFileNameWithoutExtension(attempt.Request) ?? GetPurpose(attempt.Kind),
         };
         string[] storeArguments = [StoreBackupCommand.Name, JsonSerializer.Serialize(file)];
         V1Container[] initContainers =
@@ -104,6 +100,14 @@ internal sealed class BackupRendering(ValkeyDesired desired, ValkeyRecord record
             Spec = ToolPods.RenderSpec(memberPodSpec, initContainers, [storeContainer], [volume]),
         }.Initialize();
     }
+
+    private static string GetPurpose(BackupKind kind) =>
+        kind switch
+        {
+            BackupKind.Edit => "edit",
+            BackupKind.Safety => "before-hibernation",
+            _ => "scheduled",
+        };
 
     /// <summary>A restore can wait for its approval or for a window, while the backups continue.</summary>
     private IEnumerable<string> ListSparedNames(BackupAction.Start attempt) =>

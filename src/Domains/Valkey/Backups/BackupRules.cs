@@ -39,12 +39,8 @@ internal static class BackupRules
         {
             BackupAction.DeletePod(var uid) => new DeleteBackupPod(uid),
             BackupAction.Record(var history) => new RecordBackup(history, desired.Spec.Restore?.File),
-            BackupAction.Start attempt when plannerDecision is not Decision<ValkeyStep>.Progress => DecideBackupStart(
-                desired,
-                live,
-                backups,
-                attempt
-            ),
+            BackupAction.Start attempt when plannerDecision is not Decision<ValkeyStep>.Progress || IsAwaited(desired, live, backups) =>
+                DecideBackupStart(desired, live, backups, attempt),
             _ => null,
         };
     }
@@ -52,7 +48,8 @@ internal static class BackupRules
     /// <summary>A command may not know the operator's image, so the server's image stands in for it.</summary>
     public static IEnumerable<ObjectWrite> ListWrites(ValkeyDesired desired, ValkeyLive live)
     {
-        if (desired.Spec.Backup is null || desired.RequestsDeletion(live.Record))
+        var takesBackups = desired.Spec.Hibernate ? live.Record is not { Hibernates: true } : desired.Spec.Backup is not null;
+        if (!takesBackups || desired.RequestsDeletion(live.Record))
         {
             yield break;
         }
@@ -80,7 +77,7 @@ internal static class BackupRules
 
         var conditions = new BackupConditions(live.Cluster, record.ReadCatalog(), live.Names.BackupClaim, backupLive.ClaimUid);
         report = report with { Conditions = report.Conditions.AddRange(conditions.ReportKeptSnapshots()) };
-        if (FindBackups(desired, live)?.Schedule is not { } schedule)
+        if (record.Hibernates || FindBackups(desired, live)?.Schedule is not { } schedule)
         {
             return report;
         }
@@ -103,11 +100,18 @@ internal static class BackupRules
 
         return desired.RequestsDeletion(live.Record)
             ? new(settings: null, live.Record.Backups, live.Backup with { Request = null }, live.Record.Uid)
-            : new(live.Record.Spec.Backup, live.Record.Backups, live.Backup, live.Record.Uid);
+            : new(live.Record.Spec.Backup, live.Record.Backups, live.Backup, live.Record.Uid)
+            {
+                SafetyDueAt = live.Record.SafetyBackupDueAt,
+            };
     }
 
+    private static bool IsAwaited(ValkeyDesired desired, ValkeyLive live, ScheduledBackups backups) =>
+        backups.LacksSafetyBackup && desired.Spec.Hibernate && live.Members.All(live.IsHealthy);
+
     private static bool IsServing(ValkeyDesired desired, ValkeyLive live) =>
-        live is { HasPrimary: true, Record.Operation: null } && FailoverRules.HasUndisputedPrimary(new(desired, live));
+        live is { HasPrimary: true, Record: { Operation: null, Hibernates: false } }
+        && FailoverRules.HasUndisputedPrimary(new(desired, live));
 
     private static BackupStep DecideBackupStart(
         ValkeyDesired desired,

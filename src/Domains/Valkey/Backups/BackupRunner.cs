@@ -51,14 +51,17 @@ internal sealed class BackupRunner(DomainServices services, KubernetesView view,
         var isRequestOwned = requestConfigMap is not null && Ownership.IsOwned(requestConfigMap.Metadata, services.Owner);
         var request = isRequestOwned ? SnapshotRequest.ReadFileName(requestConfigMap) : null;
         var record = live.Record;
-        var usesBackups = record is { Spec.Backup: not null } or { Catalog: not null } || ownedPod is not null || request is not null;
+        var usesBackups =
+            record is { Spec.Backup: not null } or { Spec.Hibernate: true } or { Catalog: not null }
+            || ownedPod is not null
+            || request is not null;
         if (record is null || !usesBackups)
         {
             return null;
         }
 
         var claim = view.Claims.Find(live.Cluster.Namespace, live.Names.BackupClaim);
-        var limits = new BackupLimits(services.GracePeriod, BackupRendering.EstimateBytes(record.Spec));
+        var limits = new BackupLimits(services.GracePeriod, record.Spec.EstimateBackupBytes());
         var backup = BackupLive.Read(ownedPod, claim, services.Time.GetUtcNow(), limits) with { Request = request };
         return _startErrorByCluster.TryGetValue(live.Cluster, out var error) ? backup with { StartError = error } : backup;
     }

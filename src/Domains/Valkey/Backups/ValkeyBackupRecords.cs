@@ -17,7 +17,8 @@ internal sealed class ValkeyBackupRecords : IBackupRecords
             return null;
         }
 
-        var isPaused = parsedRecord is { IsSuspended: true } or { IsDeleted: true } or { Operation: Operation.Bootstrap };
+        var isPaused =
+            parsedRecord is { IsSuspended: true } or { IsDeleted: true } or { Hibernates: true } or { Operation: Operation.Bootstrap };
         return new(parsedRecord.ReadCatalog(), parsedRecord.Spec.Backup?.Store, parsedRecord.Backups?.GetRequestOutcome(), isPaused);
     }
 }

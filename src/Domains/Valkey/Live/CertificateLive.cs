@@ -14,4 +14,7 @@ internal sealed record CertificateLive(StoredCertificate? Stored)
 
     /// <summary>The reason why the operator cannot issue or copy a certificate.</summary>
     public Blocker? Error { get; init; }
+
+    /// <summary>The generated CA and the certificate from it. Null if the user provides the certificate.</summary>
+    public CertificatesLive? Issued { get; init; }
 }

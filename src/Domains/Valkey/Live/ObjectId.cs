@@ -44,6 +44,9 @@ internal readonly record struct ObjectId(ObjectType Type, int Index = 0) : IObje
 
     public static ObjectId ForMember(int memberIndex) => new(ObjectType.StatefulSet, memberIndex);
 
+    public static ObjectId ForSecret(CertificateChange change, ValkeyNames names) =>
+        new(change.FindHolder(names) is null ? ObjectType.Authority : ObjectType.Certificate);
+
     /// <summary>Lists the objects that a cluster can have, in the order of their creation.</summary>
     public static IEnumerable<ObjectId> List(int size) =>
         Enum.GetValues<ObjectType>()
@@ -58,6 +61,7 @@ internal readonly record struct ObjectId(ObjectType Type, int Index = 0) : IObje
         {
             ObjectType.Authority => record.Spec.Tls is { MemberSecret: null },
             ObjectType.Certificate => record.Spec.Tls is not null,
+            ObjectType.StatefulSet => !record.Hibernates,
             // Until the cluster serves, the name may belong to the server that it imports, even if that Service is briefly missing.
             ObjectType.AdditionalService => record is { AdditionalService: { } name, Operation: not Operation.Bootstrap }
                 && name == record.Spec.AdditionalService,
@@ -133,7 +137,7 @@ internal readonly record struct ObjectId(ObjectType Type, int Index = 0) : IObje
             ObjectType.Secret => [metricsMarker],
             ObjectType.Certificate when spec.Tls is { } tls =>
             [
-                JsonSerializer.Serialize(tls with { IsRequired = true }),
+                JsonSerializer.Serialize(tls with { IsRequired = true, Rotate = null, Overlap = null }),
                 tls.MemberSecret is null ? record.AdditionalService : null,
                 tls.MemberSecret is null ? record.ReplicaService : null,
             ],

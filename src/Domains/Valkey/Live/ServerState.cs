@@ -78,6 +78,8 @@ internal sealed record ServerState(string RunId, int? Follows, Version Version)
     /// <summary>The serial number of the certificate that the server has loaded.</summary>
     public string? CertificateSerial { get; init; }
 
+    public bool HasOtherCertificate(string serial) => CertificateSerial is { } loaded && loaded.TrimStart('0') != serial.TrimStart('0');
+
     /// <summary>True if TLS clients reject the server. Its probe and its established connections keep working.</summary>
     public bool HasExpiredCertificate { get; init; }
 

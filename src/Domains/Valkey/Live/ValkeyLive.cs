@@ -252,7 +252,7 @@ internal sealed record ValkeyLive(ClusterKey Cluster) : LiveState
         Record is { IsDeleted: false } ? ValkeyUser.ListPasswords(Record.Spec, Names) : [];
 
     public override IEnumerable<string> ListDownMembers() =>
-        from member in Record is { IsDeleted: false, Operation: not Operation.Bootstrap } ? Members : []
+        from member in Record is { IsDeleted: false, Hibernates: false, Operation: not Operation.Bootstrap } ? Members : []
         where !IsHealthy(member)
         select Names.GetMember(member.Index);
 
@@ -269,12 +269,13 @@ internal sealed record ValkeyLive(ClusterKey Cluster) : LiveState
     {
         var mayFailOver = this is { HasPrimary: false, Record.Operation: not Operation.Bootstrap };
         var awaitsSource = this is { Source.Error: not null, SourceFix: null };
-        return Record is { IsDeleted: false, IsSuspended: false } && (mayFailOver || awaitsSource || IsAdditionalNameTaken);
+        return Record is { IsDeleted: false, IsSuspended: false, Hibernates: false }
+            && (mayFailOver || awaitsSource || IsAdditionalNameTaken);
     }
 
     public override TimeSpan? GetNextTimeout()
     {
-        if (this is { HasPrimary: true, IsSettled: true, IsAdditionalNameTaken: false })
+        if (this is { HasPrimary: true, IsSettled: true, IsAdditionalNameTaken: false } or { Record.Hibernates: true })
         {
             return null;
         }

@@ -83,7 +83,20 @@ internal sealed record ValkeyRecord : IClusterRecord
     [JsonPropertyName("IsDeleted")]
     public bool IsDeleted { get; init; }
 
-    /// <summary>True from the request for a deletion, until the primary runs again. Its absence in that time is not a failure.</summary>
+    /// <summary>True if the members are stopped for hibernation, or are about to be stopped.</summary>
+    [JsonPropertyName("Hibernates")]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool Hibernates { get; init; }
+
+    /// <inheritdoc cref="ScheduledBackups.SafetyDueAt"/>
+    [JsonPropertyName("SafetyBackupDueAt")]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public DateTimeOffset? SafetyBackupDueAt { get; init; }
+
+    /// <summary>
+    /// True from the request for a deletion or the end of hibernation, until the primary runs again. Its absence in that time is not a
+    /// failure.
+    /// </summary>
     [JsonPropertyName("IsResuming")]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsResuming { get; init; }

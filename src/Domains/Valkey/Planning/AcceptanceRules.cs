@@ -42,6 +42,7 @@ internal static class AcceptanceRules
             IsRestoring = desired.RequestsRestore(record),
             HeldMaxMemory = DataChecks.FindHeldMaxMemory(context, desired.Spec),
             Held = null,
+            SafetyBackupDueAt = null,
             Catalog = record.CompareRetention(desired.Spec, backups: null).MarkNewestBackup() ?? record.Catalog,
             Operation =
                 context.IsBootstrapping && desired.Spec.Import is { } importSource
@@ -104,7 +105,7 @@ internal static class AcceptanceRules
         return mayRaiseMaxMemory ? new(record with { HeldMaxMemory = null }, "the members get a higher maxmemory") : null;
     }
 
-    private static Refused? DecideRefusal(PlanningContext context)
+    public static Refused? DecideRefusal(PlanningContext context)
     {
         if (!CanChangeStorage(context))
         {

@@ -10,7 +10,13 @@ internal static class FailoverRules
 {
     public static Decision<ValkeyStep>? Decide(PlanningContext context)
     {
+        // Hibernation stops the primary while its replicas still run, which would look like a failure.
         var live = context.Live;
+        if (live is { Record.Hibernates: true, HasPrimary: false })
+        {
+            return new Progress(WaitKind.Deletion, "the members to stop for hibernation");
+        }
+
         var manualPrimary = Disputes.FindManualPrimary(live);
         var hasOrphanedProcess = live.Replicas.Any(live.FollowsOrphanedPrimary);
         var hasRivalPrimary = manualPrimary is not null || hasOrphanedProcess || Disputes.IsDisputed(live);
@@ -53,7 +59,13 @@ internal static class FailoverRules
             return null;
         }
 
+        // If a cluster resumes while its replicas are still stopping, their exit would interrupt the promotion and require an approval.
         var replicas = live.Replicas.ToList();
+        if (LifecycleRules.AwaitsResumingPrimary(context) && replicas.Exists(member => member.Pod is { IsTerminating: true }))
+        {
+            return null;
+        }
+
         var mayPreferPromotion = live.FailedStep != nameof(FailOver) && replicas.Exists(member => member.Server?.Follows == member.Index);
         var mayHearEarlierProcess = replicas.Exists(member =>
             member.Server is { IsLinked: true } server && server.Silence < live.FailoverSilence

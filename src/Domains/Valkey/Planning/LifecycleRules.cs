@@ -307,7 +307,7 @@ internal static class LifecycleRules
             )
             : null;
 
-    private static bool IsPrimaryStatefulSetDeleted(ValkeyLive live)
+    public static bool IsPrimaryStatefulSetDeleted(ValkeyLive live)
     {
         var statefulSet = ObjectId.ForMember(live.Primary.Index);
         return !live.Objects.ContainsKey(statefulSet) || live.Terminating.Contains(statefulSet);

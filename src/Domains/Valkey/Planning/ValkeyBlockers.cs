@@ -67,7 +67,6 @@ public static class ValkeyBlockers
         new(
             Certificate,
             $"cannot issue certificates, because {error}",
-            $"Restore Secret {names.Authority}. To create a new CA instead, delete it and Secret {names.Certificate}. "
-                + "Clients then cannot connect until they trust the new CA"
+            $"Restore Secret {names.Authority}. If the CA's private key is permanently lost, set spec.tls.rotate to a new value"
         );
 }

@@ -1,5 +1,6 @@
 using GitOpsOperator.Reconcile.Decisions;
 using GitOpsOperator.Reconcile.Members;
+using GitOpsOperator.Reconcile.Members.Hibernation;
 using GitOpsOperator.Reconcile.Plans;
 
 namespace GitOpsOperator.Domains.Valkey.Planning;
@@ -9,7 +10,7 @@ internal static class ValkeyForecast
 {
     public static PlanForecast ComputePlan(ValkeyDesired desired, ValkeyLive initialLive)
     {
-        var forecast = CompleteIfImportAwaitsUser(desired, Simulate(desired, initialLive));
+        var forecast = StopIfHibernationDefersChange(desired, CompleteIfImportAwaitsUser(desired, Simulate(desired, initialLive)));
         var isCreated = initialLive.Record?.Uid != forecast.End.Record?.Uid;
         var existingSpec = isCreated ? null : initialLive.Record?.Spec;
         var baselineSpec = existingSpec ?? desired.Spec with { Restore = null, Import = null };
@@ -21,7 +22,16 @@ internal static class ValkeyForecast
             Replace: 0,
             Restart: actions.Count(step => step is RestartMember)
         );
-        ImmutableArray<string> assumptions = [.. ListAssumptions(initialLive, forecast, summary)];
+        ImmutableArray<string> assumptions =
+        [
+            .. ListAssumptions(initialLive, forecast, summary),
+            .. RotationReport.ListAssumptions(
+                initialLive.Certificate?.Issued,
+                forecast.End.Certificate?.Issued,
+                desired.Spec.Tls,
+                restartsMembers: false
+            ),
+        ];
 
         var location = desired.Manifest.Entry;
         var plan = new PlanForecast(
@@ -122,6 +132,18 @@ internal static class ValkeyForecast
             }
             : forecast;
     }
+
+    private static Forecast<ValkeyLive, ValkeyStep> StopIfHibernationDefersChange(
+        ValkeyDesired desired,
+        Forecast<ValkeyLive, ValkeyStep> forecast
+    ) =>
+        forecast.Stop is null && HibernationRules.DefersChange(desired, forecast.End)
+            ? forecast with
+            {
+                Verdict = PlanVerdict.Suspended,
+                Stop = HibernationReport.DeferredChange,
+            }
+            : forecast;
 
     private static IEnumerable<string> ListAssumptions(ValkeyLive start, Forecast<ValkeyLive, ValkeyStep> forecast, PlanSummary summary)
     {

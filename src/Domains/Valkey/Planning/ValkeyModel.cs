@@ -1,4 +1,5 @@
 using GitOpsOperator.Domains.Valkey.Steps.Backups;
+using GitOpsOperator.Reconcile.Backups.Catalog;
 
 namespace GitOpsOperator.Domains.Valkey.Planning;
 
@@ -21,8 +22,12 @@ internal static class ValkeyModel
             Write.Apply(ObjectId id) => WithoutDrift(live, id.GetTarget(live.Names)) with
             {
                 Objects = live.Objects.SetItem(id, id.ComputeHash(live.Record!)),
-                Certificate = id.Type == ObjectType.Certificate ? null : live.Certificate,
+                Certificate = PredictCertificate(live, id),
                 AdditionalRouted = id == ObjectId.AdditionalService ? live.Routed : live.AdditionalRouted,
+            },
+            Write.Apply(CertificateChange change) => PredictAfterWrite(live, new Write.Apply(ObjectId.ForSecret(change, live.Names))) with
+            {
+                Certificate = PredictCertificate(live, change),
             },
             Write.KeepPod(var index, var kept) => live.WithMember(index, member =>
                 member with
@@ -82,8 +87,32 @@ internal static class ValkeyModel
             };
         }
 
+        if (HibernationRules.IsBackupInProgress(live))
+        {
+            return PredictSafetyBackup(live, live.Record!);
+        }
+
+        if (ValkeyCertificateNeeds.Find(live) is { AwaitsReload: true })
+        {
+            return live with
+            {
+                Certificate = live.Certificate! with { Issued = CertificateModel.MarkCertificatesLoaded(live.Certificate.Issued) },
+            };
+        }
+
         ImmutableArray<MemberLive> slots = [.. live.Slots.Select(member => PredictAfterWait(live, member))];
         return live.IsSettled && slots.SequenceEqual(live.Slots) ? live : live with { Slots = slots, IsSettled = true };
+    }
+
+    private static ValkeyLive PredictSafetyBackup(ValkeyLive live, ValkeyRecord record)
+    {
+        var startedAt = record.SafetyBackupDueAt!.Value;
+        var backup = new StoredBackup(PlannedId, Object: null) { TakenAt = startedAt, ClaimUid = live.Backup?.ClaimUid };
+        return live with
+        {
+            Record = record with { Backups = new(startedAt, Settings: "", startedAt) { LastSuccess = backup } },
+            Backup = live.Backup is { } observed ? observed with { Pod = null } : null,
+        };
     }
 
     private static ValkeyLive PredictDeletion(ValkeyLive live, string kind, string name)
@@ -106,6 +135,27 @@ internal static class ValkeyModel
             };
     }
 
+    private static CertificateLive? PredictCertificate(ValkeyLive live, ObjectId id) =>
+        id.Type switch
+        {
+            ObjectType.Certificate when ValkeyCertificateNeeds.Find(live) is { } needs => PredictCertificate(live, needs.PlanRenewal()),
+            ObjectType.Certificate => null,
+            ObjectType.Authority when live.Certificate is { } certificate && !live.Objects.ContainsKey(id) => certificate with
+            {
+                Issued = null,
+            },
+            _ => live.Certificate,
+        };
+
+    private static CertificateLive PredictCertificate(ValkeyLive live, CertificateChange change)
+    {
+        var tls = live.Record!.Spec.Tls!;
+        var issued = CertificateModel.SimulateChange(live.Certificate!.Issued!, change, live.Names, tls, _ =>
+            tls.CreateRequest(live.Names)
+        );
+        return new(Stored: null) { Issued = issued };
+    }
+
     /// <summary>Discards the failures that concern the previous spec, as <see cref="StepHistory"/> and the next observation do.</summary>
     private static ValkeyLive PredictAcceptedSpec(ValkeyLive live, ValkeyRecord record)
     {
@@ -124,7 +174,15 @@ internal static class ValkeyModel
             Source = keepsSource ? live.Source : default,
             HandoverError = null,
             PasswordError = keepsPasswords ? live.PasswordError : null,
-            Certificate = live.Certificate is { } certificate && !keepsCertificate ? certificate with { Error = null } : live.Certificate,
+            Certificate = live.Certificate switch
+            {
+                null => null,
+                var certificate when keepsCertificate => certificate with
+                {
+                    Issued = CertificateModel.SimulateTlsChange(certificate.Issued, oldSpec.Tls, newSpec.Tls),
+                },
+                var certificate => certificate with { Error = null, Issued = null },
+            },
             Slots = [.. live.Slots.Select(member => ResetForNewSpec(member, changesUsers))],
         };
     }

@@ -25,6 +25,8 @@ internal static class ValkeyPlanner
             new("guard", LifecycleRules.DecideSafetyBlock),
             new("delete", LifecycleRules.DecideClusterDeletion),
             new("create", LifecycleRules.DecideRecordCreation),
+            // The rules below would replace or restart the members that hibernation stops.
+            new("hibernate", context => new HibernationRules(context).DecideWhileHibernating()),
             // Restore a primary, and then the roles. After a failed step, space comes first, because a full volume cannot store a role. An
             // interrupted promotion resumes, if it can, before a new failover begins. "await-primary" reports a failover that must wait.
             new("free-space", DecideExpansionAfterFailedStep),
@@ -35,6 +37,7 @@ internal static class ValkeyPlanner
                 context.Live.FailedStep == nameof(RouteReads) ? null : ReadRules.Decide(context) as Decision<ValkeyStep>.Act
             ),
             new("roles", RoleRules.DecideRoleRepair),
+            new("wake-up", HibernationRules.DecideMemberStart),
             // Accept a new manifest before objects and pods are repaired, because it may be their fix. "refuse" reports a refusal.
             new("accept", context =>
                 AcceptanceRules.Decide(context) is Decision<ValkeyStep>.Act act && context.MayRun(act.Step) ? act : null
@@ -53,6 +56,8 @@ internal static class ValkeyPlanner
             new("access", RolloutRules.DecideUserUpdate),
             new("settings", RolloutRules.DecideSettingsUpdate),
             new("retry-evidence", EvidenceRules.Decide),
+            // A rotation is the fix for a lost CA, so it precedes the rule that reports one.
+            new("rotate-ca", CertificateRules.DecideRotationStep),
             // No repair above can run now. Continue a restore or the bootstrap, or report what the repairs and the failover wait for.
             new("restore", context => DecideWaitOrVolumeExpansion(context, RestoreRules.Decide(context))),
             new("await-repair", context => DecideWaitOrVolumeExpansion(context, DecideRepairUnlessFailoverAwaitsApproval(context))),
@@ -73,7 +78,10 @@ internal static class ValkeyPlanner
             ),
             new("retry-volumes", ObjectRules.DecideVolumeExpansion),
             new("await-reads", ReadRules.Decide),
-            new(FinishRule, LifecycleRules.DecideRolloutCompletion)
+            new("await-rotation", CertificateRules.DecideRotation),
+            new("start-hibernation", context => new HibernationRules(context).DecideStart()),
+            new(FinishRule, LifecycleRules.DecideRolloutCompletion),
+            new("hibernation-awaited", context => new HibernationRules(context).DecideWait())
         );
 
     /// <param name="computePlan">Null within a plan, which neither plans itself nor lists backups.</param>
@@ -151,7 +159,7 @@ internal static class ValkeyPlanner
 
     /// <summary>A cluster whose deletion waits for a maintenance window keeps serving, so it keeps its failover.</summary>
     public static Decision<ValkeyStep>? DecideRepair(PlanningContext context) =>
-        context.Live.Record is null
+        context.Live.Record is null or { Hibernates: true }
             ? null
             : RoleRules.DecideInterruptedOperation(context)
                 ?? FailoverRules.Decide(context)

@@ -28,7 +28,7 @@ internal sealed class ValkeyExpectedObjects(ValkeyDesired desired, ValkeyLive li
             live.Cluster,
             [
                 .. live.RequiredObjects.Select(ExpectObject),
-                .. live.Members.Select(ExpectPod),
+                .. record.Hibernates ? [] : live.Members.Select(ExpectPod),
                 .. live.Members.Select(ExpectClaim),
                 new MemberClaims($"data-valkey-{live.Cluster.Name}-", desired.Owner),
             ]

@@ -23,10 +23,7 @@ internal sealed class ValkeyRendering(ValkeyDesired desired, ValkeyRecord record
     public IKubernetesObject<V1ObjectMeta> Render(ObjectId id, int? routedIndex, IKubernetesObject<V1ObjectMeta>? existing) =>
         id.Type switch
         {
-            ObjectType.Secret or ObjectType.Authority or ObjectType.Certificate => AddMetadata(
-                id,
-                new V1Secret { Data = (existing as V1Secret)?.Data }
-            ),
+            ObjectType.Secret or ObjectType.Authority or ObjectType.Certificate => RenderSecret(id, existing as V1Secret),
             ObjectType.Settings => AddMetadata(id, RenderSettingsConfigMap()),
             ObjectType.PeerService => AddMetadata(id, RenderPeerService()),
             ObjectType.ClientService => AddMetadata(
@@ -101,6 +98,15 @@ internal sealed class ValkeyRendering(ValkeyDesired desired, ValkeyRecord record
                 Resources = new() { Requests = new Dictionary<string, ResourceQuantity> { ["storage"] = new($"{size}") } },
             },
         };
+    }
+
+    /// <summary>The annotations about a rotation belong to the content. Without them, the same request would rotate the CA again.</summary>
+    private V1Secret RenderSecret(ObjectId id, V1Secret? content)
+    {
+        var annotations = content?.Metadata?.Annotations?.Where(annotation =>
+            annotation.Key is CertificateSecret.RotationAnnotation or TrustHistory.Annotation
+        );
+        return AddMetadata(id, new V1Secret { Data = content?.Data }, KubernetesJson.Serialize(annotations?.ToDictionary() ?? []));
     }
 
     private V1ConfigMap RenderSettingsConfigMap()

@@ -1,6 +1,7 @@
 using GitOpsOperator.Domains.Valkey.Planning;
 using GitOpsOperator.Drift.Comparison;
 using GitOpsOperator.Reconcile.Decisions;
+using GitOpsOperator.Reconcile.Members.Hibernation;
 using GitOpsOperator.Reconcile.Status;
 using GitOpsOperator.Reconcile.Status.Text;
 using GitOpsOperator.Specs.Text;
@@ -28,14 +29,16 @@ internal static class ValkeyReport
         var uid = live.Record?.Uid ?? live.LastUid ?? desired.ManifestRevision.RecordedStatus?.Uid;
         var hasDeletionStoppedPrimary = isDeleted && !live.Objects.ContainsKey(ObjectId.ForMember(live.Primary.Index));
         var hasExisted = uid is not null || live.Routed is not null;
-        var shouldServe = hasExisted && !hasDeletionStoppedPrimary && live.Record?.Operation is not Operation.Bootstrap;
+        var hibernates = !isDeleted && live.Record is { Hibernates: true };
+        var shouldServe = hasExisted && !hibernates && !hasDeletionStoppedPrimary && live.Record?.Operation is not Operation.Bootstrap;
 
         // The record names a manually promoted member only after an approval, but the status shows the roles that are in effect.
         var manualPrimary = FindServingManualPrimary(live);
         var acting = manualPrimary is null ? live : live with { Record = live.Record! with { Primary = manualPrimary.Index } };
-        var summary = SummarizeHealth(desired, acting, isManual: manualPrimary is not null);
+        var summary = (hibernates ? HibernationReport.Summarize(phase) : null)
+            ?? SummarizeHealth(desired, acting, isManual: manualPrimary is not null);
         var hasNewerSpec = !isDeleted && live.Record is not null && live.Record.Spec != desired.Spec;
-        var reportedMembers = live.Members.Where(member => !isDeleted || member.Pod is not null);
+        var reportedMembers = live.Members.Where(member => !(isDeleted || hibernates) || member.Pod is not null);
         return new()
         {
             Cluster = desired.Cluster,
@@ -79,7 +82,8 @@ internal static class ValkeyReport
                 .. ReportTakenServiceName(live),
                 .. ReportSkippedCommands(live),
                 .. ReportPreviousCertificate(live),
-                .. ReportDeletedClaim(live, isDeleted),
+                .. RotationReport.ReportOverlap(live.Certificate?.Issued, live.Record?.Spec.Tls, restartsMembers: false),
+                .. hibernates ? ReportHibernation(desired, live) : ReportDeletedClaim(live, isDeleted),
             ],
         };
     }
@@ -130,6 +134,19 @@ internal static class ValkeyReport
         }
     }
 
+    private static IEnumerable<Condition> ReportHibernation(ValkeyDesired desired, ValkeyLive live)
+    {
+        if (HibernationRules.CountVolumes(live).ReportDataAtRisk() is { } risk)
+        {
+            yield return risk;
+        }
+
+        if (HibernationRules.DefersChange(desired, live))
+        {
+            yield return new("Accepted", false, HibernationReport.DeferredChange.Rule, HibernationReport.DeferredChange.Reason);
+        }
+    }
+
     private static IEnumerable<Condition> ReportDeletedClaim(ValkeyLive live, bool isClusterDeleted)
     {
         if (!isClusterDeleted && live.Members.FirstOrDefault(member => member.Claim is { IsTerminating: true }) is { } affectedMember)
@@ -162,9 +179,9 @@ internal static class ValkeyReport
             yield break;
         }
 
-        var outdatedMember = live
-            .Members.Where(member => member is { HasTls: true, Server.CertificateSerial: not null })
-            .FirstOrDefault(member => member.Server!.CertificateSerial!.TrimStart('0') != storedCertificate.Serial.TrimStart('0'));
+        var outdatedMember = live.Members.FirstOrDefault(member =>
+            member.HasTls && member.Server?.HasOtherCertificate(storedCertificate.Serial) == true
+        );
         if (outdatedMember is not null)
         {
             var name = live.Names.GetMember(outdatedMember.Index);
@@ -209,6 +226,11 @@ internal static class ValkeyReport
         if (live.Record is null)
         {
             return ReportReadinessWithoutRecord(live);
+        }
+
+        if (live.Record.Hibernates)
+        {
+            return HibernationReport.NotReady;
         }
 
         return ReportUnresponsivePrimary(live, live.Record) ?? ReportRivalPrimary(live) ?? ReportRecordedPrimaryReadiness(live);

@@ -8,8 +8,6 @@ internal static class ForeignFieldNames
         {
             (ValkeyFields.Spec, "paused" or "pause") => "set suspend: true to pause reconciliation",
             (ValkeyFields.Spec, "replicas" or "members") => "use size to set the number of members, including the primary",
-            (ValkeyFields.Spec, "hibernate") =>
-                "a Valkey cannot hibernate. To stop its pods and keep its volumes, delete it with a tombstone",
             (ValkeyFields.Spec, "podMetadata") => "use podLabels and podAnnotations",
             (ValkeyFields.Spec, "containers" or "initContainers" or "volumes" or "securityContext" or "serviceAccountName") =>
                 "use podTemplate: {spec: {…}}",

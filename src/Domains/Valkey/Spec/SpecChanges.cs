@@ -45,6 +45,8 @@ internal static class SpecChanges
             ["tls"] = spec.TlsMode,
             ["tls.certificates.memberSecret"] = spec.Tls?.MemberSecret,
             ["tls.duration"] = spec.Tls is { MemberSecret: null } issuedTls ? Duration.Format(issuedTls.Duration) : null,
+            ["tls.rotate"] = spec.Tls?.Rotate,
+            ["tls.overlap"] = spec.Tls?.Overlap is { } overlap ? Duration.Format(overlap) : null,
             ["tls.subjectAltNames"] = spec.Tls?.SubjectAltNames,
             ["tls.clusterDomain"] = spec.Tls is { MemberSecret: null } ? spec.Tls.ClusterDomain : null,
             ["metrics"] = spec.Metrics?.Image,
@@ -62,6 +64,7 @@ internal static class SpecChanges
             ["importFrom.secretName"] = spec.Import?.PasswordSecret,
             ["importFrom.key"] = spec.Import?.PasswordKey,
             ["mode"] = spec.Mode,
+            ["hibernate"] = spec.Hibernate ? "true" : "false",
         };
         foreach (var (name, value) in JsonNode.Parse(spec.Pods.Spec)!.AsObject())
         {

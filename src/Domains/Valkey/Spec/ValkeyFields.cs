@@ -40,6 +40,7 @@ internal static partial class ValkeyFields
                 ImageFormats.Tag,
                 ImageFormats.Digest,
                 SecretKeyFormat.Format,
+                ICertificateSettings.RotateFormat,
                 new("user-name", UserNameRegex().IsMatch, Advice: ""),
                 new("service-name", ServiceNameRegex().IsMatch, Advice: ""),
                 new("image-reference", ImageRegex().IsMatch, Advice: ""),

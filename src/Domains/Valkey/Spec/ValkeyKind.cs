@@ -1,4 +1,5 @@
 using GitOpsOperator.Reconcile.Backups.Settings;
+using GitOpsOperator.Reconcile.Members.Hibernation;
 using GitOpsOperator.Specs.Findings;
 using GitOpsOperator.Specs.Kubernetes;
 using GitOpsOperator.Specs.Reading;
@@ -22,6 +23,7 @@ internal sealed class ValkeyKind : ManifestKind
             ValkeyFields.Tls,
             ValkeyFields.Users,
             ValkeyFields.Backup,
+            HibernateField.Rule,
             .. MemberRules.All,
         ];
 
@@ -95,6 +97,7 @@ internal sealed class ValkeyKind : ManifestKind
             DefaultUser = DefaultUser.Read(spec, settings.GetKeyspaceEvents()),
             Metrics = ValkeyMetrics.Read(spec),
             WritesNoFiles = spec.GetSection("storage")?["persistence"].Boolean == false,
+            Hibernate = HibernateField.Read(spec, storage),
         };
     }
 
@@ -157,6 +160,11 @@ internal sealed class ValkeyKind : ManifestKind
                 "cannot be combined with importFrom or ephemeral storage. Remove one of the fields",
                 ValkeyFields.Source
             );
+        }
+
+        if (spec is { Hibernate: true, Import: not null })
+        {
+            section.AddError("hibernate", "cannot hibernate during an import. Finish the import first", ValkeyFields.Source);
         }
 
         if (spec is { WritesNoFiles: true, Storage: MemberStorage.Persistent })

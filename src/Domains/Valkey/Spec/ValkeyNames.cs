@@ -3,7 +3,7 @@ using GitOpsOperator.Drift.Owners;
 namespace GitOpsOperator.Domains.Valkey.Spec;
 
 /// <summary>The names of a cluster's objects. They are part of the public API.</summary>
-internal readonly record struct ValkeyNames(ClusterKey Cluster)
+internal readonly record struct ValkeyNames(ClusterKey Cluster) : ICertificateNames
 {
     public const string Application = "valkey";
     public const string BackupApplication = "valkey-backup";
@@ -80,6 +80,17 @@ internal readonly record struct ValkeyNames(ClusterKey Cluster)
             [ObjectLabels.ManagedBy] = ObjectLabels.FieldManager,
             [ObjectLabels.Owner] = owner.Label,
         };
+
+    string ICertificateNames.Product => Application;
+
+    /// <summary>All members share one certificate.</summary>
+    public static CertificateHolder.Member SharedHolder { get; } = new(0);
+
+    CertificateHolder ICertificateNames.HistoryHolder => SharedHolder;
+
+    string ICertificateNames.GetSecretName(CertificateHolder holder) => Certificate;
+
+    string ICertificateNames.DescribeHolder(CertificateHolder holder) => "the members";
 
     public string GetMember(int index) => $"{ClientService}-{index}";
 

@@ -105,6 +105,10 @@ internal sealed record ValkeySpec
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool WritesNoFiles { get; init; }
 
+    [JsonPropertyName("Hibernate")]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool Hibernate { get; init; }
+
     [JsonIgnore]
     public bool RequiresPassword => DefaultUser?.Mode != LoginMode.NoPassword;
 
@@ -127,6 +131,10 @@ internal sealed record ValkeySpec
         Size > 1 && Resources.Limits.TryGetValue("memory", out var limit) && Settings.GetMaxMemory() > limit.Units * 3 / 4
             ? "maxmemory exceeds 75% of the memory limit, so the primary can be killed while it copies its data to a replica"
             : null;
+
+    /// <summary>An RDB file is smaller than the same data in memory.</summary>
+    public long EstimateBackupBytes() =>
+        Resources.Limits.TryGetValue("memory", out var limit) ? Math.Min(Settings.GetMaxMemory(), (long)limit.Units) : 0;
 
     public string FormatMemoryLimit() => Resources.Limits.TryGetValue("memory", out var limit) ? $"{limit.Units}" : "0";
 }

@@ -13,9 +13,22 @@ internal sealed record ValkeyTls(
     [property: JsonPropertyName("Duration")] TimeSpan Duration,
     [property: JsonPropertyName("SubjectAltNames")] string? SubjectAltNames,
     [property: JsonPropertyName("ClusterDomain")] string ClusterDomain
-)
+) : ICertificateSettings
 {
-    private static readonly string[] IssuanceFields = ["duration", "subjectAltNames", "clusterDomain"];
+    private static readonly string[] IssuanceFields = ["duration", "subjectAltNames", "clusterDomain", "rotate", "overlap"];
+
+    [JsonPropertyName("Rotate")]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Rotate { get; init; }
+
+    /// <summary>Null selects <see cref="Duration"/>.</summary>
+    [JsonPropertyName("Overlap")]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public TimeSpan? Overlap { get; init; }
+
+    string? ICertificateSettings.ExternalSecret => MemberSecret;
+
+    TimeSpan ICertificateSettings.EffectiveOverlap => Overlap ?? Duration;
 
     public static ValkeyTls? Read(SpecSection spec)
     {
@@ -37,11 +50,17 @@ internal sealed record ValkeyTls(
         return new(
             IsRequired: tls.GetSection("client")?["mode"].Text != nameof(TlsMode.Allowed),
             memberSecret,
-            tls.GetDuration("duration") ?? TimeSpan.FromDays(90),
+            tls.GetDuration("duration") ?? CertificateAuthority.DefaultLeafLifetime,
             SubjectAltNamesReader.Read(tls, ValkeyFields.Tls),
             tls["clusterDomain"].Text ?? "cluster.local"
-        );
+        )
+        {
+            Rotate = tls["rotate"].Text,
+            Overlap = tls.GetDuration("overlap"),
+        };
     }
+
+    public LeafRequest CreateRequest(ValkeyNames names) => new(names.ClientService, ListCertificateNames(names));
 
     /// <summary>Lists the DNS names and addresses of an issued certificate, which all members share.</summary>
     public ImmutableArray<string> ListCertificateNames(ValkeyNames names)

@@ -11,7 +11,7 @@ internal sealed class ValkeyDryRun(ValkeyDesired desired, ValkeyLive live) : Dry
 
     protected override IKubernetesObject<V1ObjectMeta> Render(IObjectId id) =>
         new ValkeyRendering(desired, live.Record ?? desired.CreateRecord(), live.Isolation).Render(
-            (ObjectId)id,
+            id is CertificateChange change ? ObjectId.ForSecret(change, live.Names) : (ObjectId)id,
             live.Routed,
             existing: null
         );

@@ -12,9 +12,9 @@ internal abstract record ValkeyStep : IStep<ValkeyLive>
 
     bool IStep<ValkeyLive>.BypassesChangeControl => this is WriteRecord { IsEvidence: true };
 
-    /// <summary>A deletion must not continue the rollout that it interrupts after its window has closed.</summary>
+    /// <summary>Stopping the cluster needs its own window, even if it interrupts or follows a rollout.</summary>
     public (bool Urgent, bool? HasStarted) ClassifyUrgency(ValkeyLive liveBefore) =>
-        (Urgent: false, HasStarted: this is DeleteObject ? false : null);
+        (Urgent: false, HasStarted: this is DeleteObject or StartHibernation ? false : null);
 
     /// <summary>Returns the object that the step applies or reverts, or null if it does anything else.</summary>
     public virtual string? FindTarget(ValkeyLive live) => null;

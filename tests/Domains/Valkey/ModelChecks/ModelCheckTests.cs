@@ -45,16 +45,23 @@ public sealed class ModelCheckTests(ITestOutputHelper output)
         Assert.Equal("a refusal blocks a repair", Search(Safeguard.None, faults: 1, mutant));
     }
 
+    /// <summary>The user can withdraw the request at any point.</summary>
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1, Traits = [Tier.Trait, Tier.Test])]
+    public void Hibernation_loses_no_write_and_resumes(int faults) => Assert.Null(Search(Safeguard.None, faults, hibernates: true));
+
     private void AssertSafe(int faults) => Assert.Null(Search(Safeguard.None, faults));
 
     /// <returns>The first violation, or null. The test's output shows the path to it.</returns>
-    private string? Search(Safeguard removed, int faults, ValkeyRefusal? refusal = null)
+    private string? Search(Safeguard removed, int faults, ValkeyRefusal? refusal = null, bool hibernates = false)
     {
-        var reconciler = new ModeledOperator(removed, refusal);
-        var replica = new Node(0, 0) { IsOutdated = true };
-        var start = new World(new(null, null) { IsOutdated = true }, replica, replica, Record: 0, faults)
+        var reconciler = new ModeledOperator(removed, refusal, hibernates);
+        var replica = new Node(0, 0) { IsOutdated = !hibernates };
+        var start = new World(new(null, null) { IsOutdated = !hibernates }, replica, replica, Record: 0, faults)
         {
             HasOutdatedObject = refusal is { NeedsOutdatedObject: true },
+            RequestsHibernation = hibernates,
         };
         var visits = new Dictionary<World, SearchNode> { [start] = new(start, "start", null) };
         var queue = new Queue<SearchNode>(visits.Values);
@@ -113,7 +120,17 @@ public sealed class ModelCheckTests(ITestOutputHelper output)
             yield return ("lift", world with { RefusesWrites = false });
         }
 
-        foreach (var index in World.Indexes)
+        if (world is { RequestsHibernation: true, Pending: 0 })
+        {
+            yield return ("wake", world with { RequestsHibernation = false });
+        }
+
+        foreach (var index in World.Indexes.Where(index => world[index] is { IsStopped: true, IsDown: false }))
+        {
+            yield return (("exit", index), world.Exit(index));
+        }
+
+        foreach (var index in World.Indexes.Where(index => world[index] is not { IsStopped: true, IsDown: true }))
         {
             if (!world[index].IsReachable)
             {

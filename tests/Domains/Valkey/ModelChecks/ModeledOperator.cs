@@ -1,12 +1,15 @@
 namespace GitOpsOperator.Domains.Valkey.Tests.ModelChecks;
 
 /// <summary>Runs the real planner and the writes of the real steps on a <see cref="World"/>.</summary>
-internal sealed class ModeledOperator(Safeguard removed, ValkeyRefusal? refusal)
+internal sealed class ModeledOperator(Safeguard removed, ValkeyRefusal? refusal, bool hibernates = false)
 {
     private static readonly ValkeyDesired Desired = ValkeyTestStates.Desire();
     private static readonly ValkeyLive Healthy = ValkeyTestStates.Converge(Desired);
 
-    private readonly List<ValkeyRecord> _records = [Healthy.Record!];
+    private static readonly ValkeyDesired Hibernation = ValkeyTestStates.Desire("hibernate: true");
+    private static readonly ValkeyRecord BackedUp = ValkeyTestStates.RunUntil<StartHibernation>(Hibernation, Healthy).Record!;
+
+    private readonly List<ValkeyRecord> _records = [hibernates ? BackedUp : Healthy.Record!];
     private readonly List<(Write Write, int Next)> _pending = [default];
     private readonly Dictionary<World, Outcome> _decisions = [];
     private readonly Dictionary<Write, int> _recordNumbers = new(ReferenceEqualityComparer.Instance);
@@ -17,7 +20,9 @@ internal sealed class ModeledOperator(Safeguard removed, ValkeyRefusal? refusal)
     public int FindPrimary(World world) => _records[world.Record].Primary;
 
     public bool IsConverged(World world) =>
-        world is { Pending: 0, HasOutdatedObject: false } && Decide(world).IsConverged && world.IsWritable(world.Routed, removed);
+        world is { Pending: 0, HasOutdatedObject: false, RequestsHibernation: false }
+        && Decide(world).IsConverged
+        && world.IsWritable(world.Routed, removed);
 
     /// <summary>Renumbers the IDs, because the planner only compares them. Process IDs matter only during an operation.</summary>
     public World Normalize(World world)
@@ -56,7 +61,21 @@ internal sealed class ModeledOperator(Safeguard removed, ValkeyRefusal? refusal)
             Write.ExpandClaim or Write.Apply(ObjectId { Type: ObjectType.DisruptionBudget }) => world with { HasOutdatedObject = false },
             Write.Store => world with { Record = _recordNumbers[write] },
             Write.Apply(RoutedService) => Route(world, FindPrimary(world)),
+            Write.Apply(ObjectId { Type: ObjectType.StatefulSet, Index: var index }) => world.With(
+                index,
+                world[index] with
+                {
+                    IsStopped = false,
+                }
+            ),
             Write.Apply => world,
+            Write.Delete deletion when Healthy.Names.FindIndex(deletion.Name) is { } index => world.With(
+                index,
+                world[index] with
+                {
+                    IsStopped = true,
+                }
+            ),
             Write.DeletePod { Index: var index } => world.With(index, world[index] with { IsOutdated = false }).Kill(index),
             ValkeyWrite(var index) when world[index] is { IsReachable: false } or { HasRestarted: true } => null,
             ValkeyWrite.SetRole(var index, _) when world[index].IsLoading => null,
@@ -101,6 +120,7 @@ internal sealed class ModeledOperator(Safeguard removed, ValkeyRefusal? refusal)
         {
             Routed = world.Routed,
             RefusesWrites = world.RefusesWrites,
+            RequestsHibernation = world.RequestsHibernation,
             HasOutdatedObject = world.HasOutdatedObject,
         };
         if (_decisions.TryGetValue(key, out var known))
@@ -108,12 +128,15 @@ internal sealed class ModeledOperator(Safeguard removed, ValkeyRefusal? refusal)
             return known;
         }
 
+        var stoppedMembers = World.Indexes.Where(index => world[index].IsStopped).Select(ObjectId.ForMember).ToList();
         var reference = World.Indexes.Aggregate(
             Healthy with
             {
                 Record = _records[world.Record],
                 Routed = world.Routed,
                 HasNewPrimary = removed != Safeguard.Reconnection,
+                Objects = Healthy.Objects.RemoveRange(stoppedMembers.Where(id => world[id.Index].IsDown)),
+                Terminating = [.. stoppedMembers.Where(id => !world[id.Index].IsDown)],
             },
             (next, index) => next.WithMember(index, member => Observe(member, world))
         );
@@ -121,10 +144,11 @@ internal sealed class ModeledOperator(Safeguard removed, ValkeyRefusal? refusal)
         Decision<ValkeyStep> DecideFor(ValkeyDesired desired) =>
             world.RefusesWrites ? refusal!.Decide(desired, live) : desired.Decide(live);
 
-        var decision = DecideFor(Desired);
+        var manifest = world.RequestsHibernation ? Hibernation : Desired;
+        var decision = DecideFor(manifest);
         var violation = world.RefusesWrites ? refusal!.FindViolation(Desired, live, reference, decision) : FindDelay(world, decision);
         var digest = decision.Blocker.FindChoice();
-        var writes = ((digest is null ? decision : DecideFor(Desired.Approve(digest))) as Decision<ValkeyStep>.Act)?.Step.ListWrites(live)
+        var writes = ((digest is null ? decision : DecideFor(manifest.Approve(digest))) as Decision<ValkeyStep>.Act)?.Step.ListWrites(live)
             ?? [];
         var sent = writes.Where(write =>
             removed != Safeguard.RecordChangesFirst || write is not Write.Store(ValkeyRecord { Operation: not null })
@@ -138,7 +162,8 @@ internal sealed class ModeledOperator(Safeguard removed, ValkeyRefusal? refusal)
     }
 
     private string? FindDelay(World world, Decision<ValkeyStep> decision) =>
-        _records[world.Record] is { Operation: null, IsFenced: true, IsPrimaryAhead: false, IsDisputed: false } record
+        !hibernates
+        && _records[world.Record] is { Operation: null, IsFenced: true, IsPrimaryAhead: false, IsDisputed: false } record
         && world.CanReplaceRestartedPrimary(record.Primary)
         && decision is not Decision<ValkeyStep>.Act(FailOver or WriteRecord)
             ? "a restarted primary delays writes"
@@ -162,6 +187,11 @@ internal sealed class ModeledOperator(Safeguard removed, ValkeyRefusal? refusal)
     private MemberLive Observe(MemberLive member, World world)
     {
         var node = world[member.Index];
+        if (node is { IsStopped: true, IsDown: true })
+        {
+            return new(member.Index) { Claim = member.Claim };
+        }
+
         var hasReplica = World.Indexes.Any(other => world[other].IsLinked && world[other].Follows == member.Index);
         var keys = int.PopCount(node.Data);
         var isTakenForStale = removed == Safeguard.UnknownIsNotStale && node is { HasOffset: false, Follows: not null, Data: > 0 };
@@ -196,7 +226,7 @@ internal sealed class ModeledOperator(Safeguard removed, ValkeyRefusal? refusal)
             Pod = member.Pod! with
             {
                 IsRunning = !node.IsDown || node.IsTerminating,
-                IsTerminating = node.IsTerminating,
+                IsTerminating = node.IsTerminating || node.IsStopped,
                 IsReady =
                     node is { IsDown: false, IsLoading: false }
                     && (node.IsLinked || (node.Follows is null && (hasReplica || !node.IsFenced))),

@@ -62,6 +62,7 @@ public sealed class ValkeyFieldPairTests
                 ),
                 FieldValues.Of("{storage: {ephemeral: true, size: null, persistence: false}, backup: null}"),
                 FieldValues.Of("{failover: {mode: Manual, after: 30s}}"),
+                FieldValues.Of("{hibernate: true}"),
                 FieldValues.Of("{clientService: {additionalName: redis}}", "{clientService: {replicasName: redis}}"),
             ];
 
@@ -73,6 +74,7 @@ public sealed class ValkeyFieldPairTests
                 Parse("{metrics: {image: 'registry.example/exporter:1', resources: {requests: {cpu: 10m}, limits: {memory: 64Mi}}}}"),
                 Parse($"{{tls: {{{AllowedTls}, duration: 720h, subjectAltNames: [carts.example.com], clusterDomain: example.internal}}}}"),
                 Parse($"{{tls: {{{AllowedTls}, certificates: {{memberSecret: members}}}}}}"),
+                Parse($"{{tls: {{{AllowedTls}, rotate: now, overlap: 0s}}}}"),
                 Parse("{importFrom: {endpoint: 'old.example:6379', secretName: old, key: password}}"),
             ];
 
@@ -89,6 +91,11 @@ public sealed class ValkeyFieldPairTests
             if (await RunAsync(new(variant.Resumed!.Cluster), variant.Resumed) is not { Stop: null } run)
             {
                 return null;
+            }
+
+            if (run.States[^1] is { Record.Hibernates: true } stopped)
+            {
+                return stopped with { Record = stopped.Record with { Catalog = [.. CreateBackups(variant.Spec)] } };
             }
 
             var live = ValkeyTestStates.Converge(variant.Resumed, run.States[^1]);
@@ -157,8 +164,8 @@ public sealed class ValkeyFieldPairTests
         /// <summary>Follows the keys through processes and PVCs. A linked replica has the keys of the member that it follows.</summary>
         private static bool LosesKeys(IReadOnlyList<ValkeyLive> states)
         {
-            var usedMemory = states[0].Primary.Server!.UsedMemory;
-            var hasKeys = states[0].Slots.Select(member => member.Server is not null).ToArray();
+            var usedMemory = states[0].Primary.Server?.UsedMemory ?? 0;
+            var hasKeys = states[0].Slots.Select(member => member is { Server: not null } or { Claim: not null }).ToArray();
             foreach (var state in states)
             {
                 foreach (var member in state.Slots)

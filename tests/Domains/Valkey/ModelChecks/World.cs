@@ -25,6 +25,10 @@ internal readonly record struct Node(int? Follows, int? StoredRole)
 
     /// <summary>True if the process of a deleted pod has exited, but the kubelet still reports it as running.</summary>
     public bool IsTerminating { get; init; }
+
+    /// <summary>True while the member has no StatefulSet. Its process keeps running for a while.</summary>
+    public bool IsStopped { get; init; }
+
     public bool IsLinked { get; init; } = Follows is not null;
     public bool HasOffset { get; init; } = true;
     public bool IsFenced { get; init; } = true;
@@ -58,6 +62,8 @@ internal sealed record World(Node First, Node Second, Node Third, int Record, in
 
     /// <summary>The number that the search has assigned to the unsent writes of the current step, or 0 if there are none.</summary>
     public int Pending { get; init; }
+
+    public bool RequestsHibernation { get; init; }
 
     public bool RefusesWrites { get; init; }
     public bool HasOutdatedObject { get; init; }
@@ -125,6 +131,13 @@ internal sealed record World(Node First, Node Second, Node Third, int Record, in
             }
         );
 
+    /// <summary>Ends a process that has received SIGTERM. A primary first sends its writes to the connected replicas.</summary>
+    public World Exit(int index) =>
+        Indexes
+            .Where(other => this[other].IsLinked && this[other].Follows == index)
+            .Aggregate(this, (world, other) => world.Synchronize(other) ?? world)
+            .Kill(index);
+
     /// <summary>Kills a member, which later returns with another address.</summary>
     public World Move(int index) =>
         Indexes
@@ -175,6 +188,8 @@ internal sealed record World(Node First, Node Second, Node Third, int Record, in
         {
             _ when Indexes.Any(index => this[index] is { IsDown: false, Follows: null, Data: 0 }) => "an empty member is a primary",
             _ when writable.Exists(index => this[index].StoredRole is not null) => "the serving primary has not stored its role",
+            { HasFailed: false, RequestsHibernation: true, HasWritten: true, First.IsDown: true, Second.IsDown: true, Third.IsDown: true }
+                when Indexes.Any(index => this[index].Data != 3) => "a stopped member lacks a write",
             { HasApproved: true } => null,
             _ when writable.Count > 1 => "two primaries accept writes",
             { IsReplicated: true } or { HasWritten: true, HasFailed: false } when writable.Exists(index => this[index].Data != 3) =>

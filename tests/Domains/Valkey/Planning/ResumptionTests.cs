@@ -12,9 +12,9 @@ public sealed class ResumptionTests
     [Fact]
     public void Deletion_that_is_withdrawn_at_any_point_resumes_without_a_failover_or_a_blocker()
     {
-        foreach (var (interrupted, _) in Run(Deletion, Healthy))
+        foreach (var (interrupted, _) in RunLoop(Deletion, Healthy))
         {
-            var passes = Run(Desired, interrupted);
+            var passes = RunLoop(Desired, interrupted);
 
             Assert.DoesNotContain(passes, pass => pass.Decision is Decision<ValkeyStep>.Act(FailOver or DetachReplicas));
             Assert.DoesNotContain(passes, pass => pass.Decision.Blocker is not null);
@@ -41,7 +41,7 @@ public sealed class ResumptionTests
     [Fact]
     public void Cluster_whose_deletion_has_not_started_keeps_its_failover()
     {
-        var requested = Run(Deletion, Healthy).First(pass => pass.Decision is Decision<ValkeyStep>.Act(DeleteObject)).Live;
+        var requested = RunLoop(Deletion, Healthy).First(pass => pass.Decision is Decision<ValkeyStep>.Act(DeleteObject)).Live;
         var live = LosePrimary(requested).WithMember(0, member => member with { Pod = null });
 
         Assert.True(ValkeyPlanner.DecideRepair(new(Deletion, live)) is Decision<ValkeyStep>.Act(FailOver));
@@ -52,7 +52,7 @@ public sealed class ResumptionTests
     {
         var live = Healthy with { Objects = Healthy.Objects.Remove(new(ObjectType.Secret)) };
 
-        Assert.All(Run(Deletion, live)[^1].Live.Slots, member => Assert.Null(member.Pod));
+        Assert.All(RunLoop(Deletion, live)[^1].Live.Slots, member => Assert.Null(member.Pod));
     }
 
     [Fact]
@@ -60,13 +60,13 @@ public sealed class ResumptionTests
     {
         var smaller = Desire("resources: {limits: {memory: 400Mi}}");
 
-        var passes = Run(smaller, Run(Deletion, Healthy)[^1].Live);
+        var passes = RunLoop(smaller, RunLoop(Deletion, Healthy)[^1].Live);
 
         Assert.DoesNotContain(passes, pass => pass.Decision.Blocker is not null);
         Assert.Equal(smaller.Spec, passes[^1].Live.Record!.Spec);
         var resumed = passes.First(pass => pass.Live.HasPrimary).Live;
         var full = resumed.WithServer(0, server => server with { UsedMemory = 500 << 20 });
-        Assert.Equal(ValkeyBlockers.MemoryLimit, Run(smaller, full)[^1].Decision.Blocker?.Kind);
+        Assert.Equal(ValkeyBlockers.MemoryLimit, RunLoop(smaller, full)[^1].Decision.Blocker?.Kind);
     }
 
     [Theory]
@@ -76,7 +76,7 @@ public sealed class ResumptionTests
     {
         var live = KeepVolumes(index);
 
-        var passes = Run(Desired.Approve(Desired.Decide(live).Blocker!.Approval!), live);
+        var passes = RunLoop(Desired.Approve(Desired.Decide(live).Blocker!.Approval!), live);
 
         Assert.IsType<Decision<ValkeyStep>.Converged>(passes[^1].Decision);
         Assert.True(passes[^1].Live.Record is { Size: 3 } record && record.Primary == index);
@@ -89,7 +89,7 @@ public sealed class ResumptionTests
     [InlineData("restore: {claim: backups, file: a.rdb}", true)]
     public void Single_member_without_a_record_needs_an_approval_only_if_it_may_lose_keys(string field, bool needsApproval)
     {
-        var decision = Run(Desire("size: 1", field), KeepVolumes(0))[^1].Decision;
+        var decision = RunLoop(Desire("size: 1", field), KeepVolumes(0))[^1].Decision;
 
         Assert.Equal(needsApproval ? ReconcileBlockers.NeedsApproval : null, decision.Blocker?.Kind);
     }
@@ -111,22 +111,4 @@ public sealed class ResumptionTests
             },
             (live, index) => live.WithMember(index, member => member with { Claim = Healthy.Slots[index].Claim! with { Uid = "kept" } })
         );
-
-    /// <summary>Lists the passes of the loop until nothing changes. Unlike a plan, they include the writes of the record's flags.</summary>
-    private static List<(ValkeyLive Live, Decision<ValkeyStep> Decision)> Run(ValkeyDesired desired, ValkeyLive live)
-    {
-        List<(ValkeyLive, Decision<ValkeyStep>)> passes = [];
-        for (ValkeyLive? previous = null; !ReferenceEquals(previous, live); )
-        {
-            Assert.True(passes.Count < 200, "the loop does not end");
-            var decision = ValkeyPlanner.Create(desired, state => ValkeyForecast.ComputePlan(desired, state)).Next(live).Decision;
-            passes.Add((live, decision));
-            previous = live;
-            live = decision is Decision<ValkeyStep>.Act(var step)
-                ? step.ListWrites(live).Aggregate(live, ValkeyModel.PredictAfterWrite)
-                : ValkeyModel.PredictAfterWait(live);
-        }
-
-        return passes;
-    }
 }

@@ -65,6 +65,7 @@ public sealed class TlsTests
 
     [Theory]
     [InlineData("tls: {certificates: {memberSecret: own}, duration: 30d}", "only to certificates that the operator issues")]
+    [InlineData("tls: {certificates: {memberSecret: own}, rotate: today}", "only to certificates that the operator issues")]
     [InlineData("tls: {subjectAltNames: ['a b']}", "neither a DNS name")]
     [InlineData("tls: {client: {mode: Disabled}}", "remove spec.tls")]
     [InlineData("storage: {size: 9Gi, persistence: false}", "needs no PVC")]

@@ -80,7 +80,7 @@ internal sealed class ManifestPrerequisites(DomainServices services, KubernetesV
         CancellationToken cancellationToken
     )
     {
-        if (desired.Spec.Tls is not { MemberSecret: { } name } tls || IsProposed(desired, name))
+        if (desired.Spec.Tls is not { MemberSecret: { } name } || IsProposed(desired, name))
         {
             return null;
         }
@@ -95,7 +95,7 @@ internal sealed class ManifestPrerequisites(DomainServices services, KubernetesV
         {
             return error is HttpIOException
                 ? PodCheck.CreatePending("cannot read its certificate")
-                : new(certificates.CreateBlocker(tls, error.Message), Warning: null);
+                : new(MemberCertificates.CreateUserSecretBlocker(error.Message), Warning: null);
         }
     }
 

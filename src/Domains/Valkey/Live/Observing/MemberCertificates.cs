@@ -6,63 +6,42 @@ using GitOpsOperator.Reconcile.Objects.Caching;
 namespace GitOpsOperator.Domains.Valkey.Live.Observing;
 
 /// <summary>
-/// Produces the content of the Secret that the members mount. A user's certificate is checked and copied there, so that a mistake in the
+/// Observes the Secret that the members mount. A user's certificate is checked and copied there, so that a mistake in the
 /// user's Secret never reaches a member.
 /// </summary>
 internal sealed class MemberCertificates(ClusterSecrets secrets, ValkeyNames names, DateTimeOffset now)
 {
     private V1Secret? MountedSecret => secrets.FindGeneratedSecret(names.Certificate);
 
+    /// <summary>The observed members. Empty if only the Secrets are observed.</summary>
+    public ImmutableArray<MemberLive> Members { get; init; } = [];
+
     /// <param name="tls">The accepted settings, or null to read only the stored certificate.</param>
     public async Task<CertificateLive> ObserveAsync(ValkeyTls? tls, CancellationToken cancellationToken)
     {
         var storedCertificate = MountedSecret is { } mounted ? StoredCertificate.Read(mounted) : null;
         var certificate = new CertificateLive(storedCertificate) { HasGeneratedCa = storedCertificate is not null && HasGeneratedCa() };
+        if (tls is not { MemberSecret: { } name })
+        {
+            return tls is null ? certificate : AddIssuance(certificate, tls);
+        }
+
         try
         {
-            return tls switch
-            {
-                null => certificate,
-                { MemberSecret: { } name } => certificate with
-                {
-                    IsOutdated = MountedSecretDiffersFrom(await ReadValidatedUserSecretAsync(name, cancellationToken)),
-                },
-                _ => certificate with { IsOutdated = NeedsRenewal(storedCertificate) },
-            };
+            return certificate with { IsOutdated = MountedSecretDiffersFrom(await ReadValidatedUserSecretAsync(name, cancellationToken)) };
         }
         catch (IOException error)
         {
-            return error is HttpIOException ? certificate : certificate with { Error = CreateBlocker(tls!, error.Message) };
+            return error is HttpIOException ? certificate : certificate with { Error = CreateUserSecretBlocker(error.Message) };
         }
     }
 
-    /// <exception cref="IOException">The CA or the user's Secret is unusable.</exception>
-    public async Task<Dictionary<string, byte[]>> CreateSecretDataAsync(ValkeyTls tls, CancellationToken cancellationToken)
+    /// <exception cref="IOException">The user's Secret is unusable.</exception>
+    public async Task<V1Secret> CopyUserSecretAsync(string name, CancellationToken cancellationToken)
     {
-        if (tls.MemberSecret is { } name)
-        {
-            var userSecret = await ReadValidatedUserSecretAsync(name, cancellationToken);
-            return CertificateSecret.CreateData(
-                CertificateSecret.ReadKeyPair(userSecret)!,
-                AddPreviousIssuers(ReadTrustBundle(userSecret))
-            );
-        }
-
-        var authoritySecret = FindAndValidateAuthoritySecret() ?? throw new IOException($"Secret {names.Authority} does not exist");
-        var authority = CertificateSecret.ReadKeyPair(authoritySecret)!;
-        var issuedKeyPair = CertificateAuthority.Issue(
-            authority,
-            new(names.ClientService, tls.ListCertificateNames(names)),
-            tls.Duration,
-            now
-        );
-        return CertificateSecret.CreateData(issuedKeyPair, AddPreviousIssuers(authority.Certificate));
-    }
-
-    public Dictionary<string, byte[]> CreateAuthorityData()
-    {
-        var authority = CertificateAuthority.Create(ValkeyNames.Application, names.Cluster.Name, now);
-        return CertificateSecret.CreateData(authority, authority.Certificate);
+        var userSecret = await ReadValidatedUserSecretAsync(name, cancellationToken);
+        var trustBundle = AddPreviousIssuers(ReadTrustBundle(userSecret));
+        return new() { Data = CertificateSecret.CreateData(CertificateSecret.ReadKeyPair(userSecret)!, trustBundle) };
     }
 
     /// <exception cref="IOException">The Secret is missing, or a member could not use it.</exception>
@@ -72,10 +51,8 @@ internal sealed class MemberCertificates(ClusterSecrets secrets, ValkeyNames nam
         return ServerCertificateValidator.FindError(userSecret, now) is { } error ? throw new IOException(error) : userSecret;
     }
 
-    public Blocker CreateBlocker(ValkeyTls tls, string error) =>
-        tls.MemberSecret is null
-            ? ValkeyBlockers.CreateAuthorityBlocker(names, error)
-            : new(ValkeyBlockers.Certificate, error, "Correct the Secret or its issuer, or correct spec.tls.certificates.memberSecret");
+    public static Blocker CreateUserSecretBlocker(string error) =>
+        new(ValkeyBlockers.Certificate, error, "Correct the Secret or its issuer, or correct spec.tls.certificates.memberSecret");
 
     private bool HasGeneratedCa() =>
         ResultCache
@@ -84,19 +61,56 @@ internal sealed class MemberCertificates(ClusterSecrets secrets, ValkeyNames nam
                 CertificateAuthority.ContainsGeneratedCa(ReadTrustBundle(MountedSecret), ValkeyNames.Application, names.Cluster.Name)
             );
 
-    private bool NeedsRenewal(StoredCertificate? storedCertificate)
+    private CertificateLive AddIssuance(CertificateLive certificate, ValkeyTls tls)
     {
-        if (FindAndValidateAuthoritySecret() is not { } authority)
-        {
-            return false;
-        }
+        var caSecret = secrets.FindGeneratedSecret(names.Authority);
+        var authorities = new AuthorityReader(names, caSecret, tls, externalSecrets: null, now);
+        var history = MountedSecret is null ? null : TrustHistory.Read(MountedSecret);
+        var leaf = MountedSecret is null ? null : new CertificateReader(now).Read(MountedSecret, authorities.Signer);
+        leaf = leaf is null ? null : leaf with { Rotation = history?.Rotation, IsLoaded = leaf.IsLoaded && HaveAllLoaded(leaf) };
 
-        var authorityKeyId = LoadedAuthority.Load(authority, now).KeyId;
-        return storedCertificate is null
-            || storedCertificate.Issuer != authorityKeyId
-            || !storedCertificate.Trusted.Contains(storedCertificate.Issuer)
-            || now >= CertificateAuthority.ComputeRenewalTime(storedCertificate.NotBefore, storedCertificate.NotAfter);
+        // The bundle may also contain the chain of a user's former certificate. It leaves with the next renewal, and needs no retirement.
+        var mountedCas = ReadCas(MountedSecret).Where(ca => ca.KeyId == leaf?.Issuer || history?.Replaced?.ContainsKey(ca.KeyId) == true);
+        var authority = authorities.ReadAuthority(
+            new(
+                [.. ReadCas(caSecret).UnionBy(mountedCas, ca => ca.KeyId)],
+                leaf is null ? [] : [leaf.Issuer],
+                AreCertificatesLoaded: true,
+                history
+            )
+        );
+        var isUsable = leaf is { IsRenewalDue: false } && leaf.TrustedKeys.Contains(leaf.Issuer);
+        return certificate with
+        {
+            Issued = ValkeyNames.SharedHolder.WithCertificate(
+                new() { Authority = authority, GeneratedAuthority = authorities.Stored },
+                leaf
+            ),
+            IsOutdated = authorities.Stored is not null && !isUsable,
+            Error = authorities.Signer?.Error is { } error ? ValkeyBlockers.CreateAuthorityBlocker(names, error) : null,
+        };
     }
+
+    /// <summary>
+    /// Clients of the connection Secret get the trust bundle only after the operator has copied it there, which needs a primary. A member
+    /// that does not respond may still have the previous bundle.
+    /// </summary>
+    private bool HaveAllLoaded(IssuedCertificate leaf)
+    {
+        var connectionSecret = secrets.FindGeneratedSecret(names.ConnectionSecret);
+        var publishedBundle = ReadTrustBundle(connectionSecret);
+        var isPublished =
+            publishedBundle.Length == 0
+            || (publishedBundle == ReadTrustBundle(MountedSecret) && new CertificateReader(now).HasSyncDelayElapsed(connectionSecret!));
+        return isPublished && !Members.Any(member => member.HasTls && member.Server?.HasOtherCertificate(leaf.Serial) != false);
+    }
+
+    private static (string KeyId, string Pem)[] ReadCas(V1Secret? secret) =>
+        secret is null
+            ? []
+            : ResultCache
+                .For(secret)
+                .GetOrCompute(nameof(ReadCas), inputs: null, () => TrustBundle.Read(ReadTrustBundle(secret)).ToArray());
 
     private bool MountedSecretDiffersFrom(V1Secret userSecret)
     {
@@ -116,14 +130,8 @@ internal sealed class MemberCertificates(ClusterSecrets secrets, ValkeyNames nam
         return !mountedBundle.StartsWith(userBundle, StringComparison.Ordinal);
     }
 
-    private V1Secret? FindAndValidateAuthoritySecret()
-    {
-        var secret = secrets.FindGeneratedSecret(names.Authority);
-        return secret is not null && LoadedAuthority.Load(secret, now).Error is { } error ? throw new IOException(error) : secret;
-    }
-
     /// <summary>Each kubelet updates its member's files at another time, so the previous certificate must remain trusted.</summary>
-    private string AddPreviousIssuers(string trustBundle)
+    public string AddPreviousIssuers(string trustBundle)
     {
         using var verifier = new ChainVerifier(ReadTrustBundle(MountedSecret));
         return FormatBundle(trustBundle, verifier.FindIssuersIfTrusted(ReadCertificate(MountedSecret)) ?? []);

@@ -20,7 +20,7 @@ internal sealed class SecretsObserver(DomainServices services, KubernetesView vi
 
         // An unusable certificate can be the reason why no member responds.
         var mayReadCertificate = live.HasPrimary || spec.Tls?.MemberSecret is null || live.Members.All(member => member.Server is null);
-        var certificates = new MemberCertificates(secrets, live.Names, services.Time.GetUtcNow());
+        var certificates = new MemberCertificates(secrets, live.Names, services.Time.GetUtcNow()) { Members = live.Slots };
         var failedRead = Array.Find(passwordReads, passwordRead =>
             passwordRead is { Error: not null, User.Name: not ValkeyUser.ExporterName }
         );

@@ -16,7 +16,7 @@ internal sealed class ValkeyStateDrift(ValkeyDesired desired, ValkeyLive live, V
         var pendingChanges = SpecChanges
             .List(record.Spec, desired.Spec)
             .Select(change => CreateIntentFact(change.Name, change.After, change.Before));
-        return [.. pendingChanges, .. live.Members.SelectMany(CompareServer)];
+        return [.. pendingChanges, .. record.Hibernates ? [] : live.Members.SelectMany(CompareServer)];
     }
 
     private DriftFact CreateIntentFact(string path, string desiredValue, string acceptedValue) =>

@@ -31,6 +31,8 @@ internal sealed partial class StepExecution(DomainServices services, KubernetesV
 
     private ValkeyRecord Record => (ValkeyRecord?)StoredRecord ?? live.Record!;
 
+    private MemberCertificates Certificates => new(new(services, view, live.Names), live.Names, services.Time.GetUtcNow());
+
     private ValkeyRendering Rendering => CreateRendering(Record);
 
     public async Task<StepOutcome> RunAsync(ValkeyStep step, CancellationToken cancellationToken)
@@ -127,6 +129,11 @@ internal sealed partial class StepExecution(DomainServices services, KubernetesV
     protected override async Task<IKubernetesObject<V1ObjectMeta>> RenderAsync(IObjectId id, CancellationToken cancellationToken) =>
         id switch
         {
+            CertificateChange change => Rendering.Render(
+                ObjectId.ForSecret(change, live.Names),
+                routedIndex: null,
+                await RenderContentAsync(change, cancellationToken)
+            ),
             ObjectId { Kind: V1Secret.KubeKind } secret => await RenderSecretAsync(secret, cancellationToken),
             ObjectId other => await RenderObjectAsync(other, live.Routed, cancellationToken),
             RoutedService(var service) => await RenderObjectAsync(service, Record.Primary, cancellationToken),
@@ -162,14 +169,30 @@ internal sealed partial class StepExecution(DomainServices services, KubernetesV
     private async Task<IKubernetesObject<V1ObjectMeta>> RenderSecretAsync(ObjectId id, CancellationToken cancellationToken)
     {
         var existingSecret = await OwnedObjects.FindAsync(Kinds.Secrets, GetKey(id.GetName(live.Names)), cancellationToken);
-        var certificates = new MemberCertificates(new(services, view, live.Names), live.Names, services.Time.GetUtcNow());
-        var secretData = id.Type switch
+        var content = id.Type switch
         {
-            ObjectType.Certificate => await certificates.CreateSecretDataAsync(Record.Spec.Tls!, cancellationToken),
-            ObjectType.Authority => existingSecret?.Data ?? certificates.CreateAuthorityData(),
-            _ => AddMissingPasswords(existingSecret?.Data),
+            ObjectType.Certificate when Record.Spec.Tls!.MemberSecret is { } name => await Certificates.CopyUserSecretAsync(
+                name,
+                cancellationToken
+            ),
+            ObjectType.Certificate => await RenderContentAsync(
+                ValkeyCertificateNeeds.Find(live)?.PlanRenewal() ?? throw new IOException($"Secret {live.Names.Authority} does not exist"),
+                cancellationToken
+            ),
+            ObjectType.Authority => existingSecret ?? await RenderContentAsync(new CertificateChange.Create(), cancellationToken),
+            _ => new V1Secret { Data = AddMissingPasswords(existingSecret?.Data) },
         };
-        return Rendering.Render(id, routedIndex: null, new V1Secret { Data = secretData });
+        return Rendering.Render(id, routedIndex: null, content);
+    }
+
+    private Task<V1Secret> RenderContentAsync(CertificateChange change, CancellationToken cancellationToken)
+    {
+        var (tls, authority) = (Record.Spec.Tls!, live.Certificate?.Issued?.Authority);
+        var trustBundle = authority?.Bundle ?? "";
+        return new CertificateRenderer(Objects, live.Names, tls, authority, _ => tls.CreateRequest(live.Names))
+        {
+            TrustBundle = change is CertificateChange.Issue ? Certificates.AddPreviousIssuers(trustBundle) : trustBundle,
+        }.RenderAsync(change, cancellationToken);
     }
 
     /// <summary>A missing key of an existing Secret is not generated again, unless no client can have used it.</summary>

@@ -1,0 +1,50 @@
+namespace GitOpsOperator.Domains.Valkey.Live;
+
+/// <summary>
+/// Reports which CAs the members and clients trust. One Secret has the certificate of all members and their trust bundle, and a member
+/// reloads both without a restart.
+/// </summary>
+internal sealed class ValkeyCertificateNeeds(CertificatesLive certificates, ValkeyTls tls)
+    : CertificateNeeds(certificates, certificates.Authority!, tls)
+{
+    protected override IReadOnlyList<CertificateHolder.Member> MemberHolders { get; } = [ValkeyNames.SharedHolder];
+
+    protected override bool IsAuthorityTrusted => Mounted?.TrustedKeys.Contains(Authority.KeyId) == true;
+
+    /// <summary>True if the rotation continues once the members and clients have the content of the Secret.</summary>
+    public bool AwaitsReload =>
+        Authority.Error is null && Mounted is { IsLoaded: false } && !(AreAllCurrent && Authority.KeysPastOverlap.IsEmpty);
+
+    private IssuedCertificate? Mounted => ValkeyNames.SharedHolder.FindCertificate(Certificates);
+
+    /// <summary>Returns null unless the operator issues the certificate, and has observed a CA.</summary>
+    public static ValkeyCertificateNeeds? Find(ValkeyLive live) =>
+        live is { Record.Spec.Tls: { MemberSecret: null } tls, Certificate.Issued: { Authority: not null } certificates }
+            ? new(certificates, tls)
+            : null;
+
+    /// <summary>Chooses the CA for a certificate that cannot wait, because it is missing, expires or has other names.</summary>
+    public CertificateChange.Issue PlanRenewal() => PlanTrustedCertificate(ValkeyNames.SharedHolder) ?? new(ValkeyNames.SharedHolder);
+
+    protected override bool IsIssuerTrusted(string issuer, CertificateHolder holder) =>
+        Mounted is not { Serial.Length: > 0 } mounted
+        || mounted.Issuer == issuer
+        || (mounted.IsLoaded && mounted.TrustedKeys.Contains(issuer));
+
+    /// <summary>
+    /// A server does not report its trust bundle. The previous CA therefore signs another certificate, and a member that presents it has
+    /// loaded the bundle too. A replica with the old bundle could not reconnect to a primary that has switched to the new CA.
+    /// </summary>
+    protected override CertificateChange.Issue? PlanTrustUpdate()
+    {
+        if (
+            Mounted is not { } mounted
+            || (Authority.TrustedKeys.Keys.All(mounted.TrustedKeys.Contains) && mounted.Rotation == Authority.Rotation)
+        )
+        {
+            return null;
+        }
+
+        return PlanTrustedCertificate(ValkeyNames.SharedHolder) ?? new(ValkeyNames.SharedHolder) { UpdatesOnlyTrustBundle = true };
+    }
+}

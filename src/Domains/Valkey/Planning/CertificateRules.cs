@@ -1,0 +1,30 @@
+using GitOpsOperator.Domains.Valkey.Steps.Certificates;
+using GitOpsOperator.Reconcile.Decisions;
+using static GitOpsOperator.Reconcile.Decisions.Decision<GitOpsOperator.Domains.Valkey.Steps.ValkeyStep>;
+
+namespace GitOpsOperator.Domains.Valkey.Planning;
+
+/// <summary>Rotates the generated CA. <see cref="ObjectRules"/> writes the first certificate and its renewals.</summary>
+internal static class CertificateRules
+{
+    /// <summary>A refused or failed write waits for <see cref="DecideRotation"/>, so that it starves no other rule.</summary>
+    public static Decision<ValkeyStep>? DecideRotationStep(PlanningContext context) =>
+        context.Live.FailedStep is null && DecideRotation(context) is Act act && context.MayRun(act.Step) ? act : null;
+
+    public static Decision<ValkeyStep>? DecideRotation(PlanningContext context)
+    {
+        if (ValkeyCertificateNeeds.Find(context.Live) is not { } needs)
+        {
+            return null;
+        }
+
+        if ((needs.PlanRotation() ?? (needs.Authority.IsAbsent ? null : needs.FindNextStep())) is { } change)
+        {
+            return new Act(CertificateStep.From(change));
+        }
+
+        return needs.AwaitsReload
+            ? new Progress(WaitKind.Propagation, $"the members and clients to load Secret {context.Live.Names.Certificate}")
+            : needs.DecideRetirement(CertificateStep.From);
+    }
+}

@@ -1,0 +1,3 @@
+namespace GitOpsOperator.Domains.Valkey.Steps.Certificates;
+
+internal sealed record IssueCertificate(CertificateChange Change) : CertificateStep(Change);

@@ -1,0 +1,14 @@
+namespace GitOpsOperator.Domains.Valkey.Steps;
+
+/// <summary>Makes the backup before hibernation due. The steps that take it are those of any other backup.</summary>
+internal sealed record RequestBackup(DateTimeOffset At) : ValkeyStep
+{
+    public override StepDescription Describe(ValkeyLive liveBefore) =>
+        DescribeHarmless(
+            liveBefore,
+            memberIndex: null,
+            $"take a backup before hibernation, and store it on PVC {liveBefore.Names.BackupClaim}"
+        );
+
+    public override ImmutableArray<Write> ListWrites(ValkeyLive live) => [new Write.Store(live.Record! with { SafetyBackupDueAt = At })];
+}
