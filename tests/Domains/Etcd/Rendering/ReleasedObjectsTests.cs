@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using GitOpsOperator.Domains.Etcd.Drifts;
-using GitOpsOperator.Domains.Etcd.Live.Observing;
 using GitOpsOperator.Domains.Etcd.Planning.Membership;
 using GitOpsOperator.Domains.Etcd.Planning.Rollout;
 using GitOpsOperator.Domains.Etcd.Steps.Execution;
