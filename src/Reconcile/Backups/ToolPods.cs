@@ -1,7 +1,5 @@
 using System.Text.Json;
 using GitOpsOperator.Reconcile.Backups.Settings;
-using GitOpsOperator.Reconcile.Objects.Writing;
-using GitOpsOperator.Specs.Values;
 
 namespace GitOpsOperator.Reconcile.Backups;
 
@@ -69,42 +67,6 @@ public static class ToolPods
             Containers = containers,
             Volumes = volumes,
         };
-
-    public static async Task CreateOrExpandClaimAsync(
-        OwnedObjects objects,
-        V1PersistentVolumeClaim claim,
-        CancellationToken cancellationToken
-    )
-    {
-        var key = ObjectKey.From(claim);
-        if (!objects.Kinds.Claims.Cache.Objects.TryGetValue(key, out var existingClaim))
-        {
-            await objects.ApplyAsync(objects.Kinds.Claims, claim, cancellationToken);
-        }
-        else if (ClaimRequest.GetSize(claim) is { } desiredSize && ClaimRequest.GetSize(existingClaim) < desiredSize)
-        {
-            await ExpandClaimUnlessRefusedAsync(objects, key, existingClaim.Metadata.Uid, desiredSize, cancellationToken);
-        }
-    }
-
-    private static async Task ExpandClaimUnlessRefusedAsync(
-        OwnedObjects objects,
-        ObjectKey key,
-        string uid,
-        Quantity size,
-        CancellationToken cancellationToken
-    )
-    {
-        try
-        {
-            await objects.ExpandClaimAsync(key, uid, size, cancellationToken);
-        }
-        catch (KubernetesCallException exception) when (RefusedWrite.FindBlocker(exception, key.Namespace) is not null)
-        {
-            // Continue even though the PVC could not be expanded. The snapshot may still fit. If the snapshot does not fit, its pod
-            // reports an error.
-        }
-    }
 
     /// <summary>Writes a command's result to the container's termination message, from which the operator reads the result.</summary>
     public static async Task WriteResultAsync(string json, CancellationToken cancellationToken)

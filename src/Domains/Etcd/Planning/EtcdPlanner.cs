@@ -23,9 +23,8 @@ public static class EtcdPlanner
         return new(live => Decide(desired, live, hashes))
         {
             DecideInstead = (live, mayRun) => DecideWhilePostponed(desired, live, hashes, step => !isDeleted && mayRun(step)),
-            ListWrites = (live, step) => new EtcdWrites(desired.GetEffectiveTarget(live), live, hashes).List(step),
-            ListBackupWrites = live =>
-                desired.Tombstone is null ? new EtcdWrites(desired.CreateTarget(desired.Source, live), live, hashes).ListBackup() : [],
+            ListWrites = (live, step) => new EtcdDryRun(new(desired, live, hashes)).List(step),
+            ListBackupWrites = live => EtcdDryRun.ListBackup(desired, live, hashes),
             FindReplacement = (live, step) => new EtcdReplacements(desired, live).FindPodReplacement(step),
             FindProposedPod = live => new EtcdReplacements(desired, live).FindProposedPod(),
             FindViolation = (live, step) => live.Policy is { } policy ? new EtcdPolicy(policy, desired, live).FindViolation(step) : null,

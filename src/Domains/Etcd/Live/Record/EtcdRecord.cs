@@ -9,7 +9,7 @@ namespace GitOpsOperator.Domains.Etcd.Live.Record;
 /// in one ConfigMap. The operator updates the ConfigMap with compare-and-swap before each change to etcd. The record is a cache of the
 /// operator's planned changes, not a source of truth.
 /// </summary>
-public sealed record EtcdRecord
+public sealed record EtcdRecord : IClusterRecord
 {
     /// <summary>The number of consecutive failed joins after which the operator backs off before adding another member.</summary>
     internal const int JoinsBeforePause = 3;

@@ -1,12 +1,9 @@
 using GitOpsOperator.Drift.Owners;
-using GitOpsOperator.Reconcile.Members;
-using k8s;
 
 namespace GitOpsOperator.Domains.Etcd.Live.Record;
 
-/// <summary>Writes cluster records with compare-and-swap, so that at most one of two competing operators can proceed.</summary>
-/// <param name="writer">The name of this operator process, which is stored in an annotation on the record ConfigMap.</param>
-public sealed class EtcdRecordStore(IKubernetes client, string writer)
+/// <summary>Renders the ConfigMap that stores a cluster record.</summary>
+public static class EtcdRecordStore
 {
     public const string WriterAnnotation = "gitops-operator.dev/written-by";
 
@@ -16,28 +13,9 @@ public sealed class EtcdRecordStore(IKubernetes client, string writer)
     /// </summary>
     public const string ContenderAnnotation = "gitops-operator.dev/also-written-by";
 
+    /// <param name="writer">The name of this operator process.</param>
     /// <param name="contender">The other operator to notify of a write conflict, or null if there is no conflict.</param>
-    /// <param name="version">The resourceVersion of the record to replace, or null to create the record.</param>
-    /// <returns>The written ConfigMap, or null if another writer changed the record first.</returns>
-    public async Task<V1ConfigMap?> TryWriteAsync(
-        ClusterKey cluster,
-        OwnerId owner,
-        EtcdRecord record,
-        string? version,
-        string? contender,
-        CancellationToken cancellationToken
-    )
-    {
-        var configMap = Render(cluster, owner, record, writer);
-        if (contender is not null)
-        {
-            configMap.Metadata.Annotations[ContenderAnnotation] = contender;
-        }
-
-        return await new RecordStore(client).TryWriteAsync(configMap, version, cancellationToken);
-    }
-
-    internal static V1ConfigMap Render(ClusterKey cluster, OwnerId owner, EtcdRecord record, string writer) =>
+    internal static V1ConfigMap Render(ClusterKey cluster, OwnerId owner, EtcdRecord record, string writer, string? contender = null) =>
         new()
         {
             ApiVersion = "v1",
@@ -52,7 +30,11 @@ public sealed class EtcdRecordStore(IKubernetes client, string writer)
                     [ObjectLabels.Cluster] = cluster.Name,
                     [ObjectLabels.Owner] = owner.Label,
                 },
-                Annotations = PruneProtection.WithProtectionAnnotations([new(WriterAnnotation, writer)]),
+                Annotations = PruneProtection.WithProtectionAnnotations(
+                    contender is null
+                        ? [new(WriterAnnotation, writer)]
+                        : [new(WriterAnnotation, writer), new(ContenderAnnotation, contender)]
+                ),
             },
             Data = new Dictionary<string, string> { [EtcdRecordJson.Key] = EtcdRecordJson.Serialize(record) },
         };

@@ -17,7 +17,6 @@ public sealed class EtcdExecutor(
 )
 {
     private readonly OwnedObjects _objects = new(client, view, options.Leadership, time);
-    private readonly EtcdRecordStore _records = new(client, options.Writer);
     private readonly OperatorImageResolver _imageResolver = new(client, options.Image);
     private readonly PodDnsDelay _dnsDelay = new(time);
 
@@ -32,47 +31,40 @@ public sealed class EtcdExecutor(
         CancellationToken cancellationToken
     )
     {
-        var effectiveTarget = desired.GetEffectiveTarget(live);
-        var clusterEndpoints = endpoints.ForCluster(live.Cluster);
-        void EnsureFresh() => EnsureLeaderAndFreshObservation(live.Cluster, observedAt);
-
+        var inputs = new StepInputs(desired, live, EtcdHashes.Rendered);
         var execution = new EtcdExecution(
-            effectiveTarget,
-            live,
+            inputs,
+            observedAt,
             _objects,
-            _records,
-            clusterEndpoints,
+            endpoints.ForCluster(live.Cluster),
             _imageResolver,
             _dnsDelay,
-            EnsureFresh,
-            time.GetUtcNow()
+            options,
+            time
         );
         try
         {
             options.Leadership.EnsureLeader();
-            return await step.ExecuteAsync(execution, cancellationToken);
+            await execution.SendAsync(step.ListWrites(inputs), cancellationToken);
         }
-        catch (EtcdCallException) when (step is EtcdStep.Defragment)
+        catch (StepStoppedException stop)
         {
-            // The planner must learn about a failed defragmentation, or it would retry the step indefinitely.
-            throw;
+            return stop.Outcome;
         }
-        catch (Exception exception) when (TransientWriteError.IsRetryable(exception) || IsTransientRejection(exception))
+        catch (Exception exception) when (TransientWriteError.IsRetryable(exception) || IsTransientRejection(exception, step))
         {
             return new StepOutcome.NotYet(exception.Message);
         }
-    }
 
-    private static bool IsTransientRejection(Exception error) =>
-        error is StaleObservationException or EtcdCallException { Failure: not EtcdFailure.Fault };
-
-    private void EnsureLeaderAndFreshObservation(ClusterKey cluster, long observedAt)
-    {
-        options.Leadership.EnsureLeader();
-        var age = time.GetElapsedTime(observedAt);
-        if (age > options.Freshness)
+        if (step is EtcdStep.StartMember)
         {
-            throw new StaleObservationException(cluster, age, options.Freshness);
+            _dnsDelay.Forget(live.Cluster);
         }
+
+        return new StepOutcome.Done();
     }
+
+    /// <summary>The planner must learn about a failed defragmentation, or it would retry the step indefinitely.</summary>
+    private static bool IsTransientRejection(Exception error, EtcdStep step) =>
+        error is EtcdCallException { Failure: not EtcdFailure.Fault } && step is not EtcdStep.Defragment;
 }

@@ -27,9 +27,6 @@ public abstract partial record EtcdStep
                 IsDisruptive = false,
             };
 
-        internal override Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken) =>
-            CallVoterAsync(execution, voter => voter.CompactAsync(Revision, cancellationToken));
-
-        internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model) => live with { HasHistory = false, CompactionRevision = null };
+        internal override ImmutableArray<Write> ListWrites(StepInputs inputs) => [new EtcdWrite.Compact(Revision)];
     }
 }

@@ -34,21 +34,6 @@ public abstract partial record EtcdStep
                 : string.Create(CultureInfo.InvariantCulture, $"on former member {Alarm.MemberId:x}");
         }
 
-        internal override Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken) =>
-            CallVoterAsync(execution, voter => voter.DisarmAsync(Alarm, cancellationToken));
-
-        internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model) => live with { Members = [.. live.Members.Select(ClearAlarm)] };
-
-        private MemberLive ClearAlarm(MemberLive member)
-        {
-            if (MemberHealth.GetStatus(member) is not { } status)
-            {
-                return member;
-            }
-
-            var ownAlarms = status.MemberId == Alarm.MemberId ? status.Alarms.Remove(Alarm.Name) : status.Alarms;
-            var clearedStatus = status with { Alarms = ownAlarms, OtherAlarms = status.OtherAlarms.Remove(Alarm) };
-            return member with { Endpoint = new EndpointLive.Reachable(clearedStatus) };
-        }
+        internal override ImmutableArray<Write> ListWrites(StepInputs inputs) => [new EtcdWrite.Disarm(Alarm)];
     }
 }

@@ -9,24 +9,19 @@ public abstract partial record EtcdStep
     public sealed record AddToClientService(int Index) : EtcdStep
     {
         public override StepDescription Describe(EtcdLive liveBefore) =>
-            new()
-            {
-                Symbol = StepSymbol.Change,
-                Subject = GetNames(liveBefore).GetMemberName(Index),
-                Sentence = $"route client traffic to {GetNames(liveBefore).GetMemberName(Index)}",
-                ClientImpact = "",
-                Risk = RiskClass.None,
-                Undo = "reapply the previous Kubernetes objects",
-                IsMinor = true,
-                IsDisruptive = false,
-            };
+            DescribeMinor(
+                StepSymbol.Change,
+                GetNames(liveBefore).GetMemberName(Index),
+                $"route client traffic to {GetNames(liveBefore).GetMemberName(Index)}"
+            );
 
-        internal override async Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken)
-        {
-            await execution.SetVoterRoleAsync(Index, EtcdNames.VoterRole, cancellationToken);
-            return Done;
-        }
+        internal override ImmutableArray<Write> ListWrites(StepInputs inputs) => ListLabelWrites(inputs.Names, Index, EtcdNames.VoterRole);
 
-        internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model) => EtcdModel.WithVoterLabel(live, Index, isVoter: true);
+        /// <summary>The template is patched first, so that any pod created between the two patches gets the new label.</summary>
+        internal static ImmutableArray<Write> ListLabelWrites(EtcdNames names, int memberIndex, string? role) =>
+            [
+                new Write.SetRoleLabel(memberIndex, V1StatefulSet.KubeKind, names.GetMemberName(memberIndex), role),
+                new Write.SetRoleLabel(memberIndex, V1Pod.KubeKind, names.GetPodName(memberIndex), role),
+            ];
     }
 }

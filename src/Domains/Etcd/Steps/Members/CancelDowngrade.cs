@@ -24,23 +24,6 @@ public abstract partial record EtcdStep
                 IsDisruptive = false,
             };
 
-        internal override async Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken)
-        {
-            // Choose a voter that reports the downgrade, even if that voter is not the leader. An etcd 3.5 member executes this request but
-            // never responds (https://github.com/etcd-io/etcd/issues/15878).
-            var voter = execution.Live.Members.FirstOrDefault(member =>
-                MemberHealth.IsHealthyVoter(member) && MemberHealth.GetStatus(member)!.DowngradeTarget is not null
-            );
-            if (voter is null)
-            {
-                return NoVoter;
-            }
-
-            execution.EnsureFresh();
-            await execution.GetEndpoint(voter.Index).CancelDowngradeAsync(cancellationToken);
-            return Done;
-        }
-
-        internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model) => EtcdModel.WithDowngradeTarget(live, null);
+        internal override ImmutableArray<Write> ListWrites(StepInputs inputs) => [new EtcdWrite.CancelDowngrade()];
     }
 }

@@ -23,9 +23,6 @@ public abstract partial record EtcdStep
                 IsDisruptive = true,
             };
 
-        internal override Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken) =>
-            CallVoterAsync(execution, voter => voter.EnableDowngradeAsync(To, cancellationToken));
-
-        internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model) => EtcdModel.WithDowngradeTarget(live, To);
+        internal override ImmutableArray<Write> ListWrites(StepInputs inputs) => [new EtcdWrite.EnableDowngrade(To)];
     }
 }

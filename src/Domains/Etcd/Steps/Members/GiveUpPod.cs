@@ -23,22 +23,7 @@ public abstract partial record EtcdStep
                 IsDisruptive = false,
             };
 
-        internal override async Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken)
-        {
-            execution.EnsureFresh();
-            var podKey = execution.GetKey(execution.Names.GetPodName(Index));
-            await execution.Objects.DeleteAsync(
-                execution.Objects.Kinds.Pods,
-                podKey,
-                execution.Owner,
-                PodUid,
-                cancellationToken,
-                force: true
-            );
-            return Done;
-        }
-
-        internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model) =>
-            EtcdModel.ChangeMember(live, Index, member => member with { Pod = null });
+        internal override ImmutableArray<Write> ListWrites(StepInputs inputs) =>
+            [new EtcdWrite.ConfirmFresh(), new Write.Delete(V1Pod.KubeKind, inputs.Names.GetPodName(Index), PodUid) { IsForced = true }];
     }
 }

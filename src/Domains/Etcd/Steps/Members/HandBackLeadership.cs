@@ -18,13 +18,7 @@ public abstract partial record EtcdStep
                 $"from {GetNames(liveBefore).GetMemberName(FromIndex)} back to {To.Name}"
             );
 
-        internal override async Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken)
-        {
-            execution.EnsureFresh();
-            await execution.GetEndpoint(FromIndex).MoveLeaderAsync(To.Id, cancellationToken);
-            return Done;
-        }
-
-        internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model) => EtcdModel.TransferLeadership(live, To.Id);
+        internal override ImmutableArray<Write> ListWrites(StepInputs inputs) =>
+            [new EtcdWrite.MoveLeader(inputs.Names.GetClientUrl(FromIndex), To.Id)];
     }
 }

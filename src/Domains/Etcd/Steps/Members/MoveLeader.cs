@@ -21,14 +21,8 @@ public abstract partial record EtcdStep
                 IsDisruptive = !IsMaintenance,
             };
 
-        internal override async Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken)
-        {
-            execution.EnsureFresh();
-            await execution.GetEndpoint(FromIndex).MoveLeaderAsync(ToId, cancellationToken);
-            return Done;
-        }
-
-        internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model) => EtcdModel.TransferLeadership(live, ToId);
+        internal override ImmutableArray<Write> ListWrites(StepInputs inputs) =>
+            [new EtcdWrite.MoveLeader(inputs.Names.GetClientUrl(FromIndex), ToId)];
     }
 
     private static StepDescription DescribeLeadershipMove(string subject, string direction) =>

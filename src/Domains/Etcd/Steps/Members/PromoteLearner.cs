@@ -22,48 +22,6 @@ public abstract partial record EtcdStep
                 IsDisruptive = false,
             };
 
-        internal override async Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken)
-        {
-            if (execution.FindVoter() is not { } voter)
-            {
-                return NoVoter;
-            }
-
-            // etcd also promotes a learner that has died since it caught up. A cluster with one voter would then lose quorum.
-            if (await execution.QueryStatusAsync(Index, cancellationToken) is null)
-            {
-                return new StepOutcome.NotYet($"{execution.Names.GetMemberName(Index)} is not responding");
-            }
-
-            execution.EnsureFresh();
-            await voter.PromoteAsync(MemberId, cancellationToken);
-            return Done;
-        }
-
-        internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model)
-        {
-            var learner = live.Members.FirstOrDefault(member => member.Entry?.Id == MemberId);
-            if (learner?.Entry is null)
-            {
-                return live;
-            }
-
-            var afterPromotion = EtcdModel.WithMemberEntry(live, learner.Entry with { IsLearner = false });
-            return EtcdModel.ChangeMember(afterPromotion, learner.Index, MarkServing);
-        }
-
-        private static MemberLive MarkServing(MemberLive member)
-        {
-            if (member.Endpoint is not EndpointLive.Reachable { Status: var status })
-            {
-                return member;
-            }
-
-            return member with
-            {
-                Endpoint = new EndpointLive.Reachable(status with { IsLearner = false, ServesLinearizableReads = true }),
-                Pod = member.Pod is { Terminating: false } pod ? pod with { Ready = true } : member.Pod,
-            };
-        }
+        internal override ImmutableArray<Write> ListWrites(StepInputs inputs) => [new EtcdWrite.Promote(Index, MemberId)];
     }
 }

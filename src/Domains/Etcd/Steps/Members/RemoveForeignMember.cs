@@ -27,36 +27,6 @@ public abstract partial record EtcdStep
                 IsDisruptive = true,
             };
 
-        internal override async Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken)
-        {
-            // Prefer a voter that remains in the cluster.
-            if (execution.FindVoter() is not { } voter)
-            {
-                return NoVoter;
-            }
-
-            var membership = await voter.GetMembershipAsync(cancellationToken);
-            var isStillListed = membership.Entries.Any(memberEntry => memberEntry.Id == Member.Id);
-            if (isStillListed)
-            {
-                await execution.RemoveMemberAsync(voter, Member.Id, cancellationToken);
-            }
-
-            return Done;
-        }
-
-        internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model) =>
-            live with
-            {
-                Import = live.Import is { } import ? WithoutRemovedMember(import) : null,
-                Membership = live.Membership?.WithoutMember(Member.Id),
-                IsSettled = false,
-            };
-
-        private ImportLive WithoutRemovedMember(ImportLive import) =>
-            import with
-            {
-                Members = import.Members.RemoveAll(member => member.Id == Member.Id),
-            };
+        internal override ImmutableArray<Write> ListWrites(StepInputs inputs) => [new EtcdWrite.RemoveForeignMember(Member.Id)];
     }
 }

@@ -6,24 +6,13 @@ public abstract partial record EtcdStep
     public sealed record RemoveFromClientService(int Index) : EtcdStep
     {
         public override StepDescription Describe(EtcdLive liveBefore) =>
-            new()
-            {
-                Symbol = StepSymbol.Change,
-                Subject = GetNames(liveBefore).GetMemberName(Index),
-                Sentence = $"stop routing new client connections to {GetNames(liveBefore).GetMemberName(Index)}",
-                ClientImpact = "",
-                Risk = RiskClass.None,
-                Undo = "reapply the previous Kubernetes objects",
-                IsMinor = true,
-                IsDisruptive = false,
-            };
+            DescribeMinor(
+                StepSymbol.Change,
+                GetNames(liveBefore).GetMemberName(Index),
+                $"stop routing new client connections to {GetNames(liveBefore).GetMemberName(Index)}"
+            );
 
-        internal override async Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken)
-        {
-            await execution.SetVoterRoleAsync(Index, role: null, cancellationToken);
-            return Done;
-        }
-
-        internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model) => EtcdModel.WithVoterLabel(live, Index, isVoter: false);
+        internal override ImmutableArray<Write> ListWrites(StepInputs inputs) =>
+            AddToClientService.ListLabelWrites(inputs.Names, Index, role: null);
     }
 }

@@ -28,56 +28,6 @@ public abstract partial record EtcdStep
         private bool RemovesLearner(EtcdLive liveBefore) =>
             liveBefore.Members.Any(member => member.Entry is { IsLearner: true } learner && learner.Id == MemberId);
 
-        internal override async Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken)
-        {
-            // Send the request to another voter, because a member stops responding as soon as it is removed.
-            if (execution.FindVoter(excludedIndex: Index) is not { } voter)
-            {
-                return NoVoter;
-            }
-
-            var membership = await voter.GetMembershipAsync(cancellationToken);
-            if (membership.Entries.FirstOrDefault(memberEntry => memberEntry.Id == MemberId) is not { } memberEntry)
-            {
-                return Done;
-            }
-
-            if (execution.Names.ParsePeerIndex(memberEntry.PeerUrl) != Index)
-            {
-                return new StepOutcome.NotYet(
-                    $"cannot remove member {MemberId:x} because its peer URL {memberEntry.PeerUrl} does not belong to "
-                        + execution.Names.GetMemberName(Index)
-                );
-            }
-
-            // The member was declared lost in an observation that may be several seconds old. If the voter is alive again, it still has its
-            // data and must be kept.
-            var isPresumedLost = execution.Live.Record?.Intent is EtcdIntent.Remove { Reason: RemovalReason.Lost or RemovalReason.Wiped };
-            if (!memberEntry.IsLearner && isPresumedLost && await execution.IsAliveAsync(Index, cancellationToken))
-            {
-                return new StepOutcome.NotYet($"{execution.Names.GetMemberName(Index)} is responding again");
-            }
-
-            await execution.RemoveMemberAsync(voter, MemberId, cancellationToken);
-            return Done;
-        }
-
-        internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model)
-        {
-            if (live.Members.FirstOrDefault(member => member.Entry?.Id == MemberId) is not { } removedMember)
-            {
-                return live;
-            }
-
-            var unreachable = new EndpointLive.Unreachable(IsBeyondGrace: false);
-            var afterRemoval = EtcdModel.ChangeMember(live, removedMember.Index, member =>
-                member with
-                {
-                    Entry = null,
-                    Endpoint = unreachable,
-                }
-            );
-            return afterRemoval with { Membership = live.Membership?.WithoutMember(MemberId), IsSettled = false };
-        }
+        internal override ImmutableArray<Write> ListWrites(StepInputs inputs) => [new EtcdWrite.RemoveMember(Index, MemberId)];
     }
 }

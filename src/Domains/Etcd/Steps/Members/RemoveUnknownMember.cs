@@ -26,41 +26,6 @@ public abstract partial record EtcdStep
                 IsDisruptive = false,
             };
 
-        internal override async Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken)
-        {
-            if (execution.FindVoter() is not { } voter)
-            {
-                return NoVoter;
-            }
-
-            var membership = await voter.GetMembershipAsync(cancellationToken);
-            var unknownMember = membership.Entries.FirstOrDefault(memberEntry => memberEntry.Id == MemberId);
-            if (unknownMember is null)
-            {
-                return Done;
-            }
-
-            if (unknownMember.Started)
-            {
-                return new StepOutcome.NotYet($"the member at {PeerUrl} has now started");
-            }
-
-            var mayBeFromOtherOperator = execution.Names.ParsePeerIndex(PeerUrl) is not null;
-            if (mayBeFromOtherOperator && !await execution.TryConfirmRecordIsUnchangedAsync(cancellationToken))
-            {
-                return new StepOutcome.NotYet("the operator's record (ConfigMap) was modified concurrently");
-            }
-
-            await execution.RemoveMemberAsync(voter, MemberId, cancellationToken);
-            return Done;
-        }
-
-        internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model) =>
-            live with
-            {
-                UnknownEntries = live.UnknownEntries.RemoveAll(memberEntry => memberEntry.Id == MemberId),
-                Membership = live.Membership?.WithoutMember(MemberId),
-                IsSettled = false,
-            };
+        internal override ImmutableArray<Write> ListWrites(StepInputs inputs) => [new EtcdWrite.RemoveUnknownMember(MemberId, PeerUrl)];
     }
 }

@@ -25,28 +25,13 @@ public abstract partial record EtcdStep
                 IsDisruptive = false,
             };
 
-        internal override async Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken)
+        internal override ImmutableArray<Write> ListWrites(StepInputs inputs)
         {
-            await execution.SealBootAsync(Index, Incarnation ?? execution.Incarnation, cancellationToken);
-
             // Leave an existing StatefulSet unchanged. The desired state may have changed, and this step must not perform an update.
-            if (execution.FindMember(Index)?.StatefulSet is null)
-            {
-                var statefulSet = EtcdRendering.RenderStatefulSet(execution.GetTarget(Index).OnCreation, Index, HasVoterRole);
-                await execution.Objects.ApplyAsync(execution.Objects.Kinds.StatefulSets, statefulSet, cancellationToken);
-            }
-
-            return Done;
+            var boot = new Write.Apply(new EtcdObject.Boot(Index, inputs.Accepted) { Incarnation = Incarnation });
+            return inputs.FindMember(Index)?.StatefulSet is null
+                ? [boot, new Write.Apply(new EtcdObject.MemberSet(Index, inputs.GetTarget(Index).OnCreation, HasVoterRole))]
+                : [boot];
         }
-
-        internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model) =>
-            EtcdModel.ChangeMember(live, Index, member =>
-                member with
-                {
-                    Boot = model.CreateSealedBoot(live, Index) with { Token = Incarnation },
-                    StatefulSet = member.StatefulSet ?? model.CreateStatefulSet(live, Index, HasVoterRole),
-                    IsSetRefused = false,
-                }
-            );
     }
 }

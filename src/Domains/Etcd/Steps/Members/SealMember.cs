@@ -9,25 +9,13 @@ public abstract partial record EtcdStep
     public sealed record SealMember(int Index) : EtcdStep
     {
         public override StepDescription Describe(EtcdLive liveBefore) =>
-            new()
-            {
-                Symbol = StepSymbol.Change,
-                Subject = GetNames(liveBefore).GetMemberName(Index),
-                Sentence = $"seal {GetNames(liveBefore).GetMemberName(Index)} so that it can start only from its existing data",
-                ClientImpact = "",
-                Risk = RiskClass.None,
-                Undo = "reapply the previous Kubernetes objects",
-                IsMinor = true,
-                IsDisruptive = false,
-            };
+            DescribeMinor(
+                StepSymbol.Change,
+                GetNames(liveBefore).GetMemberName(Index),
+                $"seal {GetNames(liveBefore).GetMemberName(Index)} so that it can start only from its existing data"
+            );
 
-        internal override async Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken)
-        {
-            await execution.SealBootAsync(Index, execution.Incarnation, cancellationToken);
-            return Done;
-        }
-
-        internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model) =>
-            EtcdModel.ChangeMember(live, Index, member => member with { Boot = model.CreateSealedBoot(live, Index) });
+        internal override ImmutableArray<Write> ListWrites(StepInputs inputs) =>
+            [new Write.Apply(new EtcdObject.Boot(Index, inputs.Accepted))];
     }
 }

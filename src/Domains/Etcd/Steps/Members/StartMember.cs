@@ -1,5 +1,3 @@
-using GitOpsOperator.Reconcile.Objects.Writing;
-
 namespace GitOpsOperator.Domains.Etcd.Steps;
 
 public abstract partial record EtcdStep
@@ -34,75 +32,20 @@ public abstract partial record EtcdStep
                 IsDisruptive = false,
             };
 
-        internal override async Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken)
+        internal override ImmutableArray<Write> ListWrites(StepInputs inputs)
         {
-            var boot = EtcdRendering.RenderJoiningBoot(execution.Accepted, Index, InitialCluster, execution.Incarnation);
-            if (NeedsDnsName && execution.FindMember(Index) is { Boot: null } unbootedMember)
+            var boot = new Write.Apply(new EtcdObject.Boot(Index, inputs.Accepted) { Peers = InitialCluster });
+            var set = new Write.Apply(EtcdObject.MemberSet.ForFirstStart(inputs, Index) with { Replaces = Replaces });
+            var member = inputs.FindMember(Index);
+            if (!NeedsDnsName || member is not { Boot: null })
             {
-                return await StartOnceDnsIsReadyAsync(unbootedMember, boot, execution, cancellationToken);
-            }
-
-            await execution.StartMemberAsync(Index, boot, Replaces, cancellationToken);
-            return Done;
-        }
-
-        private async Task<StepOutcome> StartOnceDnsIsReadyAsync(
-            MemberLive member,
-            V1ConfigMap boot,
-            EtcdExecution execution,
-            CancellationToken cancellationToken
-        )
-        {
-            if (member.StatefulSet is null)
-            {
-                execution.EnsureFresh();
-                await execution.ApplyFirstStatefulSetAsync(Index, Replaces, cancellationToken);
+                return [new EtcdWrite.ConfirmFresh(), boot, set];
             }
 
             // Stop waiting after the grace period. Until the boot ConfigMap exists, the planner cannot report why the pod fails to start.
-            var isWithinGrace = !MemberHealth.IsUnresponsiveForLong(member);
-            if (isWithinGrace && await TrackDnsDelayAndFindWaitReasonAsync(member, execution, cancellationToken) is { } reason)
-            {
-                return new StepOutcome.NotYet(reason);
-            }
-
-            execution.EnsureFresh();
-            await execution.Objects.ApplyAsync(execution.Objects.Kinds.ConfigMaps, boot, cancellationToken);
-            execution.PodDnsDelay.Forget(execution.Live.Cluster);
-            return Done;
+            Write[] creation = member.StatefulSet is null ? [new EtcdWrite.ConfirmFresh(), set] : [];
+            Write[] wait = MemberHealth.IsUnresponsiveForLong(member) ? [] : [new EtcdWrite.AwaitDns(Index)];
+            return [.. creation, .. wait, new EtcdWrite.ConfirmFresh(), boot];
         }
-
-        /// <summary>Returns the reason why the pod's DNS name may not be published yet, or null if enough time has passed.</summary>
-        private async Task<string?> TrackDnsDelayAndFindWaitReasonAsync(
-            MemberLive member,
-            EtcdExecution execution,
-            CancellationToken cancellationToken
-        )
-        {
-            const string WaitingForDns = "waiting for the pod's DNS record, which peers need to verify the new member";
-            var startError = member.Pod?.NodeNotReadyReason ?? member.StatefulSet?.PodRefusal;
-            if (startError is not null)
-            {
-                return startError;
-            }
-
-            if (member.Pod is null)
-            {
-                return WaitingForDns;
-            }
-
-            var key = execution.GetKey(execution.Names.GetPodName(Index));
-            var pod = await OwnedObjects.FindAsync(execution.Objects.Kinds.Pods, key, cancellationToken);
-            if (pod is { Status.PodIP.Length: > 0, Metadata.DeletionTimestamp: null })
-            {
-                execution.PodDnsDelay.StartUnlessRunning(execution.Live.Cluster, pod.Metadata.Uid);
-                return execution.PodDnsDelay.HasElapsed(execution.Live.Cluster) ? null : WaitingForDns;
-            }
-
-            return member.Pod.WaitingReason is { } reason ? $"the pod has no IP address yet: {reason}" : WaitingForDns;
-        }
-
-        internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model) =>
-            model.StartMember(live, Index, string.Join(',', InitialCluster.Select(memberEntry => memberEntry.PeerUrl)));
     }
 }

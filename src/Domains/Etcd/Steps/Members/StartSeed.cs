@@ -29,21 +29,11 @@ public abstract partial record EtcdStep
                 IsDisruptive = false,
             };
 
-        internal override async Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken)
-        {
-            var boot = IsRestored
-                ? EtcdRendering.RenderSealedBoot(execution.Accepted, Index, execution.Incarnation)
-                : EtcdRendering.RenderNewClusterBoot(execution.Accepted, Index, execution.Incarnation);
-            await execution.StartMemberAsync(Index, boot, replacedIndex: null, cancellationToken);
-            return Done;
-        }
-
-        internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model)
-        {
-            var afterStart = model.StartMember(live, Index, model.GetPeerUrl(live, Index));
-            return IsRestored
-                ? EtcdModel.ChangeMember(afterStart, Index, member => member with { Boot = model.CreateSealedBoot(live, Index) })
-                : afterStart;
-        }
+        internal override ImmutableArray<Write> ListWrites(StepInputs inputs) =>
+            [
+                new EtcdWrite.ConfirmFresh(),
+                new Write.Apply(new EtcdObject.Boot(Index, inputs.Accepted) { IsSeed = !IsRestored }),
+                new Write.Apply(EtcdObject.MemberSet.ForFirstStart(inputs, Index)),
+            ];
     }
 }

@@ -19,13 +19,6 @@ public abstract partial record EtcdStep
                 $"from {From.Name} to {GetNames(liveBefore).GetMemberName(ToIndex)}"
             );
 
-        internal override async Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken)
-        {
-            execution.EnsureFresh();
-            await execution.Endpoints.GetEndpoint(Url).MoveLeaderAsync(ToId, cancellationToken);
-            return Done;
-        }
-
-        internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model) => EtcdModel.TransferLeadership(live, ToId);
+        internal override ImmutableArray<Write> ListWrites(StepInputs inputs) => [new EtcdWrite.MoveLeader(Url, ToId)];
     }
 }

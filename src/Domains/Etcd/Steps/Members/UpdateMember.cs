@@ -1,8 +1,4 @@
-using GitOpsOperator.Domains.Etcd.Live.Access;
 using GitOpsOperator.Domains.Etcd.Spec.Pods;
-using GitOpsOperator.Drift.Comparison;
-using GitOpsOperator.Drift.Owners;
-using GitOpsOperator.Reconcile.Objects.Writing;
 
 namespace GitOpsOperator.Domains.Etcd.Steps;
 
@@ -53,249 +49,70 @@ public abstract partial record EtcdStep
         private string DescribeUndo(EtcdLive liveBefore) =>
             EndsDowngrade(liveBefore) ? "upgrade etcd again" : "revert the change, which restarts the member again";
 
-        internal override async Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken)
+        internal override ImmutableArray<Write> ListWrites(StepInputs inputs)
         {
-            if (execution.FindMember(Index) is not { StatefulSet: { } statefulSet } member)
+            if (inputs.FindMember(Index) is not { StatefulSet: { } liveSet } member)
             {
-                return new StepOutcome.NotYet($"{execution.Names.GetMemberName(Index)} has no StatefulSet");
+                return [new EtcdWrite.Postpone($"{inputs.Names.GetMemberName(Index)} has no StatefulSet")];
             }
 
-            if (await FindReasonToPostponeAsync(member, execution, cancellationToken) is { } reasonToPostpone)
-            {
-                return new StepOutcome.NotYet(reasonToPostpone);
-            }
-
-            execution.EnsureFresh();
-            var desiredTarget = SelectTarget(execution.GetTarget(Index));
-            var differsFromClusterTarget = desiredTarget != execution.Accepted;
-            var switchesPeerUrl = !IsRepair && differsFromClusterTarget;
-            if (switchesPeerUrl && member.Entry is { } memberEntry)
-            {
-                // Changing the peer URL does not close the existing peer connections. They last until this member restarts, which happens
-                // next.
-                var voter = execution.FindVoter(excludedIndex: Index) ?? execution.FindVoter();
-                if (voter is null)
-                {
-                    return NoVoter;
-                }
-
-                await SwitchPeerUrlAsync(voter, memberEntry.Id, desiredTarget, execution, cancellationToken);
-            }
-
-            return await ApplyStatefulSetAndRestartAsync(member, statefulSet, desiredTarget, execution, cancellationToken);
+            var target = SelectTarget(inputs, Index, IsRepair);
+            var set = CreateSet(target, Index, liveSet);
+            return
+            [
+                new EtcdWrite.ConfirmRestart(Index, To),
+                new EtcdWrite.ConfirmFresh(),
+                .. ListPeerUrlWrites(inputs, member, target),
+                new Write.Apply(set),
+                .. ListPodWrites(inputs, member, set, hasDesiredStorage: set.Target == target),
+            ];
         }
 
-        private async Task<StepOutcome> ApplyStatefulSetAndRestartAsync(
-            MemberLive member,
-            StatefulSetLive statefulSet,
-            EtcdTarget desiredTarget,
-            EtcdExecution execution,
-            CancellationToken cancellationToken
-        )
+        internal static EtcdTarget SelectTarget(StepInputs inputs, int memberIndex, bool isRepair) =>
+            isRepair ? inputs.GetTarget(memberIndex).Repaired : inputs.Accepted.WithSwitchedPeerUrl(memberIndex);
+
+        internal static EtcdObject.MemberSet CreateSet(EtcdTarget target, int memberIndex, StatefulSetLive liveSet) =>
+            new(memberIndex, target.WithStorageFrom(liveSet), liveSet.HasVoterRole) { IsRestart = true };
+
+        internal static int CountVoters(EtcdLive live) => live.Membership?.Entries.Count(memberEntry => !memberEntry.IsLearner) ?? 0;
+
+        /// <summary>Switches the member's peer URL between plaintext and TLS.</summary>
+        private Write[] ListPeerUrlWrites(StepInputs inputs, MemberLive member, EtcdTarget target)
         {
-            var objects = execution.Objects;
-            var names = execution.Names;
-            var applicableTarget = desiredTarget.WithStorageFrom(statefulSet);
-            var renderedSet = EtcdRendering.RenderStatefulSet(applicableTarget, Index, statefulSet.HasVoterRole);
-            var setToApply = execution.Accepted.KeepsManualEdits
-                ? await KeepManualEditsAsync(renderedSet, applicableTarget, statefulSet, execution, cancellationToken)
-                : renderedSet;
-            await objects.ApplyAsync(objects.Kinds.StatefulSets, setToApply, cancellationToken);
+            var switchesPeerUrl = !IsRepair && target != inputs.Accepted;
+            if (!switchesPeerUrl || member.Entry is null)
+            {
+                return [];
+            }
+
+            var newEntry = member.Entry with { PeerUrl = inputs.Names.GetPeerUrl(Index, target.Transport.IsEncrypted(Index)) };
+            return [new EtcdWrite.UpdatePeerUrl(Index, newEntry), new Write.Apply(new EtcdObject.Boot(Index, target))];
+        }
+
+        private Write[] ListPodWrites(StepInputs inputs, MemberLive member, EtcdObject.MemberSet set, bool hasDesiredStorage)
+        {
             if (member.Pod is not { Terminating: false } pod)
             {
-                return Done;
+                return [];
             }
 
             var mustReconnectToPeers = pod.Uid == Pod;
-            var isPodOutdated = pod.SpecHash != setToApply.GetAnnotation(ObjectLabels.SpecHashAnnotation);
-            if (pod.IsRestartDue || mustReconnectToPeers || isPodOutdated)
+            var isPodOutdated = pod.SpecHash != inputs.Hashes.StatefulSet(set.Target, Index);
+            if (!pod.IsRestartDue && !mustReconnectToPeers && !isPodOutdated)
             {
-                return await TerminatePodAsync(member, pod, execution, cancellationToken);
+                var name = inputs.Names.GetMemberName(Index);
+                return hasDesiredStorage ? [] : [new EtcdWrite.Postpone($"{name} is up to date except for its volume settings")];
             }
 
-            var hasDesiredStorage = applicableTarget == desiredTarget;
-            return hasDesiredStorage
-                ? Done
-                : new StepOutcome.NotYet($"{names.GetMemberName(Index)} is up to date except for its volume settings");
-        }
-
-        private async Task<string?> FindReasonToPostponeAsync(
-            MemberLive member,
-            EtcdExecution execution,
-            CancellationToken cancellationToken
-        )
-        {
-            // Query the member again, because a leader must transfer leadership before it restarts. An election may have happened after the
-            // last observation, and even a member that was down may be the leader now.
-            var status = MemberHealth.IsHealthyVoter(member)
-                ? await execution.GetEndpoint(Index).GetStatusAsync(cancellationToken)
-                : await execution.QueryStatusAsync(Index, cancellationToken);
-            return status is null ? null : FindRestartObstacle(member, status, execution);
-        }
-
-        private string? FindRestartObstacle(MemberLive member, EndpointStatus status, EtcdExecution execution)
-        {
-            var memberName = execution.Names.GetMemberName(Index);
-            var isLeader = status.LeaderId == status.MemberId;
-            var isOnlyVoter = CountVoters(execution.Live) == 1;
-            if (isLeader && !isOnlyVoter)
-            {
-                return $"{memberName} is now the leader";
-            }
-
-            if (MemberHealth.HasNoProcess(member))
-            {
-                return $"{memberName} is running again";
-            }
-
-            if (IsDataTooNew(status, wasUnresponsive: MemberHealth.IsUnresponsive(member)))
-            {
-                return $"{memberName} runs etcd {status.Version}, and its data may not be compatible with {To.MinorRelease}";
-            }
-
-            return null;
-        }
-
-        private async Task SwitchPeerUrlAsync(
-            IEtcdEndpoint voter,
-            ulong memberId,
-            EtcdTarget desiredTarget,
-            EtcdExecution execution,
-            CancellationToken cancellationToken
-        )
-        {
-            var peerUrl = execution.Names.GetPeerUrl(Index, desiredTarget.Transport.IsEncrypted(Index));
-            await voter.UpdatePeerUrlAsync(memberId, peerUrl, cancellationToken);
-            var boot = EtcdRendering.RenderSealedBoot(desiredTarget, Index, execution.Incarnation);
-            await execution.Objects.ApplyAsync(execution.Objects.Kinds.ConfigMaps, boot, cancellationToken);
-        }
-
-        private async Task<StepOutcome> TerminatePodAsync(
-            MemberLive member,
-            PodLive pod,
-            EtcdExecution execution,
-            CancellationToken cancellationToken
-        )
-        {
-            var objects = execution.Objects;
-            var names = execution.Names;
-            if (await HoldsDataOfDeletedClaimAsync(member, execution, cancellationToken))
-            {
-                return new StepOutcome.NotYet($"PVC {names.GetClaimName(Index)} has been deleted");
-            }
-
-            // Earlier writes wait for the watch, which can take seconds. The quorum check must still be recent when the member stops.
-            execution.EnsureFresh();
-            var key = execution.GetKey(names.GetPodName(Index));
-            var quorumSurvivesRestart = CountVoters(execution.Live) > 2;
-            var shouldEvict = MemberHealth.IsHealthyVoter(member) && execution.Live.ServesDisruptionBudgets && quorumSurvivesRestart;
-            if (shouldEvict)
-            {
-                await objects.EvictAsync(key, execution.Owner, pod.Uid, cancellationToken);
-            }
-            else
-            {
-                await objects.DeleteAsync(objects.Kinds.Pods, key, execution.Owner, pod.Uid, cancellationToken);
-            }
-            return Done;
-        }
-
-        private static int CountVoters(EtcdLive live) => live.Membership?.Entries.Count(memberEntry => !memberEntry.IsLearner) ?? 0;
-
-        /// <summary>
-        /// Checks whether the member's PVC has been deleted, so that only the pod preserves the data. The PVC is read from the API server,
-        /// because a lagging watch would miss a recent deletion.
-        /// </summary>
-        private async Task<bool> HoldsDataOfDeletedClaimAsync(
-            MemberLive member,
-            EtcdExecution execution,
-            CancellationToken cancellationToken
-        )
-        {
-            if (member.Claim is not { } observedClaim)
-            {
-                return false;
-            }
-
-            var key = execution.GetKey(execution.Names.GetClaimName(Index));
-            var claim = await OwnedObjects.FindAsync(execution.Objects.Kinds.Claims, key, cancellationToken);
-            var isClaimIntact = claim is { Metadata.DeletionTimestamp: null };
-            if (isClaimIntact)
-            {
-                return false;
-            }
-
-            var remainingClaim = claim is null ? null : observedClaim with { Terminating = true };
-            return VolumeHealth.HoldsData(member with { Claim = remainingClaim });
-        }
-
-        /// <summary>
-        /// Returns the rendered StatefulSet with manual changes preserved. This method is used in <c>report</c> mode, where a restart was
-        /// requested or only updates the trusted CAs.
-        /// </summary>
-        private async Task<V1StatefulSet> KeepManualEditsAsync(
-            V1StatefulSet renderedSet,
-            EtcdTarget desiredTarget,
-            StatefulSetLive statefulSet,
-            EtcdExecution execution,
-            CancellationToken cancellationToken
-        )
-        {
-            var key = execution.GetKey(execution.Names.GetMemberName(Index));
-            var liveSet = await OwnedObjects.FindAsync(execution.Objects.Kinds.StatefulSets, key, cancellationToken);
-            if (liveSet is null)
-            {
-                return renderedSet;
-            }
-
-            var lastAppliedSet = MemberDefaults.RenderAsApplied(desiredTarget, Index, statefulSet.HasVoterRole, liveSet);
-            var mergedSet = ManualEditMerger.MergeEdits(renderedSet, lastAppliedSet, liveSet);
-
-            // The planner has checked only the manifest's version, and another release may be unable to read the member's data.
-            var renderedServer = renderedSet.Spec.Template.Spec.Containers[0];
-            var server = mergedSet.Spec.Template.Spec.Containers.FirstOrDefault(container => container.Name == renderedServer.Name);
-            if (server is not null && EtcdImage.ParseImageVersion(server.Image) != desiredTarget.Spec.Version)
-            {
-                server.Image = renderedServer.Image;
-            }
-
-            return mergedSet;
-        }
-
-        internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model)
-        {
-            var withPeerUrl = IsRepair ? live : model.UpdatePeerUrl(live, Index);
-            return EtcdModel.ChangeMember(withPeerUrl, Index, member => SimulateRestart(member, live, model)) with { IsSettled = false };
-        }
-
-        private MemberLive SimulateRestart(MemberLive member, EtcdLive live, EtcdModel model)
-        {
-            var desiredTarget = SelectTarget(model.GetTarget(live, Index));
-            var applicableTarget = member.StatefulSet is { } statefulSet ? desiredTarget.WithStorageFrom(statefulSet) : desiredTarget;
-            var locationBeforeRestart = member.Location;
-            return member with
-            {
-                StatefulSet = model.CreateStatefulSet(applicableTarget, Index, member.StatefulSet is { HasVoterRole: true }),
-                Pod = member.Pod is { } pod ? pod with { Terminating = true, Ready = false, IsRestartDue = false } : null,
-                Endpoint = new EndpointLive.Unreachable(IsBeyondGrace: false),
-                Location = locationBeforeRestart,
-            };
-        }
-
-        private EtcdTarget SelectTarget(MemberTarget target) => IsRepair ? target.Repaired : target.Accepted.WithSwitchedPeerUrl(Index);
-
-        /// <summary>
-        /// Returns whether the member's data may be too new for the target version. The planner has already checked this, but the storage
-        /// version may have changed in the meantime. The member may also have been unresponsive during the planner's check.
-        /// </summary>
-        private bool IsDataTooNew(EndpointStatus status, bool wasUnresponsive)
-        {
-            if (status.StorageVersion is { } storageVersion && storageVersion.HasNewerMinorThan(To))
-            {
-                return true;
-            }
-
-            return wasUnresponsive && EtcdVersion.TryParse(status.Version, out var version) && version.HasNewerMinorThan(To);
+            var quorumSurvivesRestart = CountVoters(inputs.Live) > 2;
+            var evicts = MemberHealth.IsHealthyVoter(member) && inputs.Live.ServesDisruptionBudgets && quorumSurvivesRestart;
+            return
+            [
+                new EtcdWrite.ConfirmClaim(Index),
+                // Earlier writes wait for the watch, which can take seconds. The quorum check must still be recent when the member stops.
+                new EtcdWrite.ConfirmFresh(),
+                new Write.DeletePod(Index, inputs.Names.GetPodName(Index), pod.Uid, set, evicts),
+            ];
         }
 
         /// <summary>Returns the version of the member's pod, which is known even if the member does not respond.</summary>

@@ -12,18 +12,13 @@ public sealed partial record EtcdModel(EtcdDesired Desired, EtcdHashes Hashes)
     public const ulong NewClusterId = 0xc1;
 
     /// <summary>Returns the state right after the step's API calls succeed, before Kubernetes or etcd reacts.</summary>
-    public EtcdLive ApplyTo(EtcdLive live, EtcdStep step) => step.ApplyTo(live, this);
+    public EtcdLive ApplyTo(EtcdLive live, EtcdStep step) => step.ListWrites(new(Desired, live, Hashes)).Aggregate(live, Predict);
 
     internal static EtcdNames GetNames(EtcdLive live) => new(live.Cluster);
 
     internal static ulong CreateMemberId(int memberIndex) => 0x1000 + (ulong)memberIndex;
 
     internal EtcdTarget GetAccepted(EtcdLive live) => Desired.GetEffectiveTarget(live);
-
-    internal MemberTarget GetTarget(EtcdLive live, int memberIndex) => new(GetAccepted(live), live, memberIndex, Hashes);
-
-    internal StatefulSetLive CreateStatefulSet(EtcdLive live, int memberIndex, bool isVoter) =>
-        CreateStatefulSet(GetTarget(live, memberIndex).OnCreation, memberIndex, isVoter);
 
     internal StatefulSetLive CreateStatefulSet(EtcdTarget target, int memberIndex, bool isVoter) =>
         new($"set-{memberIndex}", Hashes.StatefulSet(target, memberIndex), isVoter, Terminating: false)
@@ -39,35 +34,8 @@ public sealed partial record EtcdModel(EtcdDesired Desired, EtcdHashes Hashes)
             TrustBundle = target.Transport.TrustBundle,
         };
 
-    internal BootLive CreateSealedBoot(EtcdLive live, int memberIndex) =>
-        new(IsSealed: true, $"{GetNames(live).GetMemberName(memberIndex)}={GetPeerUrl(live, memberIndex)}");
-
     internal string GetPeerUrl(EtcdLive live, int memberIndex) =>
         GetNames(live).GetPeerUrl(memberIndex, GetAccepted(live).Transport.IsEncrypted(memberIndex));
-
-    /// <summary>Updates a member's peer URL if the member is switching between plaintext and TLS.</summary>
-    internal EtcdLive UpdatePeerUrl(EtcdLive live, int memberIndex)
-    {
-        var transport = GetAccepted(live).Transport;
-        var isSwitchingTls = transport.IndexesToSwitch.Contains(memberIndex);
-        var memberEntry = live.Members.FirstOrDefault(member => member.Index == memberIndex)?.Entry;
-        if (!isSwitchingTls || memberEntry is null)
-        {
-            return live;
-        }
-
-        var peerUrl = GetNames(live).GetPeerUrl(memberIndex, transport.WithSwitchedPeerUrl(memberIndex).IsEncrypted(memberIndex));
-        return WithMemberEntry(live, memberEntry with { PeerUrl = peerUrl });
-    }
-
-    internal EtcdLive StartMember(EtcdLive live, int memberIndex, string initialCluster) =>
-        ChangeMember(live, memberIndex, member =>
-            member with
-            {
-                Boot = new BootLive(IsSealed: false, initialCluster),
-                StatefulSet = member.StatefulSet ?? CreateStatefulSet(live, memberIndex, isVoter: false),
-            }
-        );
 
     internal static EtcdLive WithMemberEntry(EtcdLive live, MemberEntry memberEntry)
     {
@@ -81,21 +49,6 @@ public sealed partial record EtcdModel(EtcdDesired Desired, EtcdHashes Hashes)
             IsSettled = false,
         };
     }
-
-    internal static EtcdLive WithVoterLabel(EtcdLive live, int memberIndex, bool isVoter) =>
-        ChangeMember(live, memberIndex, member =>
-            member with
-            {
-                StatefulSet = member.StatefulSet is { } set ? set with { HasVoterRole = isVoter } : null,
-                Pod = member.Pod is { } pod ? pod with { HasVoterRole = isVoter } : null,
-            }
-        );
-
-    internal static EtcdLive ChangeAuth(EtcdLive live, Func<EtcdAuth, EtcdAuth> change) =>
-        live with
-        {
-            Auth = live.Auth! with { UsersAndRoles = change(live.Auth.UsersAndRoles) },
-        };
 
     /// <summary>
     /// Returns the state after the grace period of every unresponsive member has expired. Returns the input instance if no member is within

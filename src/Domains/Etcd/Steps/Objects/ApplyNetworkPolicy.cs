@@ -17,18 +17,6 @@ public abstract partial record EtcdStep
                 IsDisruptive = false,
             };
 
-        internal override async Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken)
-        {
-            var objects = execution.Objects;
-            var policy = EtcdRendering.RenderNetworkPolicy(execution.Accepted);
-            await objects.ApplyAsync(objects.Kinds.NetworkPolicies, policy, cancellationToken);
-            return Done;
-        }
-
-        internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model)
-        {
-            var accepted = model.GetAccepted(live);
-            return live with { NetworkPolicy = new(model.Hashes.NetworkPolicy(accepted), accepted.OperatorNamespace) };
-        }
+        internal override ImmutableArray<Write> ListWrites(StepInputs inputs) => [new Write.Apply(new EtcdObject.NetworkPolicy())];
     }
 }

@@ -39,31 +39,12 @@ public abstract partial record EtcdStep
                 : "apply the Services (the API server does not support policy/v1 PodDisruptionBudgets)";
         }
 
-        internal override async Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken)
+        /// <summary>The client Service is last, so that the other objects are applied even if a load balancer is rejected.</summary>
+        internal override ImmutableArray<Write> ListWrites(StepInputs inputs)
         {
-            var objects = execution.Objects;
-            await objects.ApplyAsync(objects.Kinds.Services, EtcdRendering.RenderPeerService(execution.Accepted), cancellationToken);
-            if (MinAvailable is { } minAvailable)
-            {
-                var budget = EtcdRendering.RenderDisruptionBudget(execution.Accepted, minAvailable);
-                await objects.ApplyAsync(objects.Kinds.DisruptionBudgets, budget, cancellationToken);
-            }
-
-            if (SkipsClientService)
-            {
-                return Done;
-            }
-
-            // Apply the client Service last, so that the other objects are applied even if the API server rejects a load balancer.
-            await objects.ApplyAsync(objects.Kinds.Services, EtcdRendering.RenderClientService(execution.Accepted), cancellationToken);
-            return Done;
-        }
-
-        internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model)
-        {
-            var desiredHashes = model.Hashes.Shared(model.GetAccepted(live), MinAvailable);
-            var clientServiceHash = SkipsClientService ? live.Shared.ClientServiceHash : desiredHashes.ClientServiceHash;
-            return live with { Shared = desiredHashes with { ClientServiceHash = clientServiceHash } };
+            Write[] budget = MinAvailable is { } minAvailable ? [new Write.Apply(new EtcdObject.Budget(minAvailable))] : [];
+            Write[] clientService = SkipsClientService ? [] : [new Write.Apply(new EtcdObject.ClientService(MinAvailable))];
+            return [new Write.Apply(new EtcdObject.PeerService(MinAvailable)), .. budget, .. clientService];
         }
     }
 }

@@ -68,33 +68,7 @@ public abstract partial record EtcdStep
             return EtcdModel.HasQuorum(liveBefore) && !mayHaveOtherData;
         }
 
-        internal override async Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken)
-        {
-            execution.EnsureFresh();
-            var claimKey = execution.GetKey(execution.Names.GetClaimName(Index));
-            await execution.Objects.DeleteAsync(execution.Objects.Kinds.Claims, claimKey, execution.Owner, ClaimUid, cancellationToken);
-            return Done;
-        }
-
-        internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model)
-        {
-            var isDetachedVolume = live.RetainedVolumes.Concat(live.FormerVolumes).Any(volume => volume.Index == Index);
-            if (!isDetachedVolume)
-            {
-                return EtcdModel.ChangeMember(live, Index, MarkClaimDeleted);
-            }
-
-            return live with
-            {
-                RetainedVolumes = live.RetainedVolumes.RemoveAll(volume => volume.Index == Index),
-                FormerVolumes = live.FormerVolumes.RemoveAll(volume => volume.Index == Index),
-            };
-        }
-
-        private static MemberLive MarkClaimDeleted(MemberLive member) =>
-            member with
-            {
-                Claim = member is { Claim: { } claim, Pod: not null } ? claim with { Terminating = true } : null,
-            };
+        internal override ImmutableArray<Write> ListWrites(StepInputs inputs) =>
+            [new EtcdWrite.ConfirmFresh(), new Write.Delete(V1PersistentVolumeClaim.KubeKind, inputs.Names.GetClaimName(Index), ClaimUid)];
     }
 }

@@ -24,63 +24,35 @@ public abstract partial record EtcdStep
                 IsDisruptive = false,
             };
 
-        internal override async Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken)
+        internal override ImmutableArray<Write> ListWrites(StepInputs inputs)
         {
-            if (DeletesPeerObjects)
+            var (live, names) = (inputs.Live, inputs.Names);
+            if (!DeletesPeerObjects)
             {
-                await DeletePeerObjectsAsync(execution, cancellationToken);
+                Write[] budget = live.ServesDisruptionBudgets
+                    ? [new Write.Delete(V1PodDisruptionBudget.KubeKind, names.DisruptionBudget)]
+                    : [];
+                return [new Write.Delete(V1Service.KubeKind, names.ClientService), .. budget];
             }
-            else
-            {
-                await DeleteClientServiceAndBudgetAsync(execution, cancellationToken);
-            }
-
-            return Done;
-        }
-
-        private static async Task DeleteClientServiceAndBudgetAsync(EtcdExecution execution, CancellationToken cancellationToken)
-        {
-            var objects = execution.Objects;
-            var clientServiceKey = execution.GetKey(execution.Names.ClientService);
-            await objects.DeleteAsync(objects.Kinds.Services, clientServiceKey, execution.Owner, uid: null, cancellationToken);
-            if (execution.Live.ServesDisruptionBudgets)
-            {
-                var budgetKey = execution.GetKey(execution.Names.DisruptionBudget);
-                await objects.DeleteAsync(objects.Kinds.DisruptionBudgets, budgetKey, execution.Owner, uid: null, cancellationToken);
-            }
-        }
-
-        private static async Task DeletePeerObjectsAsync(EtcdExecution execution, CancellationToken cancellationToken)
-        {
-            var objects = execution.Objects;
-            if (execution.Live.NetworkPolicy is not null)
-            {
-                var policyKey = execution.GetKey(execution.Names.NetworkPolicy);
-                await objects.DeleteAsync(objects.Kinds.NetworkPolicies, policyKey, execution.Owner, uid: null, cancellationToken);
-            }
-
-            await DeleteCertificatesAsync(execution, cancellationToken);
 
             // Delete the peer Service last, because the planner repeats this step for as long as that Service exists.
-            var peerServiceKey = execution.GetKey(execution.Names.PeerService);
-            await objects.DeleteAsync(objects.Kinds.Services, peerServiceKey, execution.Owner, uid: null, cancellationToken);
+            Write[] policy = live.NetworkPolicy is null ? [] : [new Write.Delete(V1NetworkPolicy.KubeKind, names.NetworkPolicy)];
+            var secrets = ListSecretNames(inputs).Select(name => new Write.Delete(V1Secret.KubeKind, name));
+            return [.. policy, .. secrets, new Write.Delete(V1Service.KubeKind, names.PeerService)];
         }
 
-        /// <summary>
-        /// Deletes the certificate Secrets. This method runs after the last member is deleted, when the private keys are no longer needed.
-        /// </summary>
-        private static async Task DeleteCertificatesAsync(EtcdExecution execution, CancellationToken cancellationToken)
+        /// <summary>Lists the certificate Secrets, whose private keys are no longer needed after the last member is deleted.</summary>
+        private static string[] ListSecretNames(StepInputs inputs)
         {
             // A release that is installed again must still accept the certificates that its applications have loaded.
-            var mayResume = execution is { Accepted.Repository: AppliedSource.Url, Live.Record.Deleted.Volumes.Count: 0 };
-            if (mayResume || execution.Live.Certificates is not { } certificates)
+            var mayResume = inputs is { Accepted.Repository: AppliedSource.Url, Live.Record.Deleted.Volumes.Count: 0 };
+            if (mayResume || inputs.Live.Certificates is not { } certificates)
             {
-                return;
+                return [];
             }
 
-            var objects = execution.Objects;
-            var names = execution.Names;
-            string[] secretNames =
+            var names = inputs.Names;
+            return
             [
                 .. certificates.Members.Keys.Select(names.GetMemberSecretName),
                 .. certificates.Users.Keys.Select(names.GetUserSecretName),
@@ -88,31 +60,6 @@ public abstract partial record EtcdStep
                 names.OperatorCertificate,
                 names.Authority,
             ];
-            foreach (var secretName in secretNames)
-            {
-                await objects.DeleteAsync(
-                    objects.Kinds.Secrets,
-                    execution.GetKey(secretName),
-                    execution.Owner,
-                    uid: null,
-                    cancellationToken
-                );
-            }
-        }
-
-        internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model)
-        {
-            if (!DeletesPeerObjects)
-            {
-                return live with { Shared = live.Shared with { ClientServiceHash = null, DisruptionBudgetHash = null } };
-            }
-
-            return live with
-            {
-                NetworkPolicy = live.NetworkPolicy is null ? null : new(null),
-                Certificates = live.Certificates is null ? null : new(),
-                Shared = live.Shared with { PeerServiceHash = null },
-            };
         }
     }
 }

@@ -15,19 +15,7 @@ public abstract partial record EtcdStep
                 "revert the size, which replaces the member"
             );
 
-        internal override async Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken)
-        {
-            var claimKey = execution.GetKey(execution.Names.GetClaimName(Index));
-            await execution.Objects.ExpandClaimAsync(claimKey, ClaimUid, To, cancellationToken);
-            return Done;
-        }
-
-        internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model) =>
-            EtcdModel.ChangeMember(live, Index, member =>
-                member with
-                {
-                    Claim = member.Claim is { } claim ? claim with { Size = To, ExpansionError = null } : null,
-                }
-            );
+        internal override ImmutableArray<Write> ListWrites(StepInputs inputs) =>
+            [new Write.ExpandClaim(Index, inputs.Names.GetClaimName(Index), ClaimUid, To)];
     }
 }

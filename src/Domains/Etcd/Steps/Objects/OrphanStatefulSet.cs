@@ -14,24 +14,13 @@ public abstract partial record EtcdStep
                 IsMinor = true,
             };
 
-        internal override async Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken)
+        internal override ImmutableArray<Write> ListWrites(StepInputs inputs)
         {
-            var replacement = RenderReplacement(execution.Accepted, execution.Live, EtcdHashes.Rendered);
-            await execution.Objects.OrphanStatefulSetAsync(replacement, Uid, execution.Owner, cancellationToken);
-
-            return Done;
+            // The replacement is the StatefulSet that RestoreMember will create after this step.
+            var orphanedState = EtcdModel.ChangeMember(inputs.Live, Index, member => member with { StatefulSet = null });
+            var target = new MemberTarget(inputs.Accepted, orphanedState, Index, inputs.Hashes).OnCreation;
+            var isVoter = inputs.FindMember(Index)?.Entry is not { IsLearner: true };
+            return [new Write.Orphan(Index, Uid, new EtcdObject.MemberSet(Index, target, isVoter))];
         }
-
-        /// <summary>Renders the StatefulSet that <see cref="RestoreMember"/> will create after this step.</summary>
-        internal V1StatefulSet RenderReplacement(EtcdTarget accepted, EtcdLive live, EtcdHashes hashes)
-        {
-            var orphanedState = EtcdModel.ChangeMember(live, Index, member => member with { StatefulSet = null });
-            var target = new MemberTarget(accepted, orphanedState, Index, hashes);
-            var isVoter = live.Members.FirstOrDefault(member => member.Index == Index)?.Entry is not { IsLearner: true };
-            return EtcdRendering.RenderStatefulSet(target.OnCreation, Index, isVoter);
-        }
-
-        internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model) =>
-            EtcdModel.ChangeMember(live, Index, member => member with { StatefulSet = null });
     }
 }

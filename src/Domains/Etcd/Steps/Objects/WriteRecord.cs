@@ -1,5 +1,3 @@
-using GitOpsOperator.Domains.Etcd.Live.Observing;
-using GitOpsOperator.Domains.Etcd.Live.Timers;
 using GitOpsOperator.Domains.Etcd.Spec.Backups;
 using GitOpsOperator.Domains.Etcd.Steps.Snapshots;
 
@@ -73,106 +71,21 @@ public abstract partial record EtcdStep
                 IsDisruptive = true,
             };
 
-        internal override async Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken)
+        internal override ImmutableArray<Write> ListWrites(StepInputs inputs) =>
+            [new EtcdWrite.ConfirmFresh(), new Write.Store(Record) { Contender = Contender }, .. ListAnnouncements(inputs)];
+
+        /// <summary>An announced restart holds back other work, so it is refused together with its StatefulSet.</summary>
+        private Write[] ListAnnouncements(StepInputs inputs)
         {
-            execution.EnsureFresh();
-            var live = execution.Live;
-            var configMap = await execution.Records.TryWriteAsync(
-                live.Cluster,
-                execution.Owner,
-                Record,
-                live.RecordVersion,
-                Contender,
-                cancellationToken
-            );
-            if (configMap is null)
+            var oldRecord = inputs.Live.Record;
+            var mayAnnounce = oldRecord is { Intent: not EtcdIntent.Update } && oldRecord.Accepted?.Spec == Record.Accepted?.Spec;
+            if (mayAnnounce && Record.Intent is EtcdIntent.Update restart && inputs.FindMember(restart.Index)?.StatefulSet is { } liveSet)
             {
-                return new StepOutcome.NotYet("the operator's record (ConfigMap) was modified concurrently");
+                var target = UpdateMember.SelectTarget(inputs, restart.Index, restart.IsRepair);
+                return [new Write.Announce(new Write.Apply(UpdateMember.CreateSet(target, restart.Index, liveSet)))];
             }
 
-            await execution.Objects.WaitForCacheAsync(configMap, cancellationToken);
-            return Done;
-        }
-
-        /// <summary>
-        /// Clears the observed etcd state if this write replaces the cluster with a new one or finishes reverting an import. In both cases,
-        /// the operator stops querying the previous members.
-        /// </summary>
-        private EtcdLive ClearStaleObservation(EtcdLive live)
-        {
-            if (!AbandonsObservedMembers(live))
-            {
-                return live;
-            }
-
-            var stoppedMembers = live.Members.Select(member => new MemberLive(member.Index) { Claim = member.Claim });
-            return live with { Membership = null, Members = [.. stoppedMembers] };
-        }
-
-        private bool AbandonsObservedMembers(EtcdLive live)
-        {
-            var isImporting = Record.Import is not null;
-            if (live.Record is null || isImporting)
-            {
-                return false;
-            }
-
-            var replacesCluster = live.Record.Incarnation != Record.Incarnation;
-            var revertsImport = !live.ForeignVoters.IsEmpty;
-            return replacesCluster || revertsImport;
-        }
-
-        /// <summary>
-        /// Returns the snapshot that is still pending in the simulation after this write. An on-demand snapshot remains pending until its
-        /// result is recorded. A scheduled snapshot remains pending unless backups are disabled. New backup settings make one due
-        /// immediately. Later ones are not simulated, because the model has no clock.
-        /// </summary>
-        private string? GetPendingSnapshot(EtcdLive live)
-        {
-            if (live.RequestedSnapshot is { } requestedFile && IsSnapshotStillPending(requestedFile))
-            {
-                return requestedFile;
-            }
-
-            var isDueAtOnce = ScheduledSnapshots.FindSchedule(Record) is { AttemptedAt: null } or { IsEdited: true };
-            var startTime = Record.Scheduled?.AttemptedAt.AddMinutes(1) ?? DateTimeOffset.MinValue;
-            return isDueAtOnce ? ScheduledSnapshots.FindDueSnapshot(Record, activeFile: null, startTime) : null;
-        }
-
-        private bool IsSnapshotStillPending(string file)
-        {
-            var isScheduled = ScheduledSnapshots.ParseStartTime(file) is not null;
-            var areBackupsEnabled = Record.Accepted?.Spec.Backup is not null;
-            var isResultRecorded = Record.LastRequestResult?.File == file;
-            return isScheduled ? areBackupsEnabled : !isResultRecorded;
-        }
-
-        private bool IsMaintained(DateTimeOffset? dueAt) => Record.Accepted?.Spec.Maintenance is null || Record.LastMaintenance >= dueAt;
-
-        internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model)
-        {
-            var previousRecord = live.Record;
-            var hasSameIntent = Record.Intent == previousRecord?.Intent;
-            var hasSameFailedJoinCount = Record.FailedJoins == previousRecord?.FailedJoins;
-            var hasSameSnapshot = Record.Snapshot == previousRecord?.Snapshot;
-            var afterWrite = ClearStaleObservation(live) with
-            {
-                Record = Record,
-                Import = Record.Import is null ? null : live.Import,
-                RecordVersion = "written",
-                Certificates = EtcdModel.SimulateTlsChange(
-                    live.Certificates,
-                    previousRecord?.Accepted?.Spec.Tls,
-                    Record.Accepted?.Spec.Tls
-                ),
-                OtherWriter = live.OtherWriter is { } writer ? writer with { IsReported = Contender is not null } : null,
-                MissingConnections = hasSameIntent ? live.MissingConnections : null,
-                JoinIsDue = live.JoinIsDue && hasSameFailedJoinCount,
-                RequestedSnapshot = GetPendingSnapshot(live),
-                IsSnapshotOld = live.IsSnapshotOld && hasSameSnapshot,
-                MaintenanceDueAt = IsMaintained(live.MaintenanceDueAt) ? null : live.MaintenanceDueAt,
-            };
-            return RetainedClaims.SeparateVolumesFromMembers(afterWrite);
+            return [];
         }
     }
 }

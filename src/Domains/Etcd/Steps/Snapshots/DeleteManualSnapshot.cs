@@ -1,5 +1,3 @@
-using GitOpsOperator.Domains.Etcd.Steps.Snapshots;
-using GitOpsOperator.Reconcile.Backups;
 using GitOpsOperator.Reconcile.Backups.Catalog;
 
 namespace GitOpsOperator.Domains.Etcd.Steps;
@@ -22,28 +20,11 @@ public abstract partial record EtcdStep
                 IsDisruptive = false,
             };
 
-        internal override async Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken)
-        {
-            if (await execution.OperatorImageResolver.ResolveImageAsync(cancellationToken) is not { } image)
-            {
-                return MissingOperatorImage.Outcome;
-            }
-
-            var (objects, desired) = (execution.Objects, execution.Accepted);
-            await ToolPods.CreateOrExpandClaimAsync(objects, EtcdRendering.RenderSnapshotClaim(desired)!, cancellationToken);
-            var context = ToolPodContext.Read(execution.Live, objects.Kinds.Pods.Cache);
-            await objects.ApplyAsync(
-                objects.Kinds.Pods,
-                EtcdRendering.RenderDeletionPod(desired, Request, Backup, image, context),
-                cancellationToken
-            );
-            return Done;
-        }
-
-        internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model) =>
-            live with
-            {
-                Snapshot = new(TakeSnapshot.PlannedPodUid, Request, SnapshotState.InProgress, Terminating: false),
-            };
+        internal override ImmutableArray<Write> ListWrites(StepInputs inputs) =>
+            [
+                new EtcdWrite.ConfirmOperatorImage(),
+                new Write.ProvideClaim(new SnapshotObject.Claim()) { SkipsDryRun = true },
+                new Write.Apply(new SnapshotObject.DeletionPod(this)) { SkipsDryRun = true },
+            ];
     }
 }

@@ -19,18 +19,7 @@ public abstract partial record EtcdStep
                 IsDisruptive = false,
             };
 
-        internal override async Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken)
-        {
-            execution.EnsureFresh();
-            var claimKey = execution.GetKey(execution.Names.SnapshotClaim);
-            await execution.Objects.DeleteAsync(execution.Objects.Kinds.Claims, claimKey, execution.Owner, ClaimUid, cancellationToken);
-            return Done;
-        }
-
-        internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model) =>
-            live with
-            {
-                SnapshotClaim = live is { SnapshotClaim: { } claim, Snapshot: not null } ? claim with { Terminating = true } : null,
-            };
+        internal override ImmutableArray<Write> ListWrites(StepInputs inputs) =>
+            [new EtcdWrite.ConfirmFresh(), new Write.Delete(V1PersistentVolumeClaim.KubeKind, inputs.Names.SnapshotClaim, ClaimUid)];
     }
 }

@@ -25,13 +25,7 @@ public abstract partial record EtcdStep
                 IsDisruptive = PrecedesDisruption,
             };
 
-        internal override async Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken)
-        {
-            var podKey = execution.GetKey(execution.Names.RestorePod);
-            await execution.Objects.DeleteAsync(execution.Objects.Kinds.Pods, podKey, execution.Owner, PodUid, cancellationToken);
-            return Done;
-        }
-
-        internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model) => live with { Restore = null, IsRestoreOld = false };
+        internal override ImmutableArray<Write> ListWrites(StepInputs inputs) =>
+            [new Write.Delete(V1Pod.KubeKind, inputs.Names.RestorePod, PodUid)];
     }
 }

@@ -12,32 +12,13 @@ public abstract partial record EtcdStep
         public bool IsForced { get; init; }
 
         public override StepDescription Describe(EtcdLive liveBefore) =>
-            new()
-            {
-                Symbol = StepSymbol.Change,
-                Subject = liveBefore.Cluster.Name,
-                Sentence = $"delete the snapshot pod and keep the snapshot file on PVC {GetNames(liveBefore).SnapshotClaim}",
-                ClientImpact = "",
-                Risk = RiskClass.None,
-                Undo = "reapply the previous Kubernetes objects",
-                IsMinor = true,
-                IsDisruptive = false,
-            };
-
-        internal override async Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken)
-        {
-            var podKey = execution.GetKey(execution.Names.SnapshotPod);
-            await execution.Objects.DeleteAsync(
-                execution.Objects.Kinds.Pods,
-                podKey,
-                execution.Owner,
-                PodUid,
-                cancellationToken,
-                force: IsForced
+            DescribeMinor(
+                StepSymbol.Change,
+                liveBefore.Cluster.Name,
+                $"delete the snapshot pod and keep the snapshot file on PVC {GetNames(liveBefore).SnapshotClaim}"
             );
-            return Done;
-        }
 
-        internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model) => live with { Snapshot = null };
+        internal override ImmutableArray<Write> ListWrites(StepInputs inputs) =>
+            [new Write.Delete(V1Pod.KubeKind, inputs.Names.SnapshotPod, PodUid) { IsForced = IsForced }];
     }
 }

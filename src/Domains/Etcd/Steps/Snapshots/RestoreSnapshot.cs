@@ -1,6 +1,4 @@
 using GitOpsOperator.Domains.Etcd.Spec.Backups;
-using GitOpsOperator.Domains.Etcd.Spec.Pods;
-using GitOpsOperator.Domains.Etcd.Steps.Snapshots;
 
 namespace GitOpsOperator.Domains.Etcd.Steps;
 
@@ -31,61 +29,17 @@ public abstract partial record EtcdStep
                 IsDisruptive = false,
             };
 
-        internal override async Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken)
+        internal override ImmutableArray<Write> ListWrites(StepInputs inputs)
         {
-            var desired = execution.Live.Record?.Successor is { } successor
-                ? execution.Accepted.WithManifest(successor.Accepted, execution.Live)
-                : execution.Accepted;
-            var objects = execution.Objects;
-
-            var operatorImage = await execution.OperatorImageResolver.ResolveImageAsync(cancellationToken);
-            if (operatorImage is null && From.Store is not null)
-            {
-                return MissingOperatorImage.Outcome;
-            }
-
-            // The snapshot's size is unknown before the download. A usable snapshot fits the quota that a restored cluster gets.
-            var requestsScratchSpace = UnscheduledPodUid is null;
-            long? estimatedBytes = requestsScratchSpace ? EtcdVolumeSizing.GetQuota(desired.Spec, isFitted: false) : null;
-            if (UnscheduledPodUid is { } podUid)
-            {
-                var key = execution.GetKey(execution.Names.RestorePod);
-                await objects.DeleteAsync(objects.Kinds.Pods, key, execution.Owner, podUid, cancellationToken);
-            }
+            var target = inputs.Live.Record?.Successor is { } successor
+                ? inputs.Accepted.WithManifest(successor.Accepted, inputs.Live)
+                : inputs.Accepted;
+            Write[] imageCheck = From.Store is null ? [] : [new EtcdWrite.ConfirmOperatorImage()];
+            Write[] deletion = UnscheduledPodUid is { } uid ? [new Write.Delete(V1Pod.KubeKind, inputs.Names.RestorePod, uid)] : [];
+            var pod = new SnapshotObject.RestorePod(this, target) { OmitsScratchSpace = UnscheduledPodUid is not null };
 
             // Create the pod first, and let it wait for the PVC. The planner interprets a PVC without a pod as an interrupted restore.
-            var podContext = ToolPodContext.Read(execution.Live, objects.Kinds.Pods.Cache) with { DatabaseBytes = estimatedBytes };
-            await ToolPodWriter.ApplyOrRetryWithoutScratchSpaceAsync(
-                objects,
-                podContext,
-                context => EtcdRendering.RenderRestorePod(desired, Index, Incarnation, From, operatorImage, context),
-                cancellationToken
-            );
-            await objects.ApplyAsync(objects.Kinds.Claims, EtcdRendering.RenderRestoredClaim(desired, Index), cancellationToken);
-            return Done;
-        }
-
-        /// <summary>
-        /// Returns the UID for the simulated PVC. The UID must differ from the UID of any earlier PVC with the same name.
-        /// </summary>
-        private string CreateClaimUid(EtcdLive live)
-        {
-            var uid = $"claim-{Index}";
-            var replacedClaimUid = (live.Record?.Intent as EtcdIntent.Bootstrap)?.EmptyClaim;
-            return uid == replacedClaimUid ? $"{uid}-anew" : uid;
-        }
-
-        internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model)
-        {
-            var accepted = model.GetAccepted(live);
-            var size = (accepted.Spec.Storage as MemberStorage.Persistent)?.Size;
-            var claim = new ClaimLive(CreateClaimUid(live), Terminating: false) { Size = size };
-            var restoreKey = EtcdRendering.GetRestoreKey(live.Cluster, Index, From);
-            var acceptedSpec = live.Record?.Successor?.Accepted ?? accepted.Source;
-            return EtcdModel.ChangeMember(live, Index, member => member with { Claim = claim }) with
-            {
-                Restore = new("pod-restore", restoreKey, SnapshotState.InProgress, Terminating: false) { Commit = acceptedSpec.Commit },
-            };
+            return [.. imageCheck, .. deletion, pod.CreatePod(), new Write.Apply(new SnapshotObject.RestoredClaim(Index, target))];
         }
     }
 }

@@ -1,6 +1,3 @@
-using GitOpsOperator.Domains.Etcd.Steps.Snapshots;
-using GitOpsOperator.Reconcile.Backups;
-
 namespace GitOpsOperator.Domains.Etcd.Steps;
 
 public abstract partial record EtcdStep
@@ -38,52 +35,17 @@ public abstract partial record EtcdStep
                 IsDisruptive = false,
             };
 
-        internal override async Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken)
+        internal override ImmutableArray<Write> ListWrites(StepInputs inputs)
         {
-            var objects = execution.Objects;
-            var desired = execution.Accepted;
-            if (EtcdRendering.RenderSnapshotClaim(desired, execution.Live) is { } claim)
-            {
-                await ToolPods.CreateOrExpandClaimAsync(objects, claim, cancellationToken);
-            }
+            var spec = inputs.Accepted.Spec;
+            Write[] claim =
+                spec.Storage is MemberStorage.Persistent ? [new Write.ProvideClaim(new SnapshotObject.Claim { FitsSnapshots = true })] : [];
+            Write[] imageCheck = spec.Backup is { Store: not null } ? [new EtcdWrite.ConfirmOperatorImage()] : [];
+            Write[] writes = [.. claim, .. imageCheck, new SnapshotObject.SnapshotPod(this).CreatePod()];
 
-            var operatorImage = await execution.OperatorImageResolver.ResolveImageAsync(cancellationToken);
-            if (operatorImage is null && desired.Spec.Backup is { Store: not null })
-            {
-                return MissingOperatorImage.Outcome;
-            }
-
-            var servesTls = execution.FindMember(Index)?.Pod is { ServesTls: true };
-            var catalog = KeptSnapshot.ReadCatalog(execution.Live.Record!).OnClaim(execution.Live.SnapshotClaim?.Uid).Sparing(RestoredName);
-            var survivors = catalog.SelectSurvivors(
-                desired.Spec.KeptSnapshots,
-                desired.Spec.Backup?.Retain,
-                execution.Now,
-                KeptSnapshot.GetKind(File)
-            );
-            SnapshotVerifierSettings? verifier = operatorImage is null
-                ? null
-                : new(operatorImage, ServedBy ?? Image, execution.Incarnation)
-                {
-                    IsTrial = ServedBy is not null,
-                    DeletesFileFirst = EtcdRendering.LacksSpaceToOverwrite(desired, execution.Live),
-                    SparedObjects = [.. survivors.Backups.Select(backup => backup.Object).Append(RestoredName).OfType<string>()],
-                    ExpiredFiles = [.. catalog.ListFilesExcept(survivors).Where(file => file != Location)],
-                };
-            await ToolPodWriter.ApplyOrRetryWithoutScratchSpaceAsync(
-                objects,
-                ToolPodContext.Read(execution.Live, objects.Kinds.Pods.Cache),
-                context => EtcdRendering.RenderSnapshotPod(desired, File, Location, Index, Version, Image, servesTls, verifier, context),
-                cancellationToken
-            );
-            return Done;
+            // A change does not wait for a backup or for the snapshot of a rescue that fails.
+            var isPartOfChange = File != inputs.Live.RequestedSnapshot && File != inputs.Live.Record?.Rescue?.Snapshot;
+            return [.. writes.Select(write => write with { SkipsDryRun = !isPartOfChange })];
         }
-
-        internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model) =>
-            live with
-            {
-                Snapshot = new(PlannedPodUid, File, SnapshotState.InProgress, Terminating: false) { Location = Location },
-                SnapshotClaim = live.SnapshotClaim ?? new("claim-snapshots", Terminating: false),
-            };
     }
 }

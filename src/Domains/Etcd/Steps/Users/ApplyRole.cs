@@ -25,11 +25,7 @@ public abstract partial record EtcdStep
             };
         }
 
-        internal override Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken) =>
-            CallVoterAsync(execution, voter => voter.Users.ApplyAsync(Role, cancellationToken));
-
-        internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model) =>
-            EtcdModel.ChangeAuth(live, auth => EtcdAuth.Create(auth.Users, auth.Roles.Where(role => role.Name != Role.Name).Append(Role)));
+        internal override ImmutableArray<Write> ListWrites(StepInputs inputs) => [new EtcdWrite.ApplyRole(Role)];
 
         /// <summary>Returns null if the new permissions still cover the old one, for example with a shorter prefix.</summary>
         private EtcdPermission? FindRevokedPart(EtcdPermission old)

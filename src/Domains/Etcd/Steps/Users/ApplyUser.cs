@@ -1,7 +1,3 @@
-using GitOpsOperator.Domains.Etcd.Live.Access;
-using GitOpsOperator.Domains.Etcd.Live.Observing;
-using GitOpsOperator.Reconcile.Objects.Writing;
-
 namespace GitOpsOperator.Domains.Etcd.Steps;
 
 public abstract partial record EtcdStep
@@ -74,45 +70,9 @@ public abstract partial record EtcdStep
 
         private static string DescribeRoles(string[] roles) => $"{(roles.Length == 1 ? "role" : "roles")} {string.Join(", ", roles)}";
 
-        internal override async Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken)
-        {
-            var changesPassword = execution.Live.Auth?.FindUser(User.Name)?.Password != User.Password;
-            if (!changesPassword)
-            {
-                return await CallVoterAsync(execution, voter => voter.Users.ApplyAsync(User, cancellationToken));
-            }
-
-            var (password, error) = await ReadDesiredPasswordAsync(execution, cancellationToken);
-            if (error is not null)
-            {
-                return new StepOutcome.NotYet(error);
-            }
-
-            async Task WritePasswordAndRolesAsync(IEtcdEndpoint voter)
-            {
-                await voter.Users.SetPasswordAsync(User.Name, password, cancellationToken);
-                await voter.Users.ApplyAsync(User, cancellationToken);
-            }
-
-            return await CallVoterAsync(execution, WritePasswordAndRolesAsync);
-        }
-
-        private async Task<(string? Password, string? Error)> ReadDesiredPasswordAsync(
-            EtcdExecution execution,
-            CancellationToken cancellationToken
-        )
-        {
-            if (User.Password is not { } passwordSource)
-            {
-                return (Password: null, Error: null);
-            }
-
-            var secretKey = execution.GetKey(passwordSource.Secret);
-            var secret = await OwnedObjects.FindAsync(execution.Objects.Kinds.Secrets, secretKey, cancellationToken);
-            return PasswordSecret.ReadPassword(secret, passwordSource);
-        }
-
-        internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model) =>
-            EtcdModel.ChangeAuth(live, auth => EtcdAuth.Create(auth.Users.Where(user => user.Name != User.Name).Append(User), auth.Roles));
+        internal override ImmutableArray<Write> ListWrites(StepInputs inputs) =>
+            User.Password is { } password
+                ? [new Write.UseSecret(password.Secret, password.Key), new EtcdWrite.ApplyUser(User)]
+                : [new EtcdWrite.ApplyUser(User)];
     }
 }

@@ -21,10 +21,6 @@ public abstract partial record EtcdStep
         private IEnumerable<EtcdUser> ListHolders(EtcdLive live) =>
             live.Auth?.UsersAndRoles.Users.Where(user => user.Roles.Contains(Role)) ?? [];
 
-        internal override Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken) =>
-            CallVoterAsync(execution, voter => voter.Users.RemoveRoleAsync(Role, cancellationToken));
-
-        internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model) =>
-            EtcdModel.ChangeAuth(live, auth => auth with { Roles = [.. auth.Roles.Where(role => role.Name != Role)] });
+        internal override ImmutableArray<Write> ListWrites(StepInputs inputs) => [new EtcdWrite.RemoveRole(Role)];
     }
 }

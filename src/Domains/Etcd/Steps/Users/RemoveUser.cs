@@ -17,10 +17,6 @@ public abstract partial record EtcdStep
                 IsDisruptive = false,
             };
 
-        internal override Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken) =>
-            CallVoterAsync(execution, voter => voter.Users.RemoveUserAsync(User, cancellationToken));
-
-        internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model) =>
-            EtcdModel.ChangeAuth(live, auth => auth with { Users = [.. auth.Users.Where(user => user.Name != User)] });
+        internal override ImmutableArray<Write> ListWrites(StepInputs inputs) => [new EtcdWrite.RemoveUser(User)];
     }
 }

@@ -24,15 +24,6 @@ public abstract partial record EtcdStep
                 IsDisruptive = false,
             };
 
-        internal override Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken) =>
-            CallVoterAsync(execution, voter =>
-                IsEnabled ? voter.Users.EnableAsync(cancellationToken) : voter.Users.DisableAsync(cancellationToken)
-            );
-
-        internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model) =>
-            live with
-            {
-                Auth = live.Auth! with { IsEnabled = IsEnabled },
-            };
+        internal override ImmutableArray<Write> ListWrites(StepInputs inputs) => [new EtcdWrite.SwitchAuthentication(IsEnabled)];
     }
 }

@@ -108,7 +108,10 @@ public sealed class ReportModeTests
     [Fact]
     public void Switch_to_report_mode_still_routes_clients_to_a_new_voter()
     {
-        var promoted = EtcdModel.WithVoterLabel(EtcdTestStates.Running(3), 2, isVoter: false);
+        var promoted = new EtcdModel(EtcdTestStates.Desired(3), EtcdTestStates.Hashes).ApplyTo(
+            EtcdTestStates.Running(3),
+            new EtcdStep.RemoveFromClientService(2)
+        );
         var reporting = With(EtcdTestStates.Desired(3), spec => spec);
 
         var end = EtcdTestStates.Until(reporting, promoted, _ => false);
