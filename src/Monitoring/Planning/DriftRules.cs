@@ -1,6 +1,7 @@
 using GitOpsOperator.Drift.Comparison;
 using GitOpsOperator.Monitoring.Steps;
 using GitOpsOperator.Reconcile.Decisions;
+using GitOpsOperator.Reconcile.Members.Drifts;
 using static GitOpsOperator.Reconcile.Decisions.Decision<GitOpsOperator.Monitoring.Steps.ServerStep>;
 
 namespace GitOpsOperator.Monitoring.Planning;
@@ -22,7 +23,7 @@ internal static class DriftRules
         {
             if (context.Live.FindMatchingPod(replica.PodUid) is { } pod && pod.SpecHash != replica.TemplateHash)
             {
-                return SetRules.DecideRolloutStart(context) ?? new(new ServerStep.KeepPod(shard.Index, pod));
+                return SetRules.DecideRolloutStart(context) ?? new(new KeepPod(shard.Index, pod));
             }
         }
 
@@ -59,7 +60,7 @@ internal static class DriftRules
     private static Act? DecideRevertOfFirstMatch(ServerComparison context, Func<DriftFact, bool> matches)
     {
         var driftToRevert = context.Live.Drifts.FirstOrDefault(drift => drift.Reverts && matches(drift));
-        return driftToRevert is null ? null : new(new ServerStep.RevertDrift(driftToRevert.Target));
+        return driftToRevert is null ? null : new(new RevertDrift(driftToRevert.Target));
     }
 
     public static bool HasFileDrift(ServerComparison context) => context.Live.Drifts.Any(drift => drift.IsDrift && IsFileDrift(drift));

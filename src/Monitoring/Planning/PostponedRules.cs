@@ -1,5 +1,7 @@
 using GitOpsOperator.Monitoring.Steps;
 using GitOpsOperator.Reconcile.Decisions;
+using GitOpsOperator.Reconcile.Members.Drifts;
+using GitOpsOperator.Reconcile.Members.Volumes;
 using static GitOpsOperator.Reconcile.Decisions.Decision<GitOpsOperator.Monitoring.Steps.ServerStep>;
 
 namespace GitOpsOperator.Monitoring.Planning;
@@ -9,18 +11,18 @@ internal static class PostponedRules
 {
     public static bool IsIndependent(ServerStep step) =>
         step
-            is ServerStep.GrowClaim
+            is ServerStep.Common
+                (GrowClaim or RevertDrift)
                 or ServerStep.ApplyService
                 or ServerStep.ApplyDisruptionBudget
-                or ServerStep.DeleteDisruptionBudget
-                or ServerStep.RevertDrift;
+                or ServerStep.DeleteDisruptionBudget;
 
     /// <summary>Returns true if the decision would record a skipped step as applied, or only serves a skipped expansion.</summary>
     public static bool OnlyCompletesSkippedSteps(ServerComparison context, Decision<ServerStep> decision) =>
         decision switch
         {
             Act(ServerStep.Confirm { IsFullyRolledOut: true }) or Progress { Kind: WaitKind.VolumeExpansion } => true,
-            Act(ServerStep.OrphanStatefulSet { ChangesTemplate: false }) => StorageRules.DecideClaimExpansion(context) is not null
+            Act(ServerStep.Common(OrphanStatefulSet { ChangesTemplate: false })) => StorageRules.DecideClaimExpansion(context) is not null
                 && context.Pods.ShardsWithWorkload.Count(shard => shard.Set!.Replicas > 0) == context.Desired.Shards
                 && context.Pods.ShardsWithWorkload.All(shard => shard.Set!.Replicas == context.Pods.GetReplicaCount(shard))
                 && !context.Pods.OutdatedReplicas.Any(),
@@ -45,7 +47,7 @@ internal static class PostponedRules
         var decision = postponedStep switch
         {
             { Purpose: StepPurpose.Repair } => new Act(postponedStep with { IsUrgent = true }),
-            ServerStep.ApplySet or ServerStep.OrphanStatefulSet or ServerStep.TakeOver => DecideWorkloadRepair(
+            ServerStep.ApplySet or ServerStep.Common(OrphanStatefulSet) or ServerStep.TakeOver => DecideWorkloadRepair(
                 context,
                 postponedStep,
                 decideOutdatedRestart

@@ -1,6 +1,7 @@
 using GitOpsOperator.Monitoring.Spec.Pods;
 using GitOpsOperator.Monitoring.Steps;
 using GitOpsOperator.Reconcile.Decisions;
+using GitOpsOperator.Reconcile.Members.Volumes;
 using GitOpsOperator.Specs.Values;
 using static GitOpsOperator.Reconcile.Decisions.Decision<GitOpsOperator.Monitoring.Steps.ServerStep>;
 
@@ -81,9 +82,11 @@ internal static class StorageRules
 
         foreach (var (shard, claim) in ListClaimsOfDesiredReplicas(context))
         {
-            if (claim.Size < desiredClaim.Size || IsRequestOversized(claim, desiredClaim.Size))
+            if (GrowClaim.IsNeeded(claim.Size, claim.Capacity, desiredClaim.Size))
             {
-                return new(new ServerStep.GrowClaim(shard.Index, claim.Ordinal, claim.Uid, claim.Size, desiredClaim.Size));
+                var podName = context.Names.GetPodName(shard.Index, claim.Ordinal);
+                var claimName = (shard.Set!.Claim ?? desiredClaim).GetClaimName(podName);
+                return new(new GrowClaim(shard.Index, podName, claimName, claim.Uid, claim.Size, desiredClaim.Size));
             }
         }
 
@@ -95,13 +98,6 @@ internal static class StorageRules
         from claim in shard.Claims
         where claim.Ordinal < context.Pods.GetReplicaCount(shard)
         select (shard, claim);
-
-    /// <summary>
-    /// Returns true if a PVC requests more than the desired size, but its actual capacity is below the desired size. This happens after a
-    /// user corrects a mistyped size.
-    /// </summary>
-    private static bool IsRequestOversized(ReplicaClaimLive claim, Quantity desiredSize) =>
-        claim.Capacity < desiredSize && claim.Size > desiredSize;
 
     /// <summary>
     /// Waits until Kubernetes reports the desired capacity for every volume. Some storage classes never complete an expansion.
@@ -150,11 +146,12 @@ internal static class StorageRules
             return null;
         }
 
-        return new ServerStep.OrphanStatefulSet(shard.Index, shard.Set!.Uid)
+        var replacement = new ShardSet(shard.Index, shard.Set!.Replicas);
+        var orphaning = new OrphanStatefulSet(shard.Index, context.Names.GetShardName(shard.Index), shard.Set.Uid, replacement)
         {
             ChangesTemplate = !context.Pods.IsTemplateAsDesired(shard),
-            Purpose = SetRules.GetUpdatePurpose(context, shard),
         };
+        return new ServerStep.Common(orphaning) { Purpose = SetRules.GetUpdatePurpose(context, shard) };
     }
 
     /// <summary>

@@ -1,3 +1,5 @@
+using GitOpsOperator.Reconcile.Members.Drifts;
+using GitOpsOperator.Reconcile.Members.Volumes;
 using GitOpsOperator.Specs.Findings;
 
 namespace GitOpsOperator.Monitoring.Steps;
@@ -18,8 +20,9 @@ public static class ServerPolicy
     private static bool MayCreatePod(ServerStep step) =>
         step switch
         {
-            ServerStep.Begin or ServerStep.ApplySet or ServerStep.Restart or ServerStep.TakeOver or ServerStep.OrphanStatefulSet => true,
-            ServerStep.RevertDrift revert => revert.Target.Split('/')[0] is "StatefulSet" or "DaemonSet",
+            ServerStep.Begin or ServerStep.ApplySet or ServerStep.Restart or ServerStep.TakeOver => true,
+            ServerStep.Common(OrphanStatefulSet) => true,
+            ServerStep.Common(RevertDrift revert) => revert.Target.Split('/')[0] is "StatefulSet" or "DaemonSet",
             _ => false,
         };
 }

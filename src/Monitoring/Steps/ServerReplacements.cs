@@ -1,4 +1,5 @@
 using GitOpsOperator.Drift.Owners;
+using GitOpsOperator.Reconcile.Members.Volumes;
 using GitOpsOperator.Reconcile.Preflight.Restarts;
 
 namespace GitOpsOperator.Monitoring.Steps;
@@ -13,7 +14,7 @@ public sealed class ServerReplacements(ServerComparison context, ServerRendering
         {
             ServerStep.Restart restart => FindReplacementForRestart(context.Live.FindShard(restart.Shard)!, restart.PodUid),
             ServerStep.ApplySet { IsNew: false, Replicas: > 0 } update => FindReplacementForTemplate(update.Shard, step.Purpose),
-            ServerStep.OrphanStatefulSet orphan => FindReplacementForTemplate(orphan.Shard, step.Purpose),
+            ServerStep.Common(OrphanStatefulSet orphan) => FindReplacementForTemplate(orphan.Index, step.Purpose),
             ServerStep.TakeOver takeOver => FindReplacementForTemplate(takeOver.Shard, step.Purpose),
             _ => null,
         };

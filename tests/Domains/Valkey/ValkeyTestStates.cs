@@ -75,9 +75,12 @@ internal static class ValkeyTestStates
 
     /// <summary>Returns the state in which the planner first chooses a step of the given type.</summary>
     public static ValkeyLive RunUntil<TStep>(ValkeyDesired desired, ValkeyLive live)
-        where TStep : ValkeyStep
     {
-        for (var decision = desired.Decide(live); decision is not Decision<ValkeyStep>.Act(TStep); decision = desired.Decide(live))
+        for (
+            var decision = desired.Decide(live);
+            decision is not Decision<ValkeyStep>.Act(TStep or Common(TStep));
+            decision = desired.Decide(live)
+        )
         {
             var next = decision is Decision<ValkeyStep>.Act(var step)
                 ? step.ListWrites(live).Aggregate(live, ValkeyModel.PredictAfterWrite)

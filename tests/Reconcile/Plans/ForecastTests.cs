@@ -1,3 +1,5 @@
+using GitOpsOperator.Reconcile.Members.Drifts;
+
 namespace GitOpsOperator.Reconcile.Tests.Plans;
 
 public sealed class ForecastTests
@@ -27,6 +29,6 @@ public sealed class ForecastTests
 
     private sealed class Stop : IStep<Servers>
     {
-        public StepDescription Describe(Servers liveBefore) => CommonSteps.DescribeKeptPod("server");
+        public StepDescription Describe(Servers liveBefore) => new RevertDrift("server").Describe();
     }
 }

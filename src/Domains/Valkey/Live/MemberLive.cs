@@ -145,9 +145,6 @@ internal sealed record ClaimLive(string Uid, Quantity? Size)
 
     public Quantity? Capacity => SizeBeforeExpansion ?? Size;
 
-    /// <summary>Kubernetes lets a pending expansion be lowered to any size that still exceeds the capacity.</summary>
-    public bool NeedsResizeRequest(Quantity size) => !IsUnbound && Capacity < size && Size != size;
-
     public bool KeepsRequestAbove(Quantity size) => Size > size && Capacity >= size;
 
     public string? ExpansionError { get; init; }

@@ -1,5 +1,7 @@
 using GitOpsOperator.Drift.Comparison;
 using GitOpsOperator.Reconcile.Decisions;
+using GitOpsOperator.Reconcile.Members.Drifts;
+using GitOpsOperator.Reconcile.Members.Volumes;
 using static GitOpsOperator.Reconcile.Decisions.Decision<GitOpsOperator.Domains.Valkey.Steps.ValkeyStep>;
 
 namespace GitOpsOperator.Domains.Valkey.Planning;
@@ -30,7 +32,7 @@ internal static class ObjectRules
         var revertSteps = context
             .Live.Drifts.Where(fact => fact.Reverts && !IsServiceRoutedToOtherMember(context, fact.Target))
             .Where(fact => context.Desired.Mode == DriftMode.Correct || IsEnforcedSettingsDrift(fact))
-            .Select(fact => new RevertDrift(fact.Target));
+            .Select(fact => new Common(new RevertDrift(fact.Target)));
         return DecideNextObjectWrite(context, revertSteps);
     }
 
@@ -124,11 +126,14 @@ internal static class ObjectRules
 
         var expansion = context
             .Live.Members.Where(member => member.Index < context.AcceptedSpec.Size || member == context.Live.Primary)
-            .Where(member => member.Claim is { } claim && claim.NeedsResizeRequest(storage.Size))
-            .Select(member => new GrowClaim(member.Index, storage.Size))
+            .Where(member => member.Claim is { IsUnbound: false } claim && GrowClaim.IsNeeded(claim.Size, claim.Capacity, storage.Size))
+            .Select(member => CreateExpansion(context.Live.Names, member.Index, member.Claim!, storage.Size))
             .FirstOrDefault(context.MayRun);
         return expansion is null ? null : new Act(expansion);
     }
+
+    private static ValkeyStep CreateExpansion(ValkeyNames names, int memberIndex, ClaimLive claim, Quantity size) =>
+        new GrowClaim(memberIndex, names.GetMember(memberIndex), names.GetClaim(memberIndex), claim.Uid, claim.Capacity!.Value, size);
 
     public static Decision<ValkeyStep>? DecideWaitForVolumeExpansion(PlanningContext context)
     {

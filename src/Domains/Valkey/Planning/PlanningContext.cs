@@ -1,5 +1,6 @@
 using GitOpsOperator.Reconcile.Decisions;
 using GitOpsOperator.Reconcile.Decisions.Approvals;
+using GitOpsOperator.Reconcile.Members.Volumes;
 using GitOpsOperator.Reconcile.Plans;
 using static GitOpsOperator.Reconcile.Decisions.Decision<GitOpsOperator.Domains.Valkey.Steps.ValkeyStep>;
 

@@ -32,7 +32,7 @@ internal sealed record StepHistory(ValkeySpec? Spec)
     public StepHistory WithStepResult(ValkeyLive live, ValkeyStep step, StepFailure? failure, TimeProvider time)
     {
         string GetRunId(int memberIndex) => live.Slots[memberIndex].Server!.RunId;
-        var history = ResetIfSpecChanged(live) with { FailedStep = failure is null ? null : (step.GetType().Name, time.GetTimestamp()) };
+        var history = ResetIfSpecChanged(live) with { FailedStep = failure is null ? null : (StepKind.GetName(step), time.GetTimestamp()) };
         if (step is ReconnectReplicas or AttachReplica or Promote or FailOver or SwitchOver)
         {
             history = history with { RolesSetAt = time.GetTimestamp() };

@@ -1,6 +1,7 @@
 using GitOpsOperator.Reconcile.Decisions;
 using GitOpsOperator.Reconcile.Members;
 using GitOpsOperator.Reconcile.Members.Hibernation;
+using GitOpsOperator.Reconcile.Members.Volumes;
 using GitOpsOperator.Reconcile.Plans;
 
 namespace GitOpsOperator.Domains.Valkey.Planning;
@@ -162,7 +163,7 @@ internal static class ValkeyForecast
             yield return "the data on the volumes fits the new memory settings. Otherwise, the change stops after the cluster has resumed";
         }
 
-        if (forecast.Actions.Any(step => step is GrowClaim))
+        if (forecast.Actions.Any(step => step is Common(GrowClaim)))
         {
             yield return "the storage driver expands the mounted volumes";
         }

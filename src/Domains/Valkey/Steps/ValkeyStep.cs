@@ -5,6 +5,8 @@ namespace GitOpsOperator.Domains.Valkey.Steps;
 /// </summary>
 internal abstract record ValkeyStep : IStep<ValkeyLive>
 {
+    public static implicit operator ValkeyStep(MemberStep step) => new Common(step);
+
     public abstract StepDescription Describe(ValkeyLive liveBefore);
 
     /// <summary>Lists the step's writes in order. There is no default, so that no step can skip the dry run by omission.</summary>

@@ -1,3 +1,4 @@
+using GitOpsOperator.Reconcile.Members.Writes;
 using GitOpsOperator.Reconcile.Objects.Writing;
 
 namespace GitOpsOperator.Monitoring.Steps.Execution;
@@ -43,6 +44,10 @@ public sealed class ServerExecutor(
                 generation
             );
             return await step.ExecuteAsync(execution, cancellationToken);
+        }
+        catch (StepStoppedException stop)
+        {
+            return stop.Outcome;
         }
         catch (Exception exception) when (TransientWriteError.IsRetryable(exception) || exception is ServerCallException)
         {

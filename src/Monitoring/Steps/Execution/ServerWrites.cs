@@ -1,16 +1,17 @@
 using GitOpsOperator.Monitoring.Rendering;
+using GitOpsOperator.Reconcile.Members.Writes;
 using GitOpsOperator.Reconcile.Preflight.Admission;
 
 namespace GitOpsOperator.Monitoring.Steps.Execution;
 
 /// <summary>Lists the Kubernetes objects that a step writes, so that plans can check them.</summary>
-internal sealed class ServerWrites(ServerComparison context, ServerRendering rendering)
+internal sealed class ServerWrites(ServerComparison context, ServerRendering rendering) : DryRunWrites
 {
     public IEnumerable<ObjectWrite> List(ServerStep step) =>
         step switch
         {
             ServerStep.ApplySet apply => [ApplyWorkload(apply.Shard, apply.Replicas)],
-            ServerStep.OrphanStatefulSet orphan => [RecreateWorkload(orphan.Shard)],
+            ServerStep.Common common => List(common.Step.ListWrites()),
             ServerStep.TakeOver takeOver => [RecreateWorkload(takeOver.Shard)],
             ServerStep.Restart restart =>
             [
@@ -18,10 +19,6 @@ internal sealed class ServerWrites(ServerComparison context, ServerRendering ren
                     context.Live.GetPodName(restart.Shard, restart.Ordinal),
                     rendering.RenderStatefulSet(restart.Shard, replicas: 1)
                 ),
-            ],
-            ServerStep.GrowClaim grow when context.Live.FindShard(grow.Shard)?.Set?.Claim is { } template =>
-            [
-                new ObjectWrite.Expand(template.GetClaimName(context.Names.GetPodName(grow.Shard, grow.Ordinal)), grow.To),
             ],
             ServerStep.ApplyService => [new ObjectWrite.Apply(rendering.GoverningService)],
             ServerStep.ApplyDisruptionBudget budget => [new ObjectWrite.Apply(rendering.RenderBudget(budget.Shard))],
@@ -34,6 +31,14 @@ internal sealed class ServerWrites(ServerComparison context, ServerRendering ren
             ServerStep.DeleteObject { Target: var target } => [new ObjectWrite.Delete(target.Kind, target.Name)],
             _ => [],
         };
+
+    protected override IKubernetesObject<V1ObjectMeta> Render(IObjectId id)
+    {
+        var (shard, replicas) = (ShardSet)id;
+        return ApplyWorkload(shard, replicas).Object;
+    }
+
+    protected override V1ObjectMeta? RenderAcceptance(IClusterRecord record) => null;
 
     private ObjectWrite.Store StoreSecret(string name) =>
         new(V1Secret.KubeKind, ServerObjects.RenderMetadata(context.Desired, name, digest: ""));

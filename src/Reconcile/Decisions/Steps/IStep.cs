@@ -1,8 +1,7 @@
 namespace GitOpsOperator.Reconcile.Decisions.Steps;
 
 /// <summary>
-/// One action on a cluster, represented as data. Each step has its own source file. The file contains the step's parameters, description,
-/// execution and effect on the planner's model.
+/// One action on a cluster, represented as data. Each step has its own source file, which contains its parameters, description and effects.
 /// </summary>
 public interface IStep<in TLive>
 {
@@ -23,10 +22,18 @@ public interface IStep<in TLive>
     bool BypassesChangeControl => false;
 }
 
+/// <summary>A domain's step that only stands for a step which several domains share.</summary>
+public interface IWrappedStep
+{
+    object Step { get; }
+}
+
 public static class StepKind
 {
     /// <summary>
     /// Returns the name of the step's type, such as <c>PromoteLearner</c>. This name appears in metrics, Events and JSON plans.
     /// </summary>
-    public static string GetName(object step) => step.GetType().Name;
+    public static string GetName(object step) => Unwrap(step).GetType().Name;
+
+    public static object Unwrap(object step) => (step as IWrappedStep)?.Step ?? step;
 }

@@ -10,7 +10,7 @@ internal static class RevertNotes
     public static void RecordAttempt<TLive>(DriftLedger drifts, IStep<TLive> step, string? failure)
         where TLive : class
     {
-        if (step is not IRevertStep revert)
+        if (StepKind.Unwrap(step) is not IRevertStep revert)
         {
             return;
         }

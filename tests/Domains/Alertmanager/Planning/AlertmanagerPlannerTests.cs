@@ -1,5 +1,7 @@
 using GitOpsOperator.Drift.Comparison;
 using GitOpsOperator.Monitoring.Steps.Comparison;
+using GitOpsOperator.Reconcile.Members.Drifts;
+using GitOpsOperator.Reconcile.Members.Volumes;
 using static GitOpsOperator.Domains.Alertmanager.Tests.AlertmanagerTestStates;
 
 namespace GitOpsOperator.Domains.Alertmanager.Tests.Planning;
@@ -36,7 +38,7 @@ public sealed class AlertmanagerPlannerTests
         var steps = new List<ServerStep>();
         Follow(Desired(Three), live.With(shard => shard with { Set = shard.Set! with { Replicas = 5 } }) with { Drifts = [scaled] }, steps);
 
-        Assert.Equal(new ServerStep.RevertDrift("StatefulSet/alertmanager-main"), Assert.Single(steps));
+        Assert.Equal<ServerStep>(new RevertDrift("StatefulSet/alertmanager-main"), Assert.Single(steps));
     }
 
     [Theory]
@@ -471,7 +473,7 @@ public sealed class AlertmanagerPlannerTests
 
         Follow(desired, await live.SeenByAsync(desired), steps);
 
-        Assert.Equal(3, steps.Count(step => step is ServerStep.GrowClaim));
+        Assert.Equal(3, steps.Count(step => step is ServerStep.Common(GrowClaim)));
         Assert.DoesNotContain(steps, step => step is AlertmanagerStep.RestartMember);
     }
 

@@ -1,6 +1,7 @@
 using GitOpsOperator.Domains.Etcd.Planning.Ownership;
 using GitOpsOperator.Reconcile.Decisions;
 using GitOpsOperator.Reconcile.Members.Settings;
+using GitOpsOperator.Reconcile.Members.Volumes;
 using GitOpsOperator.Specs.Values;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.ModelChecks;
@@ -141,8 +142,8 @@ internal sealed record EtcdRefusal(RefusedWrite Write, bool BeginsAnyTime = fals
     private string? FindRefusedKind(EtcdStep step) =>
         (Write, step) switch
         {
-            (RefusedWrite.Expansion, EtcdStep.GrowClaim) => "PersistentVolumeClaim",
-            (RefusedWrite.Recreation, EtcdStep.OrphanStatefulSet) or (RefusedWrite.Update, EtcdStep.UpdateMember) => "StatefulSet",
+            (RefusedWrite.Expansion, EtcdStep.Common(GrowClaim)) => "PersistentVolumeClaim",
+            (RefusedWrite.Recreation, EtcdStep.Common(OrphanStatefulSet)) or (RefusedWrite.Update, EtcdStep.UpdateMember) => "StatefulSet",
             (RefusedWrite.Budget, EtcdStep.ApplyShared) => "PodDisruptionBudget",
             (RefusedWrite.SnapshotPod, EtcdStep.TakeSnapshot) => "Pod",
             (RefusedWrite.Record, EtcdStep.WriteRecord) => "ConfigMap",

@@ -2,6 +2,7 @@ using GitOpsOperator.Domains.Etcd.Planning.Membership;
 using GitOpsOperator.Domains.Etcd.Tests.Planning.Maintenance;
 using GitOpsOperator.Drift.Comparison;
 using GitOpsOperator.Reconcile.Decisions;
+using GitOpsOperator.Reconcile.Decisions.Steps;
 using GitOpsOperator.Reconcile.Objects.Writing;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Planning;
@@ -1131,7 +1132,7 @@ public sealed class EtcdPlannerTests
         decision switch
         {
             Decision<EtcdStep>.Act { Step: EtcdStep.WriteRecord write } => $"WriteRecord: {write.Reason}",
-            Decision<EtcdStep>.Act { Step: var step } => $"{step.GetType().Name} {Index(step)}".TrimEnd(),
+            Decision<EtcdStep>.Act { Step: var step } => $"{StepKind.GetName(step)} {Index(step)}".TrimEnd(),
             Decision<EtcdStep>.Blocked blocked => $"Blocked {blocked.Cause.Rule}",
             Decision<EtcdStep>.Refused refused => $"Refused {refused.Cause.Rule}",
             _ => decision.GetType().Name,

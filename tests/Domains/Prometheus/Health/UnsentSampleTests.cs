@@ -1,5 +1,7 @@
 using GitOpsOperator.Domains.Prometheus.Health;
 using GitOpsOperator.Drift.Comparison;
+using GitOpsOperator.Reconcile.Decisions.Steps;
+using GitOpsOperator.Reconcile.Members.Volumes;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Status.Health;
 using static GitOpsOperator.Domains.Prometheus.Tests.Health.HealthTestStates;
@@ -179,7 +181,7 @@ public sealed class UnsentSampleTests
         var (end, steps) = Walk(desired, live);
 
         Assert.Empty(end.Drifts);
-        Assert.Equal((2, 0), (steps.OfType<ServerStep.GrowClaim>().Count(), steps.OfType<ServerStep.Restart>().Count()));
+        Assert.Equal((2, 0), (steps.Select(StepKind.Unwrap).OfType<GrowClaim>().Count(), steps.OfType<ServerStep.Restart>().Count()));
         Assert.NotNull(PrometheusForecast.ComputeForecast(desired, end).Stop?.Approval);
     }
 

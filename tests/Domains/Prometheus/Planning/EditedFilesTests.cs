@@ -1,4 +1,6 @@
 using GitOpsOperator.Drift.Comparison;
+using GitOpsOperator.Reconcile.Decisions.Steps;
+using GitOpsOperator.Reconcile.Members.Drifts;
 using static GitOpsOperator.Domains.Prometheus.Tests.Planning.PrometheusTestStates;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Planning;
@@ -17,8 +19,8 @@ public sealed class EditedFilesTests
         var (end, steps) = Walk(desired, await RunningAsync(desired) with { Drifts = [edited] });
 
         Assert.Equal(
-            [typeof(ServerStep.RevertDrift), typeof(ServerStep.Reload), typeof(ServerStep.Reload)],
-            steps.Select(step => step.GetType())
+            [typeof(RevertDrift), typeof(ServerStep.Reload), typeof(ServerStep.Reload)],
+            steps.Select(step => StepKind.Unwrap(step).GetType())
         );
         Assert.IsType<Decision<ServerStep>.Converged>(PrometheusPlanner.DecideNext(desired, end));
     }

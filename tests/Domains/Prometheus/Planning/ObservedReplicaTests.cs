@@ -1,4 +1,6 @@
 using GitOpsOperator.Domains.Prometheus.Reporting;
+using GitOpsOperator.Monitoring.Steps.Execution;
+using GitOpsOperator.Reconcile.Members.Volumes;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Status;
 using static GitOpsOperator.Domains.Prometheus.Tests.Planning.PrometheusTestStates;
@@ -39,7 +41,7 @@ public sealed class ObservedReplicaTests
         ServerStep[] steps =
         [
             new ServerStep.TakeOver(0, ""),
-            new ServerStep.OrphanStatefulSet(0, ""),
+            new OrphanStatefulSet(0, "", "", new ShardSet(0, 2)),
             new PrometheusStep.ApplyShard(0, 2, true),
         ];
 

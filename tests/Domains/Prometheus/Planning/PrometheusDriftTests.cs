@@ -1,5 +1,6 @@
 using GitOpsOperator.Domains.Prometheus.Drifts;
 using GitOpsOperator.Drift.Comparison;
+using GitOpsOperator.Reconcile.Members.Drifts;
 using static GitOpsOperator.Domains.Prometheus.Tests.Planning.PrometheusTestStates;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Planning;
@@ -23,7 +24,7 @@ public sealed class PrometheusDriftTests
     {
         var (end, steps) = Walk(Desired(), AfterScaling(await RunningAsync(Desired()), 5));
 
-        Assert.Equal(new ServerStep.RevertDrift("StatefulSet/prometheus-main"), Assert.Single(steps));
+        Assert.Equal<ServerStep>(new RevertDrift("StatefulSet/prometheus-main"), Assert.Single(steps));
         Assert.Empty(end.Drifts);
     }
 
@@ -177,7 +178,7 @@ public sealed class PrometheusDriftTests
 
         var (_, steps) = Walk(Desired(), await RunningAsync(Desired()) with { Drifts = [Scaled, pod] });
 
-        Assert.True(steps.ToArray() is [ServerStep.RevertDrift, ServerStep.Restart { Ordinal: 1 }]);
+        Assert.True(steps.ToArray() is [ServerStep.Common(RevertDrift), ServerStep.Restart { Ordinal: 1 }]);
     }
 
     private static PrometheusLive AfterScaling(PrometheusLive live, int replicas) =>

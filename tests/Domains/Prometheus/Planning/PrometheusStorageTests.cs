@@ -1,4 +1,5 @@
 using GitOpsOperator.Reconcile.Decisions.Steps;
+using GitOpsOperator.Reconcile.Members.Volumes;
 using GitOpsOperator.Specs.Values;
 using static GitOpsOperator.Domains.Prometheus.Tests.Planning.PrometheusTestStates;
 
@@ -20,14 +21,14 @@ public sealed class PrometheusStorageTests
         Assert.IsType<Decision<ServerStep>.Converged>(PrometheusPlanner.DecideNext(Desired(Larger), end));
         Assert.Equal(
             [
-                nameof(ServerStep.GrowClaim),
-                nameof(ServerStep.GrowClaim),
-                nameof(ServerStep.OrphanStatefulSet),
+                nameof(GrowClaim),
+                nameof(GrowClaim),
+                nameof(OrphanStatefulSet),
                 nameof(ServerStep.Begin),
                 nameof(PrometheusStep.ApplyShard),
                 nameof(ServerStep.Confirm),
             ],
-            steps.Select(step => step.GetType().Name)
+            steps.Select(StepKind.GetName)
         );
         Assert.Equal(live.Shards[0].Replicas.Select(replica => replica.PodUid), end.Shards[0].Replicas.Select(replica => replica.PodUid));
     }
@@ -44,7 +45,7 @@ public sealed class PrometheusStorageTests
         var (end, steps) = Walk(Desired(change), await kept.SeenByAsync(Desired(change)));
 
         Assert.IsType<Decision<ServerStep>.Converged>(PrometheusPlanner.DecideNext(Desired(change), end));
-        Assert.Equal([0, 1], steps.OfType<ServerStep.OrphanStatefulSet>().Select(step => step.Shard));
+        Assert.Equal([0, 1], steps.Select(StepKind.Unwrap).OfType<OrphanStatefulSet>().Select(step => step.Index));
         Assert.Equal([(0, true), (1, true)], steps.OfType<ServerStep.ApplySet>().Select(step => (step.Shard, step.IsNew)));
     }
 
@@ -75,7 +76,7 @@ public sealed class PrometheusStorageTests
         var plan = PrometheusForecast.ComputeForecast(desired.AdjustTo(live), live);
 
         Assert.Equal((isAllowed, 0), (plan.Stop is null, plan.Summary.Restart));
-        Assert.Equal(recreations, plan.Steps.Count(step => step.Kind == nameof(ServerStep.OrphanStatefulSet)));
+        Assert.Equal(recreations, plan.Steps.Count(step => step.Kind == nameof(OrphanStatefulSet)));
         Assert.Equal(recreations == 0, plan.Steps.All(step => step.Minor));
     }
 
@@ -134,7 +135,7 @@ public sealed class PrometheusStorageTests
 
         var (back, steps) = Walk(Desired(), await end.SeenByAsync(Desired()));
         Assert.IsType<Decision<ServerStep>.Converged>(PrometheusPlanner.DecideNext(Desired(), back));
-        Assert.Contains(steps, step => step is ServerStep.OrphanStatefulSet);
+        Assert.Contains(steps, step => step is ServerStep.Common(OrphanStatefulSet));
         Assert.DoesNotContain(steps, step => step is PrometheusStep.RestartReplica);
     }
 
@@ -206,7 +207,9 @@ public sealed class PrometheusStorageTests
         };
 
         Assert.IsType<Decision<ServerStep>.Converged>(PrometheusPlanner.DecideNext(Desired(), await live.SeenByAsync(Desired())));
-        Assert.DoesNotContain(Walk(Desired(Larger), await live.SeenByAsync(Desired(Larger))).Steps, step => step is ServerStep.GrowClaim);
+        Assert.DoesNotContain(Walk(Desired(Larger), await live.SeenByAsync(Desired(Larger))).Steps, step =>
+            step is ServerStep.Common(GrowClaim)
+        );
     }
 
     [Fact]
@@ -215,7 +218,7 @@ public sealed class PrometheusStorageTests
         var desired = Desired("serviceName: other");
         var (_, steps) = Walk(desired, await (await RunningAsync(Desired())).SeenByAsync(desired));
 
-        Assert.Single(steps.OfType<ServerStep.OrphanStatefulSet>());
+        Assert.Single(steps.Select(StepKind.Unwrap).OfType<OrphanStatefulSet>());
         Assert.Equal(2, steps.OfType<PrometheusStep.RestartReplica>().Count());
     }
 }

@@ -1,4 +1,7 @@
 using GitOpsOperator.Drift.Comparison;
+using GitOpsOperator.Reconcile.Decisions.Steps;
+using GitOpsOperator.Reconcile.Members.Drifts;
+using GitOpsOperator.Reconcile.Members.Volumes;
 using GitOpsOperator.Reconcile.Status;
 using GitOpsOperator.Reconcile.Status.History;
 using static GitOpsOperator.Domains.Valkey.Planning.ValkeyForecast;
@@ -22,7 +25,7 @@ public sealed class ManualEditTests
         var live = Converge(desired) with { Drifts = [CreateDrift(Settings)] };
 
         Assert.Empty(Simulate(desired, live).Actions);
-        Assert.Equal(new RevertDrift(Settings), Simulate(desired, RequestRestart(live)).Actions[0]);
+        Assert.Equal<ValkeyStep>(new RevertDrift(Settings), Simulate(desired, RequestRestart(live)).Actions[0]);
     }
 
     [Fact]
@@ -47,8 +50,8 @@ public sealed class ManualEditTests
 
         var waiting = Simulate(Desire(), live with { Drifts = [CreateDrift(target), CreateDrift(Other)] });
 
-        Assert.Equal([new(Other)], waiting.Actions.OfType<RevertDrift>());
-        Assert.Equal(new RevertDrift(target), Simulate(Desire().Approve(waiting.Stop!.Approval!), waiting.End).Actions[0]);
+        Assert.Equal([new(Other)], waiting.Actions.Select(StepKind.Unwrap).OfType<RevertDrift>());
+        Assert.Equal<ValkeyStep>(new RevertDrift(target), Simulate(Desire().Approve(waiting.Stop!.Approval!), waiting.End).Actions[0]);
     }
 
     [Theory]
@@ -175,7 +178,7 @@ public sealed class ManualEditTests
     {
         var live = Crash(Converge(Desire("size: 1"), Resize(Converge(Desire("size: 1")))), 0);
 
-        Assert.Contains(Simulate(Desire("size: 1", "storage: {size: 3Gi}"), live).Actions, step => step is GrowClaim);
+        Assert.Contains(Simulate(Desire("size: 1", "storage: {size: 3Gi}"), live).Actions, step => step is Common(GrowClaim));
     }
 
     [Fact]

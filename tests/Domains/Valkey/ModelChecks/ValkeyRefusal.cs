@@ -1,3 +1,4 @@
+using GitOpsOperator.Reconcile.Decisions.Steps;
 using GitOpsOperator.Specs.Values;
 
 namespace GitOpsOperator.Domains.Valkey.Tests.ModelChecks;
@@ -59,7 +60,14 @@ internal sealed record ValkeyRefusal(RefusedWrite Kind, bool IsPredicted, bool S
 
         var write = planner.ListWrites(live, step).FirstOrDefault(candidate => candidate.Kind == $"{Kind}");
         var refusal = write is null ? Refusal.ForStep(step, live, Cause) : Refusal.ForWrite(write, Cause);
-        return Decide(desired, live with { Refusals = live.Refusals.Add(refusal), FailedStep = IsPredicted ? null : step.GetType().Name });
+        return Decide(
+            desired,
+            live with
+            {
+                Refusals = live.Refusals.Add(refusal),
+                FailedStep = IsPredicted ? null : StepKind.GetName(step),
+            }
+        );
     }
 
     /// <param name="reference">The same state without the outdated object.</param>

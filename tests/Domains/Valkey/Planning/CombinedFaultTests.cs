@@ -1,4 +1,5 @@
 using GitOpsOperator.Reconcile.Decisions.Steps;
+using GitOpsOperator.Reconcile.Members.Volumes;
 using GitOpsOperator.Reconcile.Preflight.Restarts;
 using static GitOpsOperator.Domains.Valkey.Planning.ValkeyForecast;
 using static GitOpsOperator.Domains.Valkey.Tests.ValkeyTestStates;
@@ -48,7 +49,7 @@ public sealed class CombinedFaultTests
         var larger = Desire("storage: {size: 3Gi}");
         var live = Crash(RunUntil<GrowClaim>(larger, Healthy), 1) with { FailedStep = nameof(GrowClaim) };
 
-        Assert.True(larger.Decide(live) is Decision<ValkeyStep>.Act(GrowClaim));
+        Assert.True(larger.Decide(live) is Decision<ValkeyStep>.Act(Common(GrowClaim)));
         Assert.NotNull(larger.Decide(Crash(live, 0).WithServer(2, server => server with { IsLinked = false })).Blocker?.Approval);
     }
 

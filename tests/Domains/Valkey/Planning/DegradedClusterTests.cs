@@ -1,4 +1,5 @@
 using GitOpsOperator.Reconcile.Decisions.Steps;
+using GitOpsOperator.Reconcile.Members.Volumes;
 using static GitOpsOperator.Domains.Valkey.Planning.ValkeyForecast;
 using static GitOpsOperator.Domains.Valkey.Tests.ValkeyTestStates;
 
@@ -72,7 +73,9 @@ public sealed class DegradedClusterTests
 
         Assert.Equal(
             3,
-            Simulate(Desire("storage: {size: 3Gi}"), live).Actions.TakeWhile(step => step is not Promote).Count(step => step is GrowClaim)
+            Simulate(Desire("storage: {size: 3Gi}"), live)
+                .Actions.TakeWhile(step => step is not Promote)
+                .Count(step => step is Common(GrowClaim))
         );
     }
 
@@ -201,7 +204,7 @@ public sealed class DegradedClusterTests
         var forecast = Simulate(Desire("size: 1", "storage: {size: 3Gi}"), live);
 
         Assert.Equal((1, ValkeyBlockers.MemberDown), (forecast.End.Record!.Size, forecast.Stop?.Kind));
-        Assert.Single(forecast.Actions, step => step is GrowClaim);
+        Assert.Single(forecast.Actions, step => step is Common(GrowClaim));
     }
 
     [Fact]
@@ -281,7 +284,7 @@ public sealed class DegradedClusterTests
             }
         ).Actions;
 
-        Assert.InRange(actions.IndexOf(new ApplySettings(2)), 0, actions.IndexOf(actions.OfType<GrowClaim>().First()));
+        Assert.InRange(actions.IndexOf(new ApplySettings(2)), 0, actions.IndexOf(actions.First(step => step is Common(GrowClaim))));
     }
 
     [Fact]

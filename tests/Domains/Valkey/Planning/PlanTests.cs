@@ -1,4 +1,6 @@
 using GitOpsOperator.Reconcile.Decisions.Steps;
+using GitOpsOperator.Reconcile.Members.Drifts;
+using GitOpsOperator.Reconcile.Members.Volumes;
 using GitOpsOperator.Reconcile.Plans.Text;
 using static GitOpsOperator.Domains.Valkey.Tests.ValkeyTestStates;
 
@@ -59,7 +61,7 @@ public sealed class PlanTests
     [Fact]
     public void Revert_of_drift_is_undone_by_repeating_the_manual_change()
     {
-        var description = new RevertDrift("Service/valkey-carts").Describe(Healthy);
+        var description = new RevertDrift("Service/valkey-carts").Describe();
 
         Assert.Equal(("Service/valkey-carts", "repeat the manual change"), (description.Subject, description.Undo));
     }
@@ -394,7 +396,7 @@ public sealed class PlanTests
 
         Assert.Equal(
             3,
-            ValkeyForecast.Simulate(ValkeyTestStates.Desire("storage: {size: 3Gi}"), live).Actions.Count(step => step is GrowClaim)
+            ValkeyForecast.Simulate(ValkeyTestStates.Desire("storage: {size: 3Gi}"), live).Actions.Count(step => step is Common(GrowClaim))
         );
     }
 

@@ -1,4 +1,6 @@
 using GitOpsOperator.Drift.Comparison;
+using GitOpsOperator.Reconcile.Decisions.Steps;
+using GitOpsOperator.Reconcile.Members.Volumes;
 using static GitOpsOperator.Domains.Valkey.Planning.ValkeyForecast;
 using static GitOpsOperator.Domains.Valkey.Tests.ValkeyTestStates;
 
@@ -90,7 +92,7 @@ public sealed class RecoveryTests
         Assert.Equal(ReconcileBlockers.StorageChange, Simulate(typo, live).Stop?.Kind);
         Assert.Null(forecast.Stop);
         Assert.Equal(requests == 0, ComputePlan(Desire($"storage: {{size: {size}}}"), live).Warnings.Any());
-        Assert.Equal(requests, forecast.Actions.Count(step => step is GrowClaim));
+        Assert.Equal(requests, forecast.Actions.Count(step => step is Common(GrowClaim)));
     }
 
     [Fact]
@@ -321,7 +323,7 @@ public sealed class RecoveryTests
 
         Assert.Empty(Simulate(refused, history.ApplyTo(live, time)).Actions);
         time.Elapsed = TimeSpan.FromMinutes(1);
-        Assert.IsType<GrowClaim>(Simulate(refused, history.ApplyTo(live, time)).Actions[0]);
+        Assert.IsType<GrowClaim>(StepKind.Unwrap(Simulate(refused, history.ApplyTo(live, time)).Actions[0]));
     }
 
     [Fact]
@@ -394,7 +396,7 @@ public sealed class RecoveryTests
         Assert.Equal(rejection, upgrade.Decide(live with { PodCheck = new(rejection, null) }).Blocker);
         Assert.Contains(
             Simulate(Desire("version: 9.1.1", "storage: {size: 3Gi}"), live with { PodCheck = new(rejection, null) }).Actions,
-            step => step is GrowClaim
+            step => step is Common(GrowClaim)
         );
         Assert.Equal(ValkeyBlockers.Password, upgrade.Decide(live with { PasswordError = "missing" }).Blocker?.Kind);
         Assert.Equal(ValkeyBlockers.Password, Desired.Decide(Healthy with { PasswordError = "missing" }).Blocker?.Kind);

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using GitOpsOperator.Monitoring.Steps;
+using GitOpsOperator.Reconcile.Members.Volumes;
 
 namespace GitOpsOperator.TestKit.Servers.ModelChecks;
 
@@ -29,13 +30,13 @@ internal sealed record SimulatedShards(ServersLive Live, ImmutableDictionary<str
                     Replicas = [.. shard.Replicas.Select(replica => replica.PodUid == restart.PodUid ? Terminate(replica) : replica)],
                 }
             ),
-            ServerStep.OrphanStatefulSet orphan => Change(orphan.Shard, shard =>
+            ServerStep.Common(OrphanStatefulSet orphan) => Change(orphan.Index, shard =>
                 shard with
                 {
                     Set = shard.Set! with { Terminating = true },
                 }
             ),
-            ServerStep.GrowClaim grow => Change(grow.Shard, shard =>
+            ServerStep.Common(GrowClaim grow) => Change(grow.Index, shard =>
                 shard with
                 {
                     Claims = [.. shard.Claims.Select(claim => claim.Uid == grow.ClaimUid ? claim with { Size = grow.To } : claim)],

@@ -1,5 +1,6 @@
 using GitOpsOperator.Drift.Comparison;
 using GitOpsOperator.Reconcile.Decisions;
+using GitOpsOperator.Reconcile.Members.Drifts;
 using static GitOpsOperator.Reconcile.Decisions.Decision<GitOpsOperator.Domains.Etcd.Steps.EtcdStep>;
 
 namespace GitOpsOperator.Domains.Etcd.Planning.Ownership;
@@ -32,12 +33,19 @@ internal static class AddedSettingRules
         {
             EtcdStep.UpdateMember restart => DecideRestartBlocker(context, restart.Index),
             EtcdStep.RestoreMember restore => DecideRestartBlocker(context, restore.Index),
-            EtcdStep.RevertDrift { Index: { } index } when context.FindMember(index) is { Pod: null } => DecideRestartBlocker(
+            EtcdStep.Common(RevertDrift(var target)) when FindOwner(context, target) is { Pod: null } member => DecideRestartBlocker(
                 context,
-                index
+                member.Index
             ),
             _ => null,
         };
+
+    private static MemberLive? FindOwner(EtcdPlanningContext context, string target) =>
+        context.Live.Members.FirstOrDefault(member =>
+            target == $"StatefulSet/{context.GetName(member.Index)}"
+            || target == $"ConfigMap/{context.Names.GetBootName(member.Index)}"
+            || target == $"Pod/{context.Names.GetPodName(member.Index)}"
+        );
 
     private static Blocked? DecideRestartBlocker(EtcdPlanningContext context, int memberIndex)
     {

@@ -1,6 +1,7 @@
 using GitOpsOperator.Domains.Etcd.Planning.Rollout;
 using GitOpsOperator.Domains.Etcd.Planning.Security;
 using GitOpsOperator.Reconcile.Decisions;
+using GitOpsOperator.Reconcile.Members.Drifts;
 using static GitOpsOperator.Domains.Etcd.Planning.CommonDecisions;
 using static GitOpsOperator.Reconcile.Decisions.Decision<GitOpsOperator.Domains.Etcd.Steps.EtcdStep>;
 
@@ -15,21 +16,8 @@ internal static class DriftRules
 {
     private const string MatchesGitReason = "the cluster matches the manifest. From now on, drift is reported but not corrected";
 
-    public static Act? DecideDriftRevert(EtcdPlanningContext context)
-    {
-        if (context.Live.Drifts.FirstOrDefault(drift => drift.Reverts) is not { Target: var objectName })
-        {
-            return null;
-        }
-
-        var owningMember = context.Live.Members.FirstOrDefault(member => BelongsToMember(context.Names, member.Index, objectName));
-        return new(new EtcdStep.RevertDrift(objectName, owningMember?.Index));
-    }
-
-    private static bool BelongsToMember(EtcdNames names, int memberIndex, string objectName) =>
-        objectName == $"StatefulSet/{names.GetMemberName(memberIndex)}"
-        || objectName == $"ConfigMap/{names.GetBootName(memberIndex)}"
-        || objectName == $"Pod/{names.GetPodName(memberIndex)}";
+    public static Act? DecideDriftRevert(EtcdPlanningContext context) =>
+        context.Live.Drifts.FirstOrDefault(drift => drift.Reverts) is { } drift ? new(new RevertDrift(drift.Target)) : null;
 
     /// <summary>Returns whether the cluster is in <c>report</c> mode and no change from Git is in progress.</summary>
     public static bool IsReportOnly(EtcdPlanningContext context) =>

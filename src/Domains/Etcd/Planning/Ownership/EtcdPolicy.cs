@@ -1,5 +1,7 @@
 using GitOpsOperator.Drift.Comparison;
 using GitOpsOperator.Reconcile.Decisions;
+using GitOpsOperator.Reconcile.Members.Drifts;
+using GitOpsOperator.Reconcile.Members.Volumes;
 using GitOpsOperator.Specs.Findings;
 
 namespace GitOpsOperator.Domains.Etcd.Planning.Ownership;
@@ -115,10 +117,11 @@ internal sealed class EtcdPolicy(ManifestPolicy policy, EtcdDesired storedDesire
             EtcdStep.StartSeed seed => GetStartingSpec(seed.Index),
             EtcdStep.StartMember start => GetStartingSpec(start.Index),
             EtcdStep.AddLearner learner => GetStartingSpec(learner.Index),
-            EtcdStep.OrphanStatefulSet orphan => GetStartingSpec(orphan.Index),
+            EtcdStep.Common(OrphanStatefulSet orphan) => GetStartingSpec(orphan.Index),
             EtcdStep.RestoreMember restore when !HasStatefulSet(restore.Index) => GetStartingSpec(restore.Index),
             EtcdStep.UpdateMember { IsRepair: true } repair => GetTarget(repair.Index).Repaired.Spec,
-            EtcdStep.UpdateMember or EtcdStep.KeepPod or EtcdStep.TakeSnapshot or EtcdStep.DeleteManualSnapshot => _effectiveTarget.Spec,
+            EtcdStep.UpdateMember or EtcdStep.Common(KeepPod) or EtcdStep.TakeSnapshot or EtcdStep.DeleteManualSnapshot =>
+                _effectiveTarget.Spec,
             EtcdStep.WriteRecord { Record: { Intent: not null } record } when live.Record?.Intent is null => record.Accepted?.Spec,
             EtcdStep.RestoreSnapshot => live.Record?.Successor?.Accepted.Spec ?? _effectiveTarget.Spec,
             EtcdStep.DeleteMember => live.Record?.Successor?.Accepted.Spec,

@@ -1,5 +1,6 @@
 using GitOpsOperator.Domains.Etcd.Drifts;
 using GitOpsOperator.Reconcile.Decisions;
+using GitOpsOperator.Reconcile.Members.Drifts;
 using static GitOpsOperator.Domains.Etcd.Planning.CommonDecisions;
 using static GitOpsOperator.Reconcile.Decisions.Decision<GitOpsOperator.Domains.Etcd.Steps.EtcdStep>;
 
@@ -17,7 +18,12 @@ internal static class AdoptionRules
                 && pod.SpecHash == context.Hashes.StatefulSet(context.Accepted, member.Index)
             )
             {
-                return new(new EtcdStep.KeepPod(member.Index, pod));
+                // A later step recreates a StatefulSet that has another PVC template.
+                var update =
+                    member.StatefulSet is { } liveSet && liveSet.Storage == context.Accepted.Spec.Storage
+                        ? new EtcdObject.AcceptedSet(member.Index, liveSet.HasVoterRole)
+                        : null;
+                return new(new KeepPod(member.Index, pod, update));
             }
         }
 

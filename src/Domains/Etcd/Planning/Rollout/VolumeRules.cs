@@ -1,6 +1,7 @@
 using GitOpsOperator.Domains.Etcd.Live.Observing;
 using GitOpsOperator.Domains.Etcd.Spec.Pods;
 using GitOpsOperator.Reconcile.Decisions;
+using GitOpsOperator.Reconcile.Members.Volumes;
 using GitOpsOperator.Specs.Values;
 using static GitOpsOperator.Domains.Etcd.Planning.CommonDecisions;
 using static GitOpsOperator.Reconcile.Decisions.Decision<GitOpsOperator.Domains.Etcd.Steps.EtcdStep>;
@@ -25,7 +26,16 @@ internal static class VolumeRules
             return null;
         }
 
-        return new(new EtcdStep.GrowClaim(volume.Member.Index, volume.Claim.Uid, From: volume.Claim.Size!.Value, To: volume.DesiredSize));
+        var (index, claim) = (volume.Member.Index, volume.Claim);
+        var expansion = new GrowClaim(
+            index,
+            context.GetName(index),
+            context.Names.GetClaimName(index),
+            claim.Uid,
+            claim.Size!.Value,
+            volume.DesiredSize
+        );
+        return new(expansion with { Undo = "revert the size, which replaces the member" });
     }
 
     /// <summary>
@@ -47,9 +57,10 @@ internal static class VolumeRules
             return null;
         }
 
+        var replacement = new EtcdObject.ReplacementSet(member.Index);
         return statefulSet.Terminating
             ? DecideRecreationWait(context, member)
-            : new Act(new EtcdStep.OrphanStatefulSet(member.Index, statefulSet.Uid));
+            : new Act(new OrphanStatefulSet(member.Index, context.GetName(member.Index), statefulSet.Uid, replacement) { IsMinor = true });
     }
 
     /// <summary>

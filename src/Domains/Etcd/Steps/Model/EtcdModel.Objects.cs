@@ -49,6 +49,7 @@ public sealed partial record EtcdModel
                 NetworkPolicy = new(Hashes.NetworkPolicy(accepted), accepted.OperatorNamespace),
             },
             EtcdObject.Boot boot => ChangeMember(live, boot.Index, member => member with { Boot = PredictBoot(boot, GetNames(live)) }),
+            EtcdObject.AcceptedSet(var index, var isVoter) => PredictStatefulSet(live, new(index, GetAccepted(live), isVoter)),
             EtcdObject.MemberSet set => PredictStatefulSet(live, set),
             SnapshotObject.SnapshotPod(var step) => live with { Snapshot = CreateSnapshotPod(step.File) with { Location = step.Location } },
             SnapshotObject.DeletionPod(var step) => live with { Snapshot = CreateSnapshotPod(step.Request) },

@@ -64,6 +64,22 @@ internal abstract record EtcdObject : IObjectId
             );
     }
 
+    public sealed record AcceptedSet(int Index, bool IsVoter) : EtcdObject
+    {
+        public override V1StatefulSet Render(StepInputs inputs) => EtcdRendering.RenderStatefulSet(inputs.Accepted, Index, IsVoter);
+    }
+
+    /// <summary>The StatefulSet that <see cref="EtcdStep.RestoreMember"/> will create once the current one is orphaned.</summary>
+    public sealed record ReplacementSet(int Index) : EtcdObject
+    {
+        public override V1StatefulSet Render(StepInputs inputs)
+        {
+            var orphanedState = EtcdModel.ChangeMember(inputs.Live, Index, member => member with { StatefulSet = null });
+            var target = new MemberTarget(inputs.Accepted, orphanedState, Index, inputs.Hashes).OnCreation;
+            return EtcdRendering.RenderStatefulSet(target, Index, isVoter: inputs.FindMember(Index)?.Entry is not { IsLearner: true });
+        }
+    }
+
     public sealed record MemberSet(int Index, EtcdTarget Target, bool IsVoter) : EtcdObject
     {
         /// <summary>The voter that leaves once this member has joined. The new pod avoids the nodes of the other voters.</summary>

@@ -12,7 +12,7 @@ internal closed record EtcdWrite : Write.ToServer
     /// </summary>
     public sealed record ConfirmFresh : EtcdWrite;
 
-    /// <summary>Queries a member again, and stops the step if it has become the leader, or if its data is too new for the version.</summary>
+    /// <summary>Stops the step if the member has become the leader, or if its data is too new for the version.</summary>
     public sealed record ConfirmRestart(int Index, EtcdVersion To) : EtcdWrite;
 
     /// <summary>Stops the step if the member's PVC has been deleted, because only the running pod then preserves the data.</summary>

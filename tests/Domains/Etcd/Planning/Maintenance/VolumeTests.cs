@@ -1,5 +1,6 @@
 using GitOpsOperator.Reconcile.Decisions;
 using GitOpsOperator.Reconcile.Members.Settings;
+using GitOpsOperator.Reconcile.Members.Volumes;
 using GitOpsOperator.Reconcile.Preflight.Restarts;
 using GitOpsOperator.Specs.Values;
 
@@ -17,9 +18,9 @@ public sealed class VolumeTests
 
         Assert.Equal(
             [
-                nameof(EtcdStep.GrowClaim),
-                nameof(EtcdStep.GrowClaim),
-                nameof(EtcdStep.GrowClaim),
+                nameof(GrowClaim),
+                nameof(GrowClaim),
+                nameof(GrowClaim),
                 nameof(EtcdStep.RestoreMember),
                 nameof(EtcdStep.RestoreMember),
                 nameof(EtcdStep.RestoreMember),
@@ -102,7 +103,7 @@ public sealed class VolumeTests
         var plan = EtcdForecast.ComputePlan(Of("2Gi", "fast"), from, EtcdHashes.Rendered);
         var end = EtcdTestStates.Until(Of("2Gi", "fast"), from, _ => false, EtcdHashes.Rendered);
 
-        Assert.DoesNotContain(plan.Steps, step => step.Kind == nameof(EtcdStep.GrowClaim));
+        Assert.DoesNotContain(plan.Steps, step => step.Kind == nameof(GrowClaim));
         Assert.Equal(new(Add: 0, Remove: 0, Replace: 3, Restart: 0), plan.Summary);
         Assert.All(end.Members, member => Assert.Equal((Size("2Gi"), "fast"), (member.Claim!.Size, member.StatefulSet!.StorageClass)));
     }
