@@ -4,6 +4,7 @@ using GitOpsOperator.Operator.Outputs.Commands;
 using GitOpsOperator.Operator.Outputs.Reports;
 using GitOpsOperator.Operator.Rollouts;
 using GitOpsOperator.Reconcile.Decisions.Steps;
+using GitOpsOperator.Reconcile.Members.Writes;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Plans.Text;
 using GitOpsOperator.Sync.Git;
@@ -33,7 +34,8 @@ public sealed class PublicNameTests
     public void Public_names_are_listed_and_never_removed()
     {
         var path = Checkout.File("tests", "Operator", "Formats", "public-names.txt");
-        var current = ListStepNames().Concat(ListSerializedTypes().SelectMany(ListMemberNames)).ToHashSet();
+        var stepNames = ListStepNames().Concat(ListSharedStepNames(File.ReadAllLines(path)));
+        var current = stepNames.Concat(ListSerializedTypes().SelectMany(ListMemberNames)).ToHashSet();
         if (Environment.GetEnvironmentVariable("UPDATE_GOLDEN") == "1")
         {
             File.WriteAllLines(path, File.ReadAllLines(path).Union(current).Order(StringComparer.Ordinal));
@@ -48,8 +50,16 @@ public sealed class PublicNameTests
     private static IEnumerable<string> ListStepNames() =>
         from assembly in StoredFormatTests.ListStoredTypes().Select(type => type.Assembly).Distinct()
         from type in assembly.GetTypes()
-        where !type.IsAbstract && type.GetInterface(typeof(IStep<>).Name) is not null
+        where !type.IsAbstract && type.GetInterface(typeof(IStep<>).Name) is not null && !type.IsAssignableTo(typeof(IWrappedStep))
         select $"step {(type.DeclaringType ?? type.BaseType)?.Name}.{type.Name}";
+
+    /// <summary>A step of the member layer may be listed once for each domain that uses it.</summary>
+    private static IEnumerable<string> ListSharedStepNames(string[] listed) =>
+        from type in typeof(MemberStep).Assembly.GetTypes()
+        where !type.IsAbstract && type.IsSubclassOf(typeof(MemberStep))
+        let uses = listed.Where(line => line.Split(' ', '.') is ["step", _, var stepName] && stepName == type.Name)
+        from name in uses.DefaultIfEmpty($"step {nameof(MemberStep)}.{type.Name}")
+        select name;
 
     private static HashSet<Type> ListSerializedTypes() =>
         ReachableTypes.List(
