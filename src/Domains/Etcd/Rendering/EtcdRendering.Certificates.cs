@@ -106,14 +106,6 @@ public static partial class EtcdRendering
         };
     }
 
-    internal static V1Secret RenderSecret(EtcdTarget desired, string name, int? member) =>
-        new()
-        {
-            ApiVersion = "v1",
-            Kind = "Secret",
-            Metadata = RenderMetadata(desired, name, member is { } index ? GetMemberLabels(desired, index) : GetClusterLabels(desired)),
-        };
-
     private static bool HasCertificates(EtcdTarget desired) => desired.Transport.TrustBundle is not null;
 
     private static IEnumerable<string> ListCertificateFlags(EtcdTransport transport)

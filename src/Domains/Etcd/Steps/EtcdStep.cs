@@ -13,6 +13,9 @@ public abstract partial record EtcdStep : IStep<EtcdLive>
 
     public (bool Urgent, bool? HasStarted) ClassifyUrgency(EtcdLive liveBefore) => EtcdUrgency.Classify(liveBefore, this);
 
+    /// <summary>Lists the step's writes in order. There is no default, so that no step can skip the dry run by omission.</summary>
+    internal abstract ImmutableArray<Write> ListWrites(StepInputs inputs);
+
     /// <summary>Describes a step that only supports another step, and that clients do not notice.</summary>
     private static StepDescription DescribeMinor(StepSymbol symbol, string subject, string sentence) =>
         new()

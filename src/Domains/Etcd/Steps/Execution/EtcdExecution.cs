@@ -1,5 +1,6 @@
 using GitOpsOperator.Domains.Etcd.Drifts;
 using GitOpsOperator.Domains.Etcd.Live.Access;
+using GitOpsOperator.Domains.Etcd.Steps.Certificates;
 using GitOpsOperator.Domains.Etcd.Steps.Members;
 using GitOpsOperator.Reconcile.Backups;
 using GitOpsOperator.Reconcile.Decisions;
@@ -46,8 +47,18 @@ internal sealed partial class EtcdExecution(
     public async Task<string?> FindOperatorImageAsync(CancellationToken cancellationToken) =>
         _operatorImage ??= await images.ResolveImageAsync(cancellationToken);
 
-    protected override Task<IKubernetesObject<V1ObjectMeta>> RenderAsync(IObjectId id, CancellationToken cancellationToken) =>
-        ((EtcdObject)id).RenderAsync(this, cancellationToken);
+    protected override async Task<IKubernetesObject<V1ObjectMeta>> RenderAsync(IObjectId id, CancellationToken cancellationToken)
+    {
+        if (id is not CertificateChange change)
+        {
+            return await ((EtcdObject)id).RenderAsync(this, cancellationToken);
+        }
+
+        var renderer = new CertificateRenderer(Objects, Names, Accepted.Spec.Tls, Live.Certificates?.Authority, holder =>
+            holder.CreateRequest(Accepted)
+        );
+        return EtcdRendering.RenderSecret(Accepted, change.FindHolder(Names), await renderer.RenderAsync(change, cancellationToken));
+    }
 
     protected override V1ConfigMap RenderRecord(Write.Store write) =>
         EtcdRecordStore.Render(Live.Cluster, Accepted.Owner, (EtcdRecord)write.Record, options.Writer, write.Contender);
@@ -65,7 +76,6 @@ internal sealed partial class EtcdExecution(
             EtcdWrite.ConfirmOperatorImage => ConfirmOperatorImageAsync(cancellationToken),
             EtcdWrite.AwaitDns(var index) => AwaitDnsAsync(inputs.FindMember(index)!, cancellationToken),
             EtcdWrite.Postpone(var reason) => throw new StepStoppedException(reason),
-            EtcdWrite.RunCertificateStep(var step) => RunCertificateStepAsync(step, cancellationToken),
             EtcdWrite.AddLearner(var index) => AddLearnerAsync(index, cancellationToken),
             EtcdWrite.Promote(var index, var id) => PromoteAsync(index, id, cancellationToken),
             EtcdWrite.RemoveMember(var index, var id) => RemoveMemberAsync(index, id, cancellationToken),

@@ -1,4 +1,5 @@
 using GitOpsOperator.Domains.Etcd.Live.Timers;
+using GitOpsOperator.Domains.Etcd.Steps.Certificates;
 using GitOpsOperator.Drift.Comparison.Adoption;
 
 namespace GitOpsOperator.Domains.Etcd.Steps.Model;
@@ -47,6 +48,16 @@ public sealed partial record EtcdModel
             EtcdObject.NetworkPolicy when GetAccepted(live) is var accepted => live with
             {
                 NetworkPolicy = new(Hashes.NetworkPolicy(accepted), accepted.OperatorNamespace),
+            },
+            CertificateChange change when GetAccepted(live) is var accepted => live with
+            {
+                Certificates = CertificateModel.SimulateChange(
+                    live.Certificates ?? new(),
+                    change,
+                    GetNames(live),
+                    accepted.Spec.Tls,
+                    holder => holder.CreateRequest(accepted)
+                ),
             },
             EtcdObject.Boot boot => ChangeMember(live, boot.Index, member => member with { Boot = PredictBoot(boot, GetNames(live)) }),
             EtcdObject.AcceptedSet(var index, var isVoter) => PredictStatefulSet(live, new(index, GetAccepted(live), isVoter)),
@@ -168,6 +179,19 @@ public sealed partial record EtcdModel
         return member with { StatefulSet = statefulSet with { IsScaledToZero = false }, Endpoint = endpoint };
     }
 
+    /// <summary>A deleted cluster loses its CA last, so no certificate remains without the CA's Secret.</summary>
+    private static CertificatesLive WithoutSecret(CertificatesLive certificates, string name, EtcdNames names)
+    {
+        CertificateHolder[] holders =
+        [
+            .. certificates.Members.Keys.Select(index => new CertificateHolder.Member(index)),
+            .. certificates.Users.Keys.Select(user => new CertificateHolder.User(user)),
+            new CertificateHolder.Clients(),
+        ];
+        var owner = holders.FirstOrDefault(holder => names.GetSecretName(holder) == name);
+        return name == names.Authority ? new() : owner?.WithCertificate(certificates, null) ?? certificates;
+    }
+
     private static EtcdLive PredictDeletion(EtcdLive live, string kind, string name)
     {
         var names = GetNames(live);
@@ -183,9 +207,7 @@ public sealed partial record EtcdModel
             V1Service.KubeKind => live with { Shared = live.Shared with { ClientServiceHash = null } },
             V1PodDisruptionBudget.KubeKind => live with { Shared = live.Shared with { DisruptionBudgetHash = null } },
             V1NetworkPolicy.KubeKind => live with { NetworkPolicy = new(null) },
-
-            // A deleted cluster loses its CA last.
-            V1Secret.KubeKind => name == names.Authority ? live with { Certificates = new() } : live,
+            V1Secret.KubeKind => live with { Certificates = WithoutSecret(live.Certificates ?? new(), name, names) },
             V1ConfigMap.KubeKind => ChangeOwner(names.GetBootName, member => member with { Boot = null }),
             V1StatefulSet.KubeKind => ChangeOwner(names.GetMemberName, member =>
                 member with

@@ -10,7 +10,6 @@ public sealed partial record EtcdModel
                 live,
                 new(CreateMemberId(index), "", GetPeerUrl(live, index), IsLearner: true)
             ),
-            EtcdWrite.RunCertificateStep(var step) => step.ApplyTo(live, this),
             EtcdWrite.Promote(_, var id) => Promote(live, id),
             EtcdWrite.RemoveMember(_, var id) => RemoveMember(live, id),
             EtcdWrite.RemoveForeignMember(var id) => WithoutListedMember(live, id) with

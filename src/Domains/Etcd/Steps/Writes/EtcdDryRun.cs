@@ -20,7 +20,10 @@ internal sealed class EtcdDryRun(StepInputs inputs) : DryRunWrites
         return new EtcdDryRun(inputs).List(snapshot);
     }
 
-    protected override IKubernetesObject<V1ObjectMeta> Render(IObjectId id) => ((EtcdObject)id).Render(inputs);
+    protected override IKubernetesObject<V1ObjectMeta> Render(IObjectId id) =>
+        id is CertificateChange change
+            ? EtcdRendering.RenderSecret(inputs.Accepted, change.FindHolder(inputs.Names), content: null)
+            : ((EtcdObject)id).Render(inputs);
 
     /// <summary>The record also identifies the manifest's file, so even a change outside the spec is an acceptance.</summary>
     protected override V1ObjectMeta? RenderAcceptance(IClusterRecord record) =>

@@ -29,8 +29,6 @@ internal closed record EtcdWrite : Write.ToServer
     /// <summary>Always stops the step, which cannot complete in the observed state.</summary>
     public sealed record Postpone(string Reason) : EtcdWrite;
 
-    public sealed record RunCertificateStep(EtcdStep Step) : EtcdWrite;
-
     public sealed record AddLearner(int Index) : EtcdWrite;
 
     public sealed record Promote(int Index, ulong MemberId) : EtcdWrite;
