@@ -1,4 +1,3 @@
-using GitOpsOperator.Reconcile.Members.Certificates;
 using GitOpsOperator.Reconcile.Members.Settings;
 using GitOpsOperator.Specs.Manifests;
 

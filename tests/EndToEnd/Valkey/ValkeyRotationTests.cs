@@ -1,5 +1,5 @@
 using System.Security.Cryptography.X509Certificates;
-using GitOpsOperator.Reconcile.Members.Certificates;
+using GitOpsOperator.Reconcile.Members;
 
 namespace GitOpsOperator.EndToEnd.Tests.Valkey;
 

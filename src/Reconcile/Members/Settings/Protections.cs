@@ -1,6 +1,5 @@
 using GitOpsOperator.Reconcile.Decisions;
 using GitOpsOperator.Reconcile.Decisions.Approvals;
-using GitOpsOperator.Reconcile.Members.Certificates;
 
 namespace GitOpsOperator.Reconcile.Members.Settings;
 

@@ -1,5 +1,4 @@
 using GitOpsOperator.Drift.Owners;
-using GitOpsOperator.Reconcile.Members.Certificates;
 using GitOpsOperator.Reconcile.Members.Settings;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Rendering;

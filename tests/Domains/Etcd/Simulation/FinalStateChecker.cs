@@ -1,5 +1,5 @@
 using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Members.Certificates;
+using GitOpsOperator.Reconcile.Members.Settings;
 using GitOpsOperator.Reconcile.Status;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Simulation;

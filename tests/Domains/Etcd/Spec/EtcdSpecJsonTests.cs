@@ -1,5 +1,5 @@
 using System.Text.Json;
-using GitOpsOperator.Reconcile.Members.Certificates;
+using GitOpsOperator.Reconcile.Members.Settings;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Spec;
 

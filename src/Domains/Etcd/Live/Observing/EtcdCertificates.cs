@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using GitOpsOperator.Domains.Etcd.Live.Access;
 using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Drift.Owners;
+using GitOpsOperator.Reconcile.Members;
 
 namespace GitOpsOperator.Domains.Etcd.Live.Observing;
 

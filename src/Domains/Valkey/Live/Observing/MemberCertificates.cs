@@ -1,6 +1,7 @@
 using GitOpsOperator.Domains.Valkey.Live.Access;
 using GitOpsOperator.Domains.Valkey.Planning;
 using GitOpsOperator.Reconcile.Decisions;
+using GitOpsOperator.Reconcile.Members;
 using GitOpsOperator.Reconcile.Objects.Caching;
 
 namespace GitOpsOperator.Domains.Valkey.Live.Observing;

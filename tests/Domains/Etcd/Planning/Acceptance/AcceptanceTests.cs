@@ -2,7 +2,6 @@ using GitOpsOperator.Domains.Etcd.Planning.Rollout;
 using GitOpsOperator.Domains.Etcd.Spec.Options;
 using GitOpsOperator.Domains.Etcd.Spec.Pods;
 using GitOpsOperator.Reconcile.Decisions;
-using GitOpsOperator.Reconcile.Members.Certificates;
 using GitOpsOperator.Reconcile.Members.Settings;
 using GitOpsOperator.Reconcile.Preflight.Admission;
 

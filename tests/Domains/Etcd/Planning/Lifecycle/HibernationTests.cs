@@ -2,7 +2,7 @@ using GitOpsOperator.Domains.Etcd.Reporting;
 using GitOpsOperator.Domains.Etcd.Tests.Planning.Recovery;
 using GitOpsOperator.Reconcile.Decisions;
 using GitOpsOperator.Reconcile.Decisions.Steps;
-using GitOpsOperator.Reconcile.Members.Certificates;
+using GitOpsOperator.Reconcile.Members.Settings;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Planning.Lifecycle;
 

@@ -3,7 +3,7 @@ using GitOpsOperator.Domains.Etcd.Planning.Security;
 using GitOpsOperator.Domains.Etcd.Reporting;
 using GitOpsOperator.Reconcile.Decisions;
 using GitOpsOperator.Reconcile.Members;
-using GitOpsOperator.Reconcile.Members.Certificates;
+using GitOpsOperator.Reconcile.Members.Settings;
 using GitOpsOperator.Reconcile.Reviews;
 using GitOpsOperator.Reconcile.Status;
 using GitOpsOperator.TestKit.Pods;

@@ -1,7 +1,7 @@
 using GitOpsOperator.Domains.Etcd.Tests.Simulation;
 using GitOpsOperator.Drift.Owners;
 using GitOpsOperator.Reconcile.Decisions.Steps;
-using GitOpsOperator.Reconcile.Members.Certificates;
+using GitOpsOperator.Reconcile.Members;
 using GitOpsOperator.Reconcile.Status;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Planning.Verdicts;

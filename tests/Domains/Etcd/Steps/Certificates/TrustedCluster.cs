@@ -1,5 +1,6 @@
 using GitOpsOperator.Domains.Etcd.Tests.Simulation;
 using GitOpsOperator.Reconcile.Decisions;
+using GitOpsOperator.Reconcile.Members;
 using GitOpsOperator.Reconcile.Members.Certificates;
 using SimulatedRun = GitOpsOperator.Domains.Etcd.Tests.Simulation.Simulation;
 

@@ -1,7 +1,7 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 
-namespace GitOpsOperator.Reconcile.Members.Certificates;
+namespace GitOpsOperator.Reconcile.Members;
 
 /// <summary>
 /// Reads concatenated CA certificates in PEM format. CAs are identified by key ID, because several CAs can have the same name.

@@ -1,6 +1,6 @@
 using System.Text.Json.Serialization;
 
-namespace GitOpsOperator.Reconcile.Members.Certificates;
+namespace GitOpsOperator.Reconcile.Members.Settings;
 
 /// <summary>Specifies whether connections use TLS.</summary>
 [JsonConverter(typeof(JsonStringEnumConverter<TlsMode>))]
