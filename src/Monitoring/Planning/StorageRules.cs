@@ -2,7 +2,6 @@ using GitOpsOperator.Monitoring.Spec.Pods;
 using GitOpsOperator.Monitoring.Steps;
 using GitOpsOperator.Reconcile.Decisions;
 using GitOpsOperator.Reconcile.Members.Volumes;
-using GitOpsOperator.Specs.Values;
 using static GitOpsOperator.Reconcile.Decisions.Decision<GitOpsOperator.Monitoring.Steps.ServerStep>;
 
 namespace GitOpsOperator.Monitoring.Planning;

@@ -6,7 +6,6 @@ using GitOpsOperator.Reconcile.Decisions;
 using GitOpsOperator.Reconcile.Members.Hibernation;
 using GitOpsOperator.Reconcile.Plans.Text;
 using static GitOpsOperator.Domains.Etcd.Planning.CommonDecisions;
-using static GitOpsOperator.Reconcile.Decisions.Decision<GitOpsOperator.Domains.Etcd.Steps.EtcdStep>;
 
 namespace GitOpsOperator.Domains.Etcd.Planning.Lifecycle;
 

@@ -1,7 +1,6 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
-using GitOpsOperator.Domains.Etcd.Live.Observing;
 using GitOpsOperator.Reconcile.Members.Certificates;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Steps.Certificates;
