@@ -113,12 +113,10 @@ public sealed partial class EngineTests
     public void Each_step_has_its_own_file_and_implements_its_description_and_effects(string name)
     {
         var step = StepTypes.Single(type => $"{type.DeclaringType?.Name}.{type.Name}" == name);
+        MethodInfo? Find(string method) => step.GetMethod(method, BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic);
 
-        Assert.All(
-            step.GetMethod("ListWrites") is null ? (string[])["Describe", "ExecuteAsync", "ApplyTo"] : ["Describe", "ListWrites"],
-            part =>
-                Assert.False(step.GetMethod(part, BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic)?.IsAbstract ?? true)
-        );
+        string[] parts = Find("ListWrites") is null ? ["Describe", "ExecuteAsync", "ApplyTo"] : ["Describe", "ListWrites"];
+        Assert.All(parts, part => Assert.False(Find(part)?.IsAbstract ?? true));
         string[] project = step.Assembly.GetName().Name!.Split('.')[1..];
         var file = Assert.Single(
             Directory.GetFiles(Checkout.File(["src", .. project, "Steps"]), $"{step.Name}.cs", SearchOption.AllDirectories)

@@ -38,9 +38,7 @@ public sealed class TimeLimitTests
 
     [Fact]
     public void Every_step_with_a_slow_etcd_call_has_a_longer_limit() =>
-        Assert.All(Find(@"(?s)partial record EtcdStep.*\.(Compact|Defragment|Hash|CountKeys)Async\("), file =>
-            Assert.Contains(file, Find("LongStepLimit"))
-        );
+        Assert.All(Find(@"new EtcdWrite\.(Compact|Defragment)\("), file => Assert.Contains(file, Find("LongStepLimit")));
 
     [Fact]
     public void Every_tool_pod_is_observed_with_a_time_limit() =>

@@ -24,6 +24,7 @@ public sealed partial class RulesTests
             typeof(ManifestRules),
             typeof(EtcdValidationRules),
             typeof(GitOpsOperator.Reconcile.Members.Settings.MemberRules),
+            typeof(GitOpsOperator.Reconcile.Members.Hibernation.HibernateField),
             typeof(PrometheusValidationRules),
             typeof(ServerValidationRules),
         }
