@@ -40,8 +40,8 @@ internal sealed class HibernationRules(PlanningContext context) : HibernationPla
     {
         get
         {
-            var longestAttempt = new BackupLimits(Grace: default, context.AcceptedSpec.EstimateBackupBytes()).Total;
-            return Live.Backup?.Now - context.Record.Backups?.LastSuccess?.TakenAt > MaxBackupAge + longestAttempt;
+            var maxAttemptTime = new BackupLimits(Grace: default, context.AcceptedSpec.EstimateBackupBytes()).Total;
+            return Live.Backup?.Now - context.Record.Backups?.LastSuccess?.TakenAt > MaxBackupAge + maxAttemptTime;
         }
     }
 

@@ -77,11 +77,11 @@ internal sealed class DataComparison
                 hasNoPast
                 || (pastKeys.Except(newKeys).Any() && atMerge.Evaluate(_pair.Rule!, _ignoresJoinLabels).Count < _resultsAfter.Count)
             select selector;
-        return affectedSelectors.MaxBy(selector => selector.Offset + selector.Window) is { } longest
+        return affectedSelectors.MaxBy(selector => selector.Offset + selector.Window) is { } oldestRead
             ? new(
                 AlertLossKind.AtRisk,
-                $"would lack history for {Duration.Format(longest.Offset + longest.Window)}",
-                $"the series of {longest.Metric ?? longest.Text} get a new name or new labels"
+                $"would lack history for {Duration.Format(oldestRead.Offset + oldestRead.Window)}",
+                $"the series of {oldestRead.Metric ?? oldestRead.Text} get a new name or new labels"
             )
             : null;
     }
