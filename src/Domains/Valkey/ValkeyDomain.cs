@@ -177,6 +177,10 @@ internal sealed class ValkeyDomain
         ValkeyPlanner.Create(desired, isForLoop: true, (live, decision) => BackupRules.Decide(desired, live, decision), View) with
         {
             ListBackupWrites = live => BackupRules.ListWrites(desired, live),
+            AwaitFirstUpload = live =>
+                live is { Record: { Hibernates: false, IsDeleted: false } record, Backup: { } backup }
+                    ? record.BackupState.Schedule(backup).Schedule?.AwaitFirstUpload<ValkeyStep>()
+                    : null,
         };
 
     protected override ValkeyLive WithRestrictions(ValkeyDesired desired, ValkeyLive live) =>

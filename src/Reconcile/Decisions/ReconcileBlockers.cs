@@ -86,6 +86,10 @@ public static class ReconcileBlockers
     /// <remarks>Fix the problem in the message, or revert the change. For etcd, delete the pod <c>NAME-snapshot</c> to try again.</remarks>
     public static readonly BlockerRule SnapshotFailed = new("snapshot-failed");
 
+    /// <summary>The manifest is applied, but its bucket receives no backup or no WAL. The cluster keeps serving.</summary>
+    /// <remarks>Correct <c>spec.backup.s3</c>, or fix the cause in the message.</remarks>
+    public static readonly BlockerRule BackupStore = new("backup-store");
+
     /// <summary>The cluster's namespace does not exist.</summary>
     /// <remarks>Create the namespace, or change <c>metadata.namespace</c>.</remarks>
     public static readonly BlockerRule NamespaceMissing = new("namespace-missing");

@@ -24,6 +24,9 @@ public sealed record Planner<TLive, TStep>(Func<TLive, (Decision<TStep> Decision
     /// <summary>Lists the objects that a scheduled backup creates once the manifest is applied.</summary>
     public Func<TLive, IEnumerable<ObjectWrite>> ListBackupWrites { get; init; } = _ => [];
 
+    /// <summary>Decides whether a converged cluster still waits for its bucket. Plans take no backups, so only the loop asks.</summary>
+    public Func<TLive, Decision<TStep>?> AwaitFirstUpload { get; init; } = _ => null;
+
     /// <summary>Describes the pod that a step replaces, for the restart checks. Null for all other steps, including failovers.</summary>
     public Func<TLive, TStep, PodReplacement?> FindReplacement { get; init; } = (_, _) => null;
 

@@ -14,12 +14,9 @@ public sealed class ValkeyBackupTests
         await CommitBackupAsync(run, "schedule: '0 2 * * *'");
         var second = await ValkeyBackups.WaitForSuccessAsync(run, replaced);
 
-        await CommitBackupAsync(
-            run,
-            $"schedule: '0 2 * * *', {ValkeyBackups.Store.Replace("backups", "missing", StringComparison.Ordinal)}"
-        );
-        var failed = await ValkeyBackups.WaitForConditionAsync(run, "a failure", condition => condition.Status == "False");
-        Assert.Equal("Converged", failed.Phase);
+        var mistyped = $"backup: {{schedule: '0 2 * * *', {ValkeyBackups.Store.Replace("backups", "missing", StringComparison.Ordinal)}}}";
+        var failed = await WaitForEndAsync(run, await run.PushAsync(run.Carts.WriteManifest(2, fields: mistyped)));
+        Assert.Equal("backup-store", failed.Blocked?.Rule);
         Assert.Contains("Create the bucket", ValkeyBackups.FindCondition(failed)!.Message, StringComparison.Ordinal);
         Assert.Contains(second.File, ValkeyBackups.FindCondition(failed)!.Message, StringComparison.Ordinal);
         await run.WaitUntilAsync("the warning", async () =>
@@ -145,6 +142,16 @@ public sealed class ValkeyBackupTests
 
         await run.WaitForTextAsync(run.Carts.StatusPath, "have expired since the backup");
     }
+
+    private static async Task<StatusFile> WaitForEndAsync(ValkeyRun run, string commit) =>
+        StatusFile.Parse(
+            await run.Sandbox.UntilFileAsync(
+                run.Carts.StatusPath,
+                "the end of the change",
+                text => text!.Contains(commit) && StatusFile.Parse(text).Phase is "Converged" or "Blocked",
+                ValkeyRun.Token
+            )
+        );
 
     private static async Task CommitBackupAsync(ValkeyRun run, string settings) =>
         await run.CommitAsync(run.Carts.WriteManifest(2, fields: $"backup: {{{settings}}}"));

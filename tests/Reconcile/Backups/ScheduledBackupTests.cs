@@ -47,6 +47,24 @@ public sealed class ScheduledBackupTests
             new ScheduledBackups(Nightly with { Keep = 3 }, RunAttempt(history: null, "no space"), Idle, "uid").DecideNextAction()
         );
 
+    [Theory]
+    [InlineData("", "Progress")]
+    [InlineData("fail", "Blocked")]
+    [InlineData("fail fail", "Blocked")]
+    [InlineData("fail pass", null)]
+    [InlineData("pass fail fail", null)]
+    public void Cluster_awaits_its_bucket_only_until_one_upload_has_succeeded(string outcomes, string? expected)
+    {
+        var settings = Nightly with { Store = new("backups") };
+        BackupHistory? history = null;
+        foreach (var (day, outcome) in outcomes.Split(' ', StringSplitOptions.RemoveEmptyEntries).Index())
+        {
+            history = RunAttempt(history, outcome == "fail" ? "access denied" : null, minutes: day * 24 * 60, settings);
+        }
+
+        Assert.Equal(expected, Create(history, Idle, settings).Schedule!.AwaitFirstUpload<object>()?.GetType().Name);
+    }
+
     [Fact]
     public void Backup_on_a_deleted_claim_is_not_reported_and_is_repeated()
     {
@@ -163,18 +181,19 @@ public sealed class ScheduledBackupTests
         Assert.Equal(kept.Append(stored.File!).ToHashSet(), remaining.ToHashSet());
     }
 
-    private static ScheduledBackups Create(BackupHistory? history, BackupLive live) => new(Nightly, history, live, "uid");
+    private static ScheduledBackups Create(BackupHistory? history, BackupLive live, BackupSettings? settings = null) =>
+        new(settings ?? Nightly, history, live, "uid");
 
-    private static BackupHistory RunAttempt(BackupHistory? history, string? error, int minutes = 0)
+    private static BackupHistory RunAttempt(BackupHistory? history, string? error, int minutes = 0, BackupSettings? settings = null)
     {
         var live = Idle with { Now = Noon.AddMinutes(minutes) };
-        var start = Assert.IsType<BackupAction.Start>(Create(history, live).DecideNextAction());
+        var start = Assert.IsType<BackupAction.Start>(Create(history, live, settings).DecideNextAction());
         var running = new BackupPod("pod", start.At, start.Settings);
-        Assert.Null(Create(history, live with { Pod = running }).DecideNextAction());
+        Assert.Null(Create(history, live with { Pod = running }, settings).DecideNextAction());
 
         live = live with { Pod = running with { Error = error, Result = error is null ? new("uid/a.rdb", Object: null) : null } };
-        var recorded = Assert.IsType<BackupAction.Record>(Create(history, live).DecideNextAction()).History;
-        Assert.IsType<BackupAction.DeletePod>(Create(recorded, live).DecideNextAction());
+        var recorded = Assert.IsType<BackupAction.Record>(Create(history, live, settings).DecideNextAction()).History;
+        Assert.IsType<BackupAction.DeletePod>(Create(recorded, live, settings).DecideNextAction());
         return recorded;
     }
 }

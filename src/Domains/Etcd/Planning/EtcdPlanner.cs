@@ -1,3 +1,4 @@
+using GitOpsOperator.Domains.Etcd.Live.Timers;
 using GitOpsOperator.Domains.Etcd.Planning.Membership;
 using GitOpsOperator.Domains.Etcd.Planning.Ownership;
 using GitOpsOperator.Domains.Etcd.Planning.Recovery;
@@ -24,6 +25,10 @@ public static class EtcdPlanner
             DecideInstead = (live, mayRun) => DecideWhilePostponed(desired, live, hashes, step => !isDeleted && mayRun(step)),
             ListWrites = (live, step) => new EtcdDryRun(new(desired, live, hashes)).List(step),
             ListBackupWrites = live => EtcdDryRun.ListBackup(desired, live, hashes),
+            AwaitFirstUpload = live =>
+                live.Record is { Hibernates: false, Deleted: null } record
+                    ? ScheduledSnapshots.FindSchedule(record)?.AwaitFirstUpload<EtcdStep>()
+                    : null,
             FindReplacement = (live, step) => new EtcdReplacements(desired, live).FindPodReplacement(step),
             FindProposedPod = live => new EtcdReplacements(desired, live).FindProposedPod(),
             FindViolation = (live, step) => live.Policy is { } policy ? new EtcdPolicy(policy, desired, live).FindViolation(step) : null,

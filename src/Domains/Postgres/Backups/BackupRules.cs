@@ -1,4 +1,3 @@
-using GitOpsOperator.Domains.Postgres.Planning;
 using GitOpsOperator.Domains.Postgres.Rendering;
 using GitOpsOperator.Reconcile.Backups.Catalog;
 using GitOpsOperator.Reconcile.Backups.Scheduling;
@@ -67,7 +66,7 @@ internal sealed class BackupRules(PostgresDesired desired, PostgresLive live, Po
             && archiver.Hash == new BackupRendering(desired, record).ComputeArchiverHash()
             && live.Archive?.Until > archiver.PodCreatedAt;
         Decision<PostgresStep> wait = new ArchiveReport(live, record, backup.Now).DescribeStall() is { } stall
-            ? new Decision<PostgresStep>.Blocked(PostgresBlockers.Archive, $"the {stall}", "Correct spec.backup.s3, or fix that cause")
+            ? new Decision<PostgresStep>.Blocked(ReconcileBlockers.BackupStore, $"the {stall}", "Correct spec.backup.s3, or fix that cause")
             : new Decision<PostgresStep>.Progress(WaitKind.Check, $"the first WAL in bucket {store.Bucket}");
         return hasStoredWal ? choice : (wait, "await-archive");
     }

@@ -1,4 +1,5 @@
 using GitOpsOperator.Reconcile.Backups.Catalog;
+using GitOpsOperator.Reconcile.Backups.Settings;
 using GitOpsOperator.Reconcile.Plans;
 
 namespace GitOpsOperator.Domains.Postgres.Planning;
@@ -67,9 +68,9 @@ internal static class ClientEffects
             yield return $"whether {import.Identity} can be imported: plans start no pod";
         }
 
-        if (after.Backup?.Store is { } store && store != before?.Backup?.Store)
+        if (BackupSettings.ListSkippedChecks(before?.Backup, after.Backup) is [var bucket])
         {
-            yield return $"whether bucket {store.Bucket} accepts the backups: plans read no bucket or volume";
+            yield return bucket;
         }
 
         if (after.Repository != OfficialImage.Repository && ListUnverifiedExtensions(live, before, after) is [_, ..] extensions)

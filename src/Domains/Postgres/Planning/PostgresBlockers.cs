@@ -39,10 +39,6 @@ public static class PostgresBlockers
     /// <remarks>Fix the cause in the message, or revert the manifest.</remarks>
     public static readonly BlockerRule ReplacementFailed = new("postgres-replacement-failed");
 
-    /// <summary>The manifest is applied, but its bucket receives no WAL. The cluster keeps serving.</summary>
-    /// <remarks>Correct <c>spec.backup.s3</c>, or fix the cause in the message.</remarks>
-    public static readonly BlockerRule Archive = new("postgres-archive");
-
     /// <summary>The image lacks a declared extension.</summary>
     /// <remarks>Correct the name, or set <c>spec.image</c> to an image with that extension.</remarks>
     public static readonly BlockerRule ExtensionMissing = new("postgres-extension-missing");

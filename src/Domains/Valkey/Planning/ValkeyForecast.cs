@@ -1,3 +1,4 @@
+using GitOpsOperator.Reconcile.Backups.Settings;
 using GitOpsOperator.Reconcile.Members;
 using GitOpsOperator.Reconcile.Members.Deletion;
 using GitOpsOperator.Reconcile.Members.Hibernation;
@@ -44,7 +45,11 @@ internal static class ValkeyForecast
             Assumptions = assumptions,
             DeletesCluster = desired.RequestsDeletion(initialLive.Record),
             ChangeEffects = [.. ClientEffects.List(desired, initialLive, actions)],
-            NotChecked = [.. ImportRules.ListSkippedChecks(desired, initialLive)],
+            NotChecked =
+            [
+                .. ImportRules.ListSkippedChecks(desired, initialLive),
+                .. BackupSettings.ListSkippedChecks(existingSpec?.Backup, desired.Spec.Backup),
+            ],
             EndsFailover = existingSpec?.Size > 1 && forecast.End.Record is { Size: 1, IsDeleted: false },
             Notes = [.. ClientEffects.ListRevertNotes(baselineSpec.Settings, desired.Spec.Settings)],
             Warnings =

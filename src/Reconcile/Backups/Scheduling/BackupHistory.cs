@@ -17,6 +17,11 @@ public sealed record BackupHistory(
     [JsonPropertyName("Error")]
     public string? Error { get; init; }
 
+    /// <inheritdoc cref="BackupSchedule.HasFailedSinceEdit"/>
+    [JsonPropertyName("HasFailedSinceEdit")]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool HasFailedSinceEdit { get; init; }
+
     [JsonPropertyName("LastSuccess")]
     public StoredBackup? LastSuccess { get; init; }
 

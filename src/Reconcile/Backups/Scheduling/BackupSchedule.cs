@@ -1,6 +1,7 @@
 using GitOpsOperator.Reconcile.Backups.Catalog;
 using GitOpsOperator.Reconcile.Backups.Settings;
 using GitOpsOperator.Reconcile.Status;
+using GitOpsOperator.Specs.Values;
 using static GitOpsOperator.Reconcile.Backups.Catalog.StoredBackup;
 
 namespace GitOpsOperator.Reconcile.Backups.Scheduling;
@@ -31,6 +32,12 @@ public sealed record BackupSchedule(BackupSettings Settings, string ClusterUid, 
     /// <summary>True if the settings differ from those of the last attempt, so that they must be tried at once.</summary>
     public bool IsEdited { get; init; }
 
+    /// <summary>True if every attempt since the last edit of the settings has failed.</summary>
+    public bool HasFailedSinceEdit { get; init; }
+
+    /// <summary>True until an attempt has succeeded with these settings.</summary>
+    public bool IsUnproven => AttemptedAt is null || IsEdited || HasFailedSinceEdit;
+
     private DateTimeOffset? NextStart => AttemptedAt is { } attemptedAt ? Settings.GetNextStart(attemptedAt, ClusterUid) : null;
 
     /// <summary>Missed times lead to a single backup. An attempt in the future means that the clock was ahead.</summary>
@@ -39,6 +46,22 @@ public sealed record BackupSchedule(BackupSettings Settings, string ClusterUid, 
         var isRetryDue = Error is not null && AttemptedAt + RetryDelay <= now;
         return AttemptedAt is null || AttemptedAt > now || IsEdited || NeedsNewAttempt || isRetryDue || NextStart <= now;
     }
+
+    /// <summary>
+    /// Returns what a converged cluster still waits for, or null. A mistyped bucket would otherwise end in a successful rollout. A later
+    /// failure only raises an alert, so that it fails no unrelated change.
+    /// </summary>
+    public Decision<TStep>? AwaitFirstUpload<TStep>() =>
+        Settings.Store switch
+        {
+            { Bucket: var bucket } when HasFailedSinceEdit && !IsEdited => new Decision<TStep>.Blocked(
+                ReconcileBlockers.BackupStore,
+                $"the first backup to bucket {bucket} has failed: {Error}",
+                $"Correct spec.backup.s3, or fix that cause. The operator retries within {Duration.Format(RetryDelay)}"
+            ),
+            { Bucket: var bucket } when IsUnproven => new Decision<TStep>.Progress(WaitKind.DataTask, $"a backup in bucket {bucket}"),
+            _ => null,
+        };
 
     /// <summary>Returns the kind of a due backup. A retry before the next scheduled time repeats no scheduled backup.</summary>
     public BackupKind GetKind(DateTimeOffset startedAt)

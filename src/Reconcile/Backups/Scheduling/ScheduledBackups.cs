@@ -21,6 +21,7 @@ public sealed class ScheduledBackups(BackupSettings? settings, BackupHistory? hi
                 FirstAttempt = history?.FirstAttempt ?? live.Pod?.StartedAt,
                 LastSuccess = history?.LastSuccess?.TakenAt,
                 IsEdited = IsEdited,
+                HasFailedSinceEdit = history is { HasFailedSinceEdit: true },
                 NeedsNewAttempt = history?.Settings is "" || IsLastBackupLost,
             };
 
@@ -114,6 +115,7 @@ public sealed class ScheduledBackups(BackupSettings? settings, BackupHistory? hi
             new(attemptedAt, skipsScheduledBackup ? pendingDigest : SettingsDigest, history?.FirstAttempt ?? attemptedAt)
             {
                 Error = error,
+                HasFailedSinceEdit = error is not null && Schedule is { IsUnproven: true },
                 LastSuccess = backup?.AsKind(kind, request) ?? history?.LastSuccess,
                 Request = request ?? history?.Request,
                 RequestFile = request is null ? history?.RequestFile : backup?.File,

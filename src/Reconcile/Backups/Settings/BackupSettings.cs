@@ -37,6 +37,11 @@ public sealed record BackupSettings(
     public static string ComputeDigest(BackupSettings? settings, string scope = "") =>
         ContentDigest.Compute([scope, JsonSerializer.Serialize(settings)]);
 
+    public static ImmutableArray<string> ListSkippedChecks(BackupSettings? before, BackupSettings? after) =>
+        after?.Store is { } store && store != before?.Store
+            ? [$"whether bucket {store.Bucket} accepts the backups: plans read no bucket or volume"]
+            : [];
+
     /// <summary>Summarizes the settings for a plan.</summary>
     public string Describe()
     {

@@ -29,6 +29,22 @@ public sealed class ObjectStoreTests
     }
 
     [Fact]
+    public async Task Change_to_a_mistyped_bucket_is_blocked_until_the_name_is_corrected()
+    {
+        await using var run = await EtcdRun.StartAsync(Version, Token);
+        await run.ApplyAsync(ValkeyBackups.StoreObjects, Token);
+        var backup = $"  backup: {{schedule: '0 3 1 1 *', {Store}}}";
+        await run.CommitAsync(1, Version, Token, backup.Replace("bucket: backups", "bucket: bakups"));
+
+        var failed = await run.UntilAsync("the end of the change", status => status.Phase is "Converged" or "Blocked", Token);
+
+        Assert.Equal("backup-store", failed.Blocked?.Rule);
+        Assert.Contains("bucket bakups", failed.Blocked!.Reason);
+        var corrected = await run.ConvergedAsync(await run.CommitAsync(1, Version, Token, backup), 1, Token);
+        Assert.Equal("True", ValkeyBackups.FindCondition(corrected)?.Status);
+    }
+
+    [Fact]
     public async Task Data_that_was_deleted_three_backups_ago_stays_on_the_volume_and_in_the_bucket()
     {
         await using var run = await EtcdRun.StartAsync(Version, Token);

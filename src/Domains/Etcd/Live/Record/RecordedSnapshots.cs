@@ -146,6 +146,11 @@ public sealed record ScheduledSnapshot(
     [JsonPropertyName("WasVolumeUnreachable")]
     public bool WasVolumeUnreachable { get; init; }
 
+    /// <inheritdoc cref="BackupSchedule.HasFailedSinceEdit"/>
+    [JsonPropertyName("HasFailedSinceEdit")]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool HasFailedSinceEdit { get; init; }
+
     /// <summary>The start time of the first attempt. Null once an attempt has succeeded, and in the records of older releases.</summary>
     [JsonPropertyName("FirstAttempt")]
     public DateTimeOffset? FirstAttempt { get; init; }

@@ -24,6 +24,7 @@ internal static class ScheduledSnapshots
             Error = lastAttempt?.Error,
             FirstAttempt = lastAttempt?.FirstAttempt ?? lastAttempt?.AttemptedAt ?? ParseStartTime(activeFile ?? ""),
             LastSuccess = lastAttempt?.LastSuccess,
+            HasFailedSinceEdit = lastAttempt is { HasFailedSinceEdit: true },
             IsEdited = lastAttempt?.Settings is { } digest && digest != BackupSettings.ComputeDigest(settings),
         };
     }

@@ -167,6 +167,7 @@ internal static class RequestedSnapshotRules
         return new(startedAt, previousBackup?.LastSuccess, error)
         {
             WasVolumeUnreachable = ToolPod.ForSnapshot(context).IsVolumeUnreachable,
+            HasFailedSinceEdit = ScheduledSnapshots.FindSchedule(context.Record) is { IsUnproven: true },
             FirstAttempt = previousBackup?.LastSuccess is null ? firstAttempt : null,
             Settings = BackupSettings.ComputeDigest(context.Accepted.Spec.Backup),
         };

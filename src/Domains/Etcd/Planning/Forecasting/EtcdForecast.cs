@@ -2,6 +2,7 @@ using GitOpsOperator.Domains.Etcd.Planning.Import;
 using GitOpsOperator.Domains.Etcd.Planning.Membership;
 using GitOpsOperator.Domains.Etcd.Planning.Recovery;
 using GitOpsOperator.Domains.Etcd.Planning.Security;
+using GitOpsOperator.Reconcile.Backups.Settings;
 using GitOpsOperator.Reconcile.Members;
 using GitOpsOperator.Reconcile.Plans;
 
@@ -47,6 +48,7 @@ public static class EtcdForecast
             Summary = EtcdPlanSummary.CountAffectedMembers(start, forecast.Actions),
             Assumptions = EtcdAssumptions.List(desired, start, forecast),
             DeletesCluster = desired.Tombstone is not null && forecast.End.Record is { Deleted: not null },
+            NotChecked = BackupSettings.ListSkippedChecks(start.Record?.Accepted?.Spec.Backup, desired.Spec.Backup),
             ChangeEffects =
             [
                 .. desired.Tombstone is null ? ExposureRules.ListEffects(desired.Spec, start) : [],
