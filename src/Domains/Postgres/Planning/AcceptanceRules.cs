@@ -1,12 +1,37 @@
+using GitOpsOperator.Reconcile.Decisions.Approvals;
+using GitOpsOperator.Reconcile.Members.Acceptance;
 using GitOpsOperator.Reconcile.Members.Volumes;
+using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Reviews;
 using static GitOpsOperator.Reconcile.Decisions.Decision<GitOpsOperator.Domains.Postgres.Steps.PostgresStep>;
 
 namespace GitOpsOperator.Domains.Postgres.Planning;
 
 /// <summary>Decides whether the manifest in Git replaces the accepted spec.</summary>
-internal static class AcceptanceRules
+internal sealed class AcceptanceRules(PlanningContext context)
+    : AcceptancePlanner<PostgresLive, PostgresStep>(
+        context.Live,
+        context.IsForLoop ? context.Desired.ManifestRevision : null,
+        context.Live.Record?.Held
+    )
 {
+    protected override StorageChange Storage =>
+        new(
+            context.AcceptedSpec.Storage,
+            context.Desired.Spec.Storage,
+            context.Live.Members.Select(member => member.Claim),
+            context.Live.DefaultStorageClass
+        );
+
+    protected override (TlsMode Desired, IEnumerable<TlsMode?> InUse) TlsModes =>
+        (
+            context.Desired.Spec.TlsMode,
+            context.Record.HasServed ? [context.AcceptedSpec.TlsMode, .. context.Live.Members.Select(member => member.Pod?.Tls)] : []
+        );
+
+    protected override DataEffect? BackupLoss =>
+        context.Record.BackupState.CompareRetention(context.Desired.Spec.Backup, context.Live.Backup).FindLoss();
+
     public static Decision<PostgresStep>? Decide(PlanningContext context)
     {
         var record = context.Record;
@@ -18,19 +43,16 @@ internal static class AcceptanceRules
 
         if (Replacement.FindKind(record, context.Desired.Spec) is null)
         {
-            return DecideObjection(context) ?? new Act(new WriteRecord(Accept(context, context.Desired.Spec), "the manifest is accepted"));
+            return new AcceptanceRules(context).DecideObjection()
+                ?? new Act(new WriteRecord(Accept(context, context.Desired.Spec), "the manifest is accepted"));
         }
 
         // A replacement accepts its manifest together with the data, but a full volume cannot wait for that.
         var expanded = record.Spec with { Storage = context.Desired.Spec.Storage };
-        return expanded.MaxBytes > record.Spec.MaxBytes && DecideRefusal(context) is null
+        return expanded.MaxBytes > record.Spec.MaxBytes && new AcceptanceRules(context).DecideRefusal() is null
             ? new Act(new WriteRecord(record with { Spec = expanded, IsApplied = false }, "the larger volumes are accepted"))
             : null;
     }
-
-    /// <summary>Returns null if the manifest can be accepted.</summary>
-    public static Decision<PostgresStep>? DecideObjection(PlanningContext context) =>
-        DecideRefusal(context) ?? DecideCheckBlock(context) ?? DecideBackupLossApproval(context) ?? DecideReviewHold(context);
 
     public static PostgresRecord Accept(PlanningContext context, PostgresSpec spec)
     {
@@ -47,25 +69,9 @@ internal static class AcceptanceRules
         };
     }
 
-    public static Refused? DecideRefusal(PlanningContext context)
+    protected override Refused? DecideOwnRefusal()
     {
         var (accepted, desired, live) = (context.AcceptedSpec, context.Desired.Spec, context.Live);
-        if (
-            !StorageChange.IsPossible(
-                accepted.Storage,
-                desired.Storage,
-                live.Members.Select(member => member.Claim),
-                live.DefaultStorageClass
-            )
-        )
-        {
-            return new(
-                ReconcileBlockers.StorageChange,
-                "cannot shrink the volumes, or change their StorageClass",
-                $"Keep the accepted spec.storage (size: {accepted.Storage.Size})"
-            );
-        }
-
         if (
             context.Record.HasData
             && desired.Version.Major < accepted.Version.Major
@@ -85,15 +91,6 @@ internal static class AcceptanceRules
                 PostgresBlockers.UpgradeRejected,
                 $"the upgrade to {desired.Version.Major} fails: {trialError}",
                 "Change the schema, the image or the parameters. The operator repeats the trial within 10 minutes"
-            );
-        }
-
-        if (context.Record.HasServed && WouldCutOffClients(context))
-        {
-            return new(
-                ReconcileBlockers.ClientsCutOff,
-                "cannot switch directly between plaintext and required TLS, because clients could not connect",
-                "Set tls: {client: {mode: Allowed}}, wait for Converged, and switch the clients. Then make this change again"
             );
         }
 
@@ -126,12 +123,6 @@ internal static class AcceptanceRules
 
     private static string ChoosePath(PlanningContext context) =>
         context.Desired.ManifestRevision.IsDraft ? context.Record.Path : context.Desired.Manifest.Entry.Path;
-
-    private static Blocked? DecideBackupLossApproval(PlanningContext context) =>
-        context.Record.BackupState.CompareRetention(context.Desired.Spec.Backup, context.Live.Backup).FindLoss() is { } loss
-        && context.FindApprovalBlocker(loss, term: 0) is { } blocker
-            ? new(blocker)
-            : null;
 
     private static Refused? DecideDatabaseRefusal(PlanningContext context, PostgresDatabase database)
     {
@@ -178,25 +169,13 @@ internal static class AcceptanceRules
     private static bool KeepsLocale(PlanningContext context, PostgresDatabase database) =>
         context.AcceptedSpec.Databases.FirstOrDefault(accepted => accepted.Name == database.Name)?.Locale == database.Locale;
 
-    private static bool WouldCutOffClients(PlanningContext context)
-    {
-        var desiredMode = context.Desired.Spec.TlsMode;
-        var modesInUse = context.Live.Members.Select(member => member.Pod?.Tls).Append(context.AcceptedSpec.TlsMode);
-        return desiredMode != TlsMode.Allowed && modesInUse.Any(mode => mode is not (null or TlsMode.Allowed) && mode != desiredMode);
-    }
+    protected override Decision<PostgresStep>? DecideOwnBlock() => DecideCheckBlock(context);
 
-    private static Decision<PostgresStep>? DecideReviewHold(PlanningContext context)
-    {
-        var (desired, record) = (context.Desired, context.Record);
-        var heldCommit = record.Held?.Commit == desired.Commit ? record.Held : null;
-        var reviewedPlan = context.IsForLoop ? desired.ManifestRevision.ReviewedPlan ?? heldCommit?.Reviewed : null;
-        if (ReviewHold.Decide(reviewedPlan, context.Live, live => PostgresForecast.ComputePlan(desired, live)) is not { } hold)
-        {
-            return null;
-        }
+    protected override Decision<PostgresStep>? DecideApprovalBlock(DataEffect effect) =>
+        context.FindApprovalBlocker(effect, term: 0) is { } blocker ? new Blocked(blocker) : null;
 
-        return heldCommit?.Reviewed == hold.Reviewed
-            ? new Blocked(hold.Blocker)
-            : new Act(new WriteRecord(record with { Held = new(desired.Commit, hold.Reviewed) }, "the change is on hold"));
-    }
+    protected override PlanForecast ComputePlan(PostgresLive start) => PostgresForecast.ComputePlan(context.Desired, start);
+
+    protected override PostgresStep RecordHold(HeldCommit hold, string reason) =>
+        new WriteRecord(context.Record with { Held = hold }, reason);
 }

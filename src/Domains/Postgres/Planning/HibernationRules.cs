@@ -29,7 +29,10 @@ internal sealed class HibernationRules(PlanningContext context) : HibernationPla
 
     protected override Decision<PostgresStep>? DecideSnapshot() => null;
 
-    protected override Decision<PostgresStep> DecideStartRecording() => new Act(new StartHibernation());
+    protected override Decision<PostgresStep> DecideStartRecording() =>
+        new Act(
+            new StartHibernation(context.Live.Cluster, context.Record with { Hibernates = true, AwaitsPrimary = true, IsApplied = false })
+        );
 
     protected override string? FindDataRisk() =>
         context.Live.Members.Any(member => member is { LosesClaim: true, Pod.IsTerminating: false }) ? "a PVC is not intact" : null;
@@ -38,7 +41,7 @@ internal sealed class HibernationRules(PlanningContext context) : HibernationPla
 
     protected override Decision<PostgresStep>? DecideMemberShutdown() => DeletionRules.DecideMemberShutdown(context.Live);
 
-    protected override Decision<PostgresStep>? DecideManifestRefusal() => AcceptanceRules.DecideRefusal(context);
+    protected override Decision<PostgresStep>? DecideManifestRefusal() => new AcceptanceRules(context).DecideRefusal();
 
     protected override Decision<PostgresStep> DecideWakeUp(string reason) =>
         new Act(new WriteRecord(context.Record with { Hibernates = false, IsApplied = false }, reason));

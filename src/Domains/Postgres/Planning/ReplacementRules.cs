@@ -114,7 +114,7 @@ internal static class ReplacementRules
         var awaitsRollout = kind == ReplacementKind.Upgrade && record.AppliedSpec != record.Spec;
         return awaitsRollout
             ? null
-            : (record.HasData ? AcceptanceRules.DecideObjection(context) : null) ?? DecideStart(context, record, kind);
+            : (record.HasData ? new AcceptanceRules(context).DecideObjection() : null) ?? DecideStart(context, record, kind);
     }
 
     private static Decision<PostgresStep> DecideStart(PlanningContext context, PostgresRecord record, ReplacementKind kind)

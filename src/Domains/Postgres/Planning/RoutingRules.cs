@@ -1,3 +1,4 @@
+using GitOpsOperator.Reconcile.Members.Objects;
 using static GitOpsOperator.Reconcile.Decisions.Decision<GitOpsOperator.Domains.Postgres.Steps.PostgresStep>;
 
 namespace GitOpsOperator.Domains.Postgres.Planning;
@@ -25,6 +26,6 @@ internal static class RoutingRules
             from member in context.Live.Members
             let mayServe = context.AcceptedSpec.HasReplicaService && member != context.Live.Primary
             where member.Pod is { IsTerminating: false } pod && pod.ServesReads != mayServe && (!mayServe || context.Live.IsHealthy(member))
-            select new RouteReads(member.Index, mayServe)
+            select (PostgresStep)new RouteReads(member.Index, context.Live.GetName(member.Index), mayServe)
         );
 }

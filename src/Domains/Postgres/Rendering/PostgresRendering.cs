@@ -76,7 +76,7 @@ internal sealed class PostgresRendering(PostgresDesired desired, PostgresLive li
                 id,
                 MemberObjects.RenderService(
                     ClientServiceSettings.DefaultType,
-                    new(Selector) { [ObjectLabels.Role] = PostgresNames.ReplicaRole },
+                    new(Selector) { [ObjectLabels.Role] = RouteReads.Role },
                     Ports
                 )
             ),

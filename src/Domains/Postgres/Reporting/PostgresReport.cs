@@ -22,7 +22,7 @@ internal static class PostgresReport
             Revision = desired.Commit,
             CompletedRevision = hasNewerSpec && record!.IsApplied ? record.Commit : null,
             AcceptedRevision = hasNewerSpec || phase == ClusterPhase.Refused ? record?.Commit : null,
-            Refusal = hasNewerSpec ? AcceptanceRules.DecideRefusal(new(desired, live))?.Cause : null,
+            Refusal = hasNewerSpec ? new AcceptanceRules(new(desired, live)).DecideRefusal()?.Cause : null,
             Path = desired.Manifest.Entry.Path,
             Desired = isDeleted ? ClusterReport.DeletedState : $"{Plural.Format(desired.Spec.Size, "member")} of {desired.Spec.Version}",
             Spec = desired.Manifest.WrittenSpec,

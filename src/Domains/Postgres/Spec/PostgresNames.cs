@@ -28,9 +28,6 @@ internal readonly record struct PostgresNames(ClusterKey Cluster) : IServerNames
     /// <summary>No role may have a name that starts with this word, because its Secret could collide with the operator's own.</summary>
     public const string InternalSecretSuffix = "operator";
 
-    /// <summary>The value of the role label on the pods that <see cref="ReplicaService"/> selects.</summary>
-    public const string ReplicaRole = "replica";
-
     public string ClientService => $"{Application}-{Cluster.Name}";
 
     public string ReplicaService => $"{ClientService}-replicas";

@@ -1,4 +1,5 @@
 using GitOpsOperator.Reconcile.Members.Drifts;
+using GitOpsOperator.Reconcile.Members.Hibernation;
 
 namespace GitOpsOperator.Domains.Postgres.Steps;
 
@@ -22,7 +23,7 @@ internal abstract record PostgresStep : IStep<PostgresLive>
 
     /// <summary>Stopping the cluster needs its own window, even if it interrupts or follows a rollout.</summary>
     public (bool Urgent, bool? HasStarted) ClassifyUrgency(PostgresLive liveBefore) =>
-        (Urgent: false, HasStarted: this is StartDeletion or StartHibernation or StopForReplacement ? false : null);
+        (Urgent: false, HasStarted: this is StartDeletion or Common(StartHibernation) or StopForReplacement ? false : null);
 
     public abstract StepDescription Describe(PostgresLive liveBefore);
 

@@ -1,12 +1,36 @@
+using GitOpsOperator.Reconcile.Decisions.Approvals;
+using GitOpsOperator.Reconcile.Members.Acceptance;
 using GitOpsOperator.Reconcile.Members.Volumes;
+using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Reviews;
 using static GitOpsOperator.Reconcile.Decisions.Decision<GitOpsOperator.Domains.Valkey.Steps.ValkeyStep>;
 
 namespace GitOpsOperator.Domains.Valkey.Planning;
 
 /// <summary>Decides whether the manifest in Git replaces the accepted spec, and whether its rollout may continue.</summary>
-internal static class AcceptanceRules
+internal sealed class AcceptanceRules(PlanningContext context)
+    : AcceptancePlanner<ValkeyLive, ValkeyStep>(
+        context.Live,
+        context.IsForLoop ? context.Desired.ManifestRevision : null,
+        context.Live.Record?.Held
+    )
 {
+    protected override StorageChange Storage =>
+        new(
+            context.AcceptedSpec.Storage,
+            context.Desired.Spec.Storage,
+            context.Live.Members.Select(member => member.Claim),
+            context.Live.DefaultStorageClass
+        );
+
+    protected override (TlsMode Desired, IEnumerable<TlsMode?> InUse) TlsModes =>
+        (
+            context.Desired.Spec.TlsMode,
+            context.IsBootstrapping ? [] : [context.AcceptedSpec.TlsMode, .. context.Live.Members.Select(member => member.Pod?.Tls)]
+        );
+
+    protected override DataEffect? BackupLoss => context.Record.CompareRetention(context.Desired.Spec, context.Live.Backup).FindLoss();
+
     public static Decision<ValkeyStep>? Decide(PlanningContext context)
     {
         if (DecideObservationUpdate(context) is { } recordUpdate)
@@ -50,21 +74,21 @@ internal static class AcceptanceRules
                     : record.Operation,
         };
 
+        return new AcceptanceRules(context).DecideObjection() ?? new Act(new WriteRecord(acceptedRecord, "the manifest is accepted"));
+    }
+
+    protected override Decision<ValkeyStep>? DecideOwnBlock()
+    {
         // The steps repeat the checks, so a pending approval need not keep out another repair, such as a larger volume.
+        var (record, spec) = (context.Record, context.Desired.Spec);
         var affectsData =
-            record.Spec.Settings != desired.Spec.Settings
-            || record.ChangesPods(desired.Spec)
-            || context.Live.WouldOnlyStopEvicting(desired.Spec.Settings);
-        return DecideRefusal(context)
-            ?? DecideDryRunBlock(context)
+            record.Spec.Settings != spec.Settings || record.ChangesPods(spec) || context.Live.WouldOnlyStopEvicting(spec.Settings);
+        return DecideDryRunBlock(context)
             ?? DecideRestoreCancellationBlock(context)
             ?? RestoreRules.DecideAcceptanceBlock(context)
             ?? DecideImportSourceChangeApproval(context)
-            ?? (affectsData ? DataChecks.DecideDataSafetyBlock(context, desired.Spec) : null)
-            ?? DecideExposureApproval(context)
-            ?? DecideBackupLossApproval(context)
-            ?? DecideReviewHold(context)
-            ?? new Act(new WriteRecord(acceptedRecord, "the manifest is accepted"));
+            ?? (affectsData ? DataChecks.DecideDataSafetyBlock(context, spec) : null)
+            ?? DecideExposureApproval(context);
     }
 
     public static Decision<ValkeyStep>? DecideExposureApproval(PlanningContext context)
@@ -105,22 +129,14 @@ internal static class AcceptanceRules
         return mayRaiseMaxMemory ? new(record with { HeldMaxMemory = null }, "the members get a higher maxmemory") : null;
     }
 
-    public static Refused? DecideRefusal(PlanningContext context)
-    {
-        var claims = context.Live.Members.Select(member => member.Claim);
-        if (!StorageChange.IsPossible(context.AcceptedSpec.Storage, context.Desired.Spec.Storage, claims, context.Live.DefaultStorageClass))
-        {
-            var acceptedSize = context.AcceptedSpec.Storage is MemberStorage.Persistent volume ? $" (size: {volume.Size})" : "";
-            return new Refused(
-                ReconcileBlockers.StorageChange,
-                "cannot shrink the volumes, or change their type or StorageClass",
-                context.IsBootstrapping
-                    ? "If no data is needed, or its source still has it, "
-                        + "delete the cluster with a tombstone and deleteVolumes: true, and then remove the tombstone"
-                    : $"Keep the accepted spec.storage{acceptedSize}, or restore a backup into a new cluster"
-            );
-        }
+    protected override string SuggestStorageFix(string acceptedSize) =>
+        context.IsBootstrapping
+            ? "If no data is needed, or its source still has it, "
+                + "delete the cluster with a tombstone and deleteVolumes: true, and then remove the tombstone"
+            : base.SuggestStorageFix(acceptedSize);
 
+    protected override Refused? DecideOwnRefusal()
+    {
         if (!context.IsBootstrapping && context.Desired.Spec.CountDatabases() < context.AcceptedSpec.CountDatabases())
         {
             return new Refused(
@@ -136,15 +152,6 @@ internal static class AcceptanceRules
                 ValkeyBlockers.HasData,
                 "cannot replace the data of an existing cluster",
                 "Revert spec.importFrom or spec.restore. To import, create a cluster with another name"
-            );
-        }
-
-        if (WouldCutOffClients(context))
-        {
-            return new Refused(
-                ReconcileBlockers.ClientsCutOff,
-                "cannot switch directly between plaintext and required TLS, because neither clients nor replicas could connect",
-                "Set tls: {client: {mode: Allowed}}, wait for Converged, and switch the clients. Then make this change again"
             );
         }
 
@@ -171,20 +178,6 @@ internal static class AcceptanceRules
         }
 
         return PodStartChecks.DecideWaitForDryRun(context);
-    }
-
-    private static bool WouldCutOffClients(PlanningContext context)
-    {
-        var desiredMode = context.Desired.Spec.TlsMode;
-        if (context.IsBootstrapping || desiredMode == TlsMode.Allowed)
-        {
-            return false;
-        }
-
-        var modesInUse = context
-            .Live.Members.Select(member => member.Pod?.Tls ?? context.AcceptedSpec.TlsMode)
-            .Append(context.AcceptedSpec.TlsMode);
-        return modesInUse.Any(mode => mode != TlsMode.Allowed && mode != desiredMode);
     }
 
     /// <summary>Only the restore can replace a file that the server cannot load, so a restore cannot be cancelled.</summary>
@@ -222,11 +215,6 @@ internal static class AcceptanceRules
         return context.DecideApprovalBlock(new($"import {newSource}", $"{oldSource}", loss));
     }
 
-    private static Decision<ValkeyStep>? DecideBackupLossApproval(PlanningContext context) =>
-        context.Record.CompareRetention(context.Desired.Spec, context.Live.Backup).FindLoss() is { } loss
-            ? context.DecideApprovalBlock(loss)
-            : null;
-
     /// <summary>A source can be corrected until its data is in use. After that, only a restore replaces the data.</summary>
     private static bool CanChangeSource(PlanningContext context)
     {
@@ -236,30 +224,17 @@ internal static class AcceptanceRules
         return isRestoreAllowed && isImportAllowed;
     }
 
-    private static Decision<ValkeyStep>? DecideReviewHold(PlanningContext context)
-    {
-        var heldCommit = context.Record.Held?.Commit == context.Desired.Commit ? context.Record.Held : null;
-        var reviewedPlan = context.Desired.ManifestRevision.ReviewedPlan ?? heldCommit?.Reviewed;
-        var hold = context.IsForLoop
-            ? ReviewHold.Decide(reviewedPlan, context.Live, live => ValkeyForecast.ComputePlan(context.Desired, live))
+    protected override Decision<ValkeyStep>? DecideApprovalBlock(DataEffect effect) => context.DecideApprovalBlock(effect);
+
+    protected override PlanForecast ComputePlan(ValkeyLive start) => ValkeyForecast.ComputePlan(context.Desired, start);
+
+    protected override ValkeyStep RecordHold(HeldCommit hold, string reason) =>
+        new WriteRecord(context.Record with { Held = hold }, reason);
+
+    /// <summary>A plan does not expect an unresponsive pod to recover, so it would hold every resume until the members start.</summary>
+    protected override Decision<ValkeyStep>? DecideWaitBeforeHold() =>
+        context.AcceptedSpec.Hibernate
+        && context.Live.Members.FirstOrDefault(member => !context.Live.IsHealthy(member) && !member.IsOverdue) is { } starting
+            ? context.DecideWaitForMember(starting)
             : null;
-        if (hold is null)
-        {
-            return null;
-        }
-
-        // A plan does not expect an unresponsive pod to recover, so it would hold every resume until the members have started.
-        var live = context.Live;
-        if (
-            context.AcceptedSpec.Hibernate
-            && live.Members.FirstOrDefault(member => !live.IsHealthy(member) && !member.IsOverdue) is { } starting
-        )
-        {
-            return context.DecideWaitForMember(starting);
-        }
-
-        return heldCommit?.Reviewed != hold.Reviewed
-            ? new Act(new WriteRecord(context.Record with { Held = new(context.Desired.Commit, hold.Reviewed) }, "the change is on hold"))
-            : new Blocked(hold.Blocker);
-    }
 }

@@ -93,7 +93,7 @@ internal sealed class HibernationRules(PlanningContext context) : HibernationPla
     protected override Decision<ValkeyStep> DecideStartRecording() =>
         DecideWaitForManifest()
         ?? Live.Members.Select(DecideFilePreparation).FirstOrDefault(decision => decision is not null)
-        ?? new Act(new StartHibernation());
+        ?? new Act(new StartHibernation(Live.Cluster, context.Record with { Hibernates = true, SafetyBackupDueAt = null }));
 
     /// <summary>
     /// Until the primary stops, any failure needs the rules for repairs. For example, a primary that has just restarted may lack writes
@@ -118,7 +118,7 @@ internal sealed class HibernationRules(PlanningContext context) : HibernationPla
     protected override Decision<ValkeyStep>? DecideMemberShutdown() =>
         DecideStop([Live.Primary]) ?? DecideStop([.. Live.Slots.Where(slot => slot.Index != Live.Primary.Index)]);
 
-    protected override Decision<ValkeyStep>? DecideManifestRefusal() => AcceptanceRules.DecideRefusal(context);
+    protected override Decision<ValkeyStep>? DecideManifestRefusal() => new AcceptanceRules(context).DecideRefusal();
 
     /// <summary>The replicas may start first, which must not look like a failed primary.</summary>
     protected override Decision<ValkeyStep> DecideWakeUp(string reason) =>

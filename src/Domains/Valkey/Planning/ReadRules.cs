@@ -1,3 +1,4 @@
+using GitOpsOperator.Reconcile.Members.Objects;
 using static GitOpsOperator.Reconcile.Decisions.Decision<GitOpsOperator.Domains.Valkey.Steps.ValkeyStep>;
 
 namespace GitOpsOperator.Domains.Valkey.Planning;
@@ -13,7 +14,7 @@ internal static class ReadRules
         var live = context.Live;
         if (live.Members.FirstOrDefault(member => member.Pod is { ServesReads: true } && MustExclude(live, member)) is { } unfitMember)
         {
-            return new Act(new RouteReads(unfitMember.Index, IsIncluded: false));
+            return new Act(new RouteReads(unfitMember.Index, context.GetName(unfitMember), IsIncluded: false));
         }
 
         var replica = live.Replicas.FirstOrDefault(member =>
@@ -27,7 +28,7 @@ internal static class ReadRules
         // Until every node has seen the change of the client Service, writers can reconnect to the previous primary. The operator
         // disconnects all clients from a replica only while it serves no reads.
         return live.IsSettled
-            ? new Act(new RouteReads(replica.Index, IsIncluded: true))
+            ? new Act(new RouteReads(replica.Index, context.GetName(replica), IsIncluded: true))
             : new Progress(WaitKind.Stability, "the cluster to stabilize");
     }
 

@@ -1,4 +1,5 @@
 using GitOpsOperator.Reconcile.Backups.Steps;
+using GitOpsOperator.Reconcile.Members.Objects;
 using GitOpsOperator.Reconcile.Members.Volumes;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Specs.Findings;

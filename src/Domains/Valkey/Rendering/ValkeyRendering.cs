@@ -93,11 +93,7 @@ internal sealed class ValkeyRendering(ValkeyDesired desired, ValkeyRecord record
         MemberObjects.RenderService(type, CreateMemberSelector(routedIndex == record.Primary ? routedIndex : null), Ports);
 
     private V1Service RenderReplicaService() =>
-        MemberObjects.RenderService(
-            ClientServiceSettings.DefaultType,
-            new(Selector) { [ObjectLabels.Role] = ValkeyNames.ReplicaRole },
-            Ports
-        );
+        MemberObjects.RenderService(ClientServiceSettings.DefaultType, new(Selector) { [ObjectLabels.Role] = RouteReads.Role }, Ports);
 
     /// <summary>The budget does not select a single member, because Kubernetes would refuse to evict it while it is not ready.</summary>
     private V1PodDisruptionBudget RenderDisruptionBudget() =>

@@ -23,9 +23,6 @@ internal readonly record struct ValkeyNames(ClusterKey Cluster) : IServerNames
     /// <summary>A detached member follows this address. A server resolves names on its main thread, so slow DNS would stall it.</summary>
     public const string Loopback = "127.0.0.1";
 
-    /// <summary>The value of the role label on the pods that <see cref="ReplicaService"/> selects.</summary>
-    public const string ReplicaRole = "replica";
-
     public const string InternalUser = "operator";
     public const string RestoreClaimVariable = "RESTORE_CLAIM";
     public const string MemoryLimitVariable = "MEMBER_MEMORY_LIMIT";

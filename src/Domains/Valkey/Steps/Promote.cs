@@ -75,7 +75,7 @@ internal sealed record Promote(int Index, bool IsFailover = false) : ValkeyStep
         Write Attach(MemberLive member) => new ValkeyWrite.SetRole(member.Index, Index) { IsOptional = true };
         return
         [
-            .. RouteReads.ListWritesBeforePromotion(live, Index, isUrgent: true),
+            .. PromotedReplica.MoveReaders(live, Index, isUrgent: true),
             new Write.Store(record),
             new ValkeyWrite.SetRole(Index, Follows: null),
             .. RoutedService.ListWrites(live),

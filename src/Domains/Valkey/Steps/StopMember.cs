@@ -1,6 +1,6 @@
 namespace GitOpsOperator.Domains.Valkey.Steps;
 
-/// <summary>Stops a member of a hibernating cluster. <see cref="StartHibernation"/> has passed change control for all members.</summary>
+/// <summary>Stops a member of a hibernating cluster.</summary>
 internal sealed record StopMember(int Index) : ValkeyStep
 {
     public override StepDescription Describe(ValkeyLive liveBefore) =>

@@ -29,7 +29,7 @@ internal sealed record SwitchOver(int Index) : ValkeyStep
             .. RoutedService.ListWrites(live),
             new ValkeyWrite.SetFence(oldPrimaryIndex, record.IsFenced),
             new ValkeyWrite.SetFence(Index, record.IsFenced),
-            .. RouteReads.ListWritesBeforePromotion(live, Index, isUrgent: !live.IsHealthy(live.Primary)),
+            .. PromotedReplica.MoveReaders(live, Index, isUrgent: !live.IsHealthy(live.Primary)),
             new Write.Store(record with { Operation = new Operation.Switchover(live.Primary.Server!.RunId) }),
             new ValkeyWrite.HandOver(oldPrimaryIndex, Index),
             new ValkeyWrite.SetRole(Index, Follows: null),

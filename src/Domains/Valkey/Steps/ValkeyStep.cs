@@ -1,4 +1,5 @@
 using GitOpsOperator.Reconcile.Members.Deletion;
+using GitOpsOperator.Reconcile.Members.Hibernation;
 
 namespace GitOpsOperator.Domains.Valkey.Steps;
 
@@ -18,7 +19,7 @@ internal abstract record ValkeyStep : IStep<ValkeyLive>
 
     /// <summary>Stopping the cluster needs its own window, even if it interrupts or follows a rollout.</summary>
     public (bool Urgent, bool? HasStarted) ClassifyUrgency(ValkeyLive liveBefore) =>
-        (Urgent: false, HasStarted: this is Common(DeleteObject) or StartHibernation or RequestBackup ? false : null);
+        (Urgent: false, HasStarted: this is Common(DeleteObject or StartHibernation) or RequestBackup ? false : null);
 
     /// <summary>Returns the object that the step applies or reverts, or null if it does anything else.</summary>
     public virtual string? FindTarget(ValkeyLive live) => null;

@@ -1,3 +1,5 @@
+using GitOpsOperator.Reconcile.Members.Hibernation;
+
 namespace GitOpsOperator.Domains.Valkey.Tests.ModelChecks;
 
 /// <summary>Runs the real planner and the writes of the real steps on a <see cref="World"/>.</summary>

@@ -3,6 +3,7 @@ using GitOpsOperator.Domains.Valkey.Rendering;
 using GitOpsOperator.Reconcile.Backups.Catalog;
 using GitOpsOperator.Reconcile.Backups.Scheduling;
 using GitOpsOperator.Reconcile.Backups.Steps;
+using GitOpsOperator.Reconcile.Members.Hibernation;
 using GitOpsOperator.Reconcile.Reviews;
 using GitOpsOperator.Specs.Findings;
 using k8s.Models;
@@ -28,7 +29,14 @@ public sealed class HibernationTests
         Assert.Equal(
             [
                 new RequestBackup(Now),
-                new StartHibernation(),
+                new StartHibernation(
+                    live.Cluster,
+                    RunUntil<StartHibernation>(Asleep, Converge(Awake, live)).Record! with
+                    {
+                        Hibernates = true,
+                        SafetyBackupDueAt = null,
+                    }
+                ),
                 new StopMember(1),
                 new StopMember(0),
                 new StopMember(2),
@@ -136,7 +144,7 @@ public sealed class HibernationTests
         var forecast = ValkeyForecast.Simulate(Asleep, Healthy with { Record = record, Backup = null });
 
         Assert.Null(forecast.Stop);
-        Assert.Contains(new StartHibernation(), forecast.Actions);
+        Assert.Contains(forecast.Actions, step => step is Common(StartHibernation));
     }
 
     [Fact]

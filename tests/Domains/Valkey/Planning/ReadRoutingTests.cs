@@ -1,3 +1,4 @@
+using GitOpsOperator.Reconcile.Members.Objects;
 using static GitOpsOperator.Domains.Valkey.Planning.ValkeyForecast;
 using static GitOpsOperator.Domains.Valkey.Tests.ValkeyTestStates;
 
@@ -61,7 +62,10 @@ public sealed class ReadRoutingTests
             .WithMember(1, member => member with { Pod = member.Pod! with { ServesReads = false } })
             .WithServer(1, server => server with { HasStrandedClients = true });
 
-        Assert.Equal([new DisconnectClients(), new RouteReads(1, IsIncluded: true)], Simulate(Reading, live).Actions);
+        Assert.Equal(
+            [new DisconnectClients(), new RouteReads(1, live.Names.GetMember(1), IsIncluded: true)],
+            Simulate(Reading, live).Actions
+        );
         Assert.Equal([new ValkeyWrite.Disconnect(1, KeepsReaders: false)], new DisconnectClients().ListWrites(live));
     }
 
@@ -71,7 +75,7 @@ public sealed class ReadRoutingTests
         var live = Converge(Reading).WithServer(1, server => server with { IsLinked = false });
 
         Assert.Null(ReadRules.Decide(new(Reading, live with { IsSettled = false })));
-        Assert.Equal(new Decision<ValkeyStep>.Act(new RouteReads(1, IsIncluded: false)), Reading.Decide(live));
+        Assert.Equal(new Decision<ValkeyStep>.Act(new RouteReads(1, live.Names.GetMember(1), IsIncluded: false)), Reading.Decide(live));
     }
 
     [Fact]
@@ -79,7 +83,7 @@ public sealed class ReadRoutingTests
     {
         var live = Converge(Reading).WithMember(0, member => member with { Pod = member.Pod! with { ServesReads = true } });
 
-        Assert.Equal([new RouteReads(0, IsIncluded: false)], Simulate(Reading, live).Actions);
+        Assert.Equal([new RouteReads(0, live.Names.GetMember(0), IsIncluded: false)], Simulate(Reading, live).Actions);
     }
 
     [Theory]

@@ -127,7 +127,7 @@ internal sealed class ObjectReader(DomainServices services, KubernetesView view,
                 Address = isRunning ? pod.Status!.PodIP : null,
                 IsReady = PodMessages.IsReady(pod),
                 IsTerminating = isTerminating,
-                ServesReads = pod.GetLabel(ObjectLabels.Role) == PostgresNames.ReplicaRole,
+                ServesReads = pod.GetLabel(ObjectLabels.Role) == RouteReads.Role,
                 IsRestartDue = services.Restarts.IsRestartDue(cluster, desired.Manifest.RestartBefore, pod.CreationTimestamp()),
                 HasFailed = (pod.Status?.InitContainerStatuses ?? [])
                     .Concat(pod.Status?.ContainerStatuses ?? [])

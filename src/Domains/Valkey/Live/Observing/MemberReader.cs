@@ -63,7 +63,7 @@ internal sealed class MemberReader(DomainServices services, KubernetesView view)
                     ? record!.Spec.FormatMemoryLimit()
                     : FindVariable(pod, ValkeyNames.MemoryLimitVariable)?.Value,
                 Password = FindVariable(pod, ValkeyNames.PasswordVariable)?.ValueFrom?.SecretKeyRef is { } key ? (key.Name, key.Key) : null,
-                ServesReads = pod.GetLabel(ObjectLabels.Role) == ValkeyNames.ReplicaRole,
+                ServesReads = pod.GetLabel(ObjectLabels.Role) == RouteReads.Role,
                 Tls = Enum.TryParse<TlsMode>(FindVariable(pod, ValkeyNames.TlsVariable)?.Value, out var mode) ? mode : TlsMode.Disabled,
                 WritesNoFiles = FindVariable(pod, ValkeyNames.NoFilesVariable) is not null,
                 ForgetsUsers = !StartScriptContains(pod, "stored_users"),
