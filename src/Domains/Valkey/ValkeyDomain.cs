@@ -174,14 +174,7 @@ internal sealed class ValkeyDomain
         ValkeyTimers.EstimateTimedFacts(live, Services.Time.GetUtcNow().UtcDateTime - Services.GracePeriod);
 
     protected override Planner<ValkeyLive, ValkeyStep> CreatePlanner(ValkeyDesired desired, ValkeyLive observed) =>
-        ValkeyPlanner.Create(desired, isForLoop: true, (live, decision) => BackupRules.Decide(desired, live, decision), View) with
-        {
-            ListBackupWrites = live => BackupRules.ListWrites(desired, live),
-            AwaitFirstUpload = live =>
-                live is { Record: { Hibernates: false, IsDeleted: false } record, Backup: { } backup }
-                    ? record.BackupState.Schedule(backup).Schedule?.AwaitFirstUpload<ValkeyStep>()
-                    : null,
-        };
+        BackupRules.CreatePlanner(desired, View);
 
     protected override ValkeyLive WithRestrictions(ValkeyDesired desired, ValkeyLive live) =>
         live.Policy is null ? live : live with { Violations = ValkeyPlanner.CheckPolicy(desired, live) };
@@ -227,7 +220,7 @@ internal sealed class ValkeyDomain
     protected override ClusterReport Report(ValkeyDesired desired, ValkeyLive live, Decision<ValkeyStep> decision, string? note)
     {
         var report = decision is Decision<ValkeyStep>.Act(Common(BackupStep))
-            ? ValkeyReport.Create(desired, live, CreatePlanner(desired, live).Next(live with { Backup = null }).Decision, note: null)
+            ? ValkeyReport.Create(desired, live, BackupRules.DecideWithoutBackupStep(desired, live, View), note: null)
             : ValkeyReport.Create(desired, live, decision, note);
         return BackupRules.AddBackupStatus(report, desired, live);
     }

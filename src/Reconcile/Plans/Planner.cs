@@ -75,6 +75,9 @@ public sealed record Planner<TLive, TStep>(Func<TLive, (Decision<TStep> Decision
         };
     }
 
+    public Decision<TStep> AddUploadWait(TLive live, Decision<TStep> decision) =>
+        decision is Decision<TStep>.Converged ? AwaitFirstUpload(live) ?? decision : decision;
+
     /// <summary>A refused manifest may be the attempted fix, and a missing approval may keep the cluster down.</summary>
     private static bool IsMoreUrgent(Decision<TStep> stop) =>
         stop.Blocker is { } blocker

@@ -2,6 +2,7 @@ using GitOpsOperator.Domains.Valkey.Planning;
 using GitOpsOperator.Domains.Valkey.Rendering;
 using GitOpsOperator.Reconcile.Backups.Scheduling;
 using GitOpsOperator.Reconcile.Backups.Steps;
+using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Preflight.Admission;
 using GitOpsOperator.Reconcile.Status;
 using GitOpsOperator.Specs.Findings;
@@ -20,6 +21,23 @@ internal sealed class BackupRules(ValkeyDesired desired, ValkeyLive live, Valkey
 
     private bool IsServing =>
         live.HasPrimary && record is { Operation: null, Hibernates: false } && FailoverRules.HasUndisputedPrimary(new(desired, live));
+
+    public static Planner<ValkeyLive, ValkeyStep> CreatePlanner(ValkeyDesired desired, KubernetesView? view) =>
+        ValkeyPlanner.Create(desired, isForLoop: true, (live, decision) => Decide(desired, live, decision), view) with
+        {
+            ListBackupWrites = live => ListWrites(desired, live),
+            AwaitFirstUpload = live =>
+                live is { Record: { Hibernates: false, IsDeleted: false } record, Backup: { } backup }
+                    ? record.BackupState.Schedule(backup).Schedule?.AwaitFirstUpload<ValkeyStep>()
+                    : null,
+        };
+
+    /// <summary>The status ignores the steps of a backup, but must not converge while the first upload is pending.</summary>
+    public static Decision<ValkeyStep> DecideWithoutBackupStep(ValkeyDesired desired, ValkeyLive live, KubernetesView? view)
+    {
+        var planner = CreatePlanner(desired, view);
+        return planner.AddUploadWait(live, planner.Next(live with { Backup = null }).Decision);
+    }
 
     /// <param name="plannerDecision">The planner's decision, or null if its step is postponed.</param>
     /// <returns>Null if the planner's decision stays.</returns>

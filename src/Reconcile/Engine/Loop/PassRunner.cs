@@ -145,8 +145,7 @@ internal sealed class PassRunner<TDesired, TLive, TStep>
             var live = await _refusals.AddRefusalsAsync(target, observed, hasFailedWrite, expandsVolume, cancellationToken);
             live = _runtime.Domain.WithRestrictions(desired, live with { Refusals = live.Refusals.AddRange(failures) });
             var choice = planner.Next(live);
-            var upload = choice.Decision is Decision<TStep>.Converged ? planner.AwaitFirstUpload(live) : null;
-            choice = upload is null ? choice : new(upload, "await-upload");
+            choice = choice with { Decision = planner.AddUploadWait(live, choice.Decision) };
             return new(target, observedAt, live, choice.Decision)
             {
                 Observed = observation,

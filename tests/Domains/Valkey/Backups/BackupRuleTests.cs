@@ -26,6 +26,18 @@ public sealed class BackupRuleTests
         Assert.Equal(source, Assert.IsType<StartBackup>(Decide(desired, Observe(desired))).Index);
     }
 
+    [Theory]
+    [InlineData(Nightly, true)]
+    [InlineData("backup: {schedule: '0 3 * * *', s3: {bucket: backups}}", false)]
+    public void Status_converges_during_the_first_backup_only_without_a_bucket(string backup, bool isConverged)
+    {
+        var desired = ValkeyTestStates.Desire(backup);
+
+        var decision = BackupRules.DecideWithoutBackupStep(desired, Observe(desired), view: null);
+
+        Assert.Equal(isConverged, decision is Decision<ValkeyStep>.Converged);
+    }
+
     [Fact]
     public void Lower_retention_waits_for_an_approval_while_backups_continue()
     {
