@@ -15,12 +15,15 @@ public sealed class PostgresStoryTests(ITestOutputHelper output)
 
         await run.CommitAsync(run.Orders.WriteManifest(3, "parameters: {max_connections: 110, work_mem: 2MB}"));
         Assert.Equal("110|2MB", await run.Orders.QueryAsync("select current_setting('max_connections'), current_setting('work_mem')"));
-        var primary = await run.WaitForPrimaryAsync(otherThan: 0);
+
+        // A primary that restarts before the promotion can become its own successor, so only a failed node forces another member.
+        var primary = await run.WaitForPrimaryAsync();
         output.WriteLine($"switchover: {run.Orders.MeasureLongestPause(start: 1)}");
 
         var writeCount = run.Orders.Writes.Count;
-        await run.InjectAsync("kill", primary);
+        var nodes = await run.FailNodesAsync(primary);
         await run.WaitForPrimaryAsync(otherThan: primary);
+        await run.RestoreNodesAsync(nodes);
         await run.WaitForStandbysAsync();
         output.WriteLine($"failover: {run.Orders.MeasureLongestPause(writeCount)}");
         Assert.Empty(await run.Orders.FindLostWritesAsync());
