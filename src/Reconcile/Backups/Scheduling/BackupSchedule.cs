@@ -48,7 +48,7 @@ public sealed record BackupSchedule(BackupSettings Settings, string ClusterUid, 
     }
 
     /// <summary>
-    /// Returns what a converged cluster still waits for, or null. A mistyped bucket would otherwise end in a successful rollout. A later
+    /// Returns null once the bucket has received a backup. A mistyped bucket would otherwise end in a successful rollout. A later
     /// failure only raises an alert, so that it fails no unrelated change.
     /// </summary>
     public Decision<TStep>? AwaitFirstUpload<TStep>() =>

@@ -22,7 +22,7 @@ public abstract class AcceptancePlanner<TLive, TStep>(TLive live, ManifestRevisi
 
     /// <summary>
     /// Returns null if the manifest can be accepted. No approval is offered for a manifest that would be refused afterward. The review
-    /// comes last, because it compares the plan of a change that can run.
+    /// is checked last, because it needs the plan of a change that can run.
     /// </summary>
     public Decision<TStep>? DecideObjection() =>
         DecideRefusal() ?? DecideOwnBlock() ?? (BackupLoss is { } loss ? DecideApprovalBlock(loss) : null) ?? DecideReviewHold();
